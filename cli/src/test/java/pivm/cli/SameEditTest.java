@@ -111,7 +111,8 @@ class SameEditTest extends GitScene {
               TimeSource.system()));
       LoggedInUser root = Objects.requireNonNull(page.login("root@pam", "simulated", "").visitor());
       RequestResult result =
-          page.propose(root, new EntryEditRequest(EntryEditRequest.Kind.SET, vmid, set, ""));
+          page.proposals()
+              .propose(root, new EntryEditRequest(EntryEditRequest.Kind.SET, vmid, set, ""));
       return result.sentence();
     }
   }

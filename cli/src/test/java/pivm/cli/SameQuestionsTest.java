@@ -138,7 +138,7 @@ class SameQuestionsTest {
   }
 
   private List<String> onPage() {
-    return page.plan(visitor, PageRequest.ALL).questions().stream()
+    return page.plans().plan(visitor, PageRequest.ALL).questions().stream()
         .map(question -> question.typed().isEmpty() ? "yes" : question.typed())
         .toList();
   }
@@ -172,10 +172,13 @@ class SameQuestionsTest {
     String seen = Objects.requireNonNull(page.assistantPlan(visitor, plan).effect()).seen();
     assertThat(page.answerAssistant(visitor, plan, seen, List.of("yes"), false).sentence())
         .contains("Type the name ct102");
-    PlanView shown = page.plan(visitor, PageRequest.ALL);
+    PlanView shown = page.plans().plan(visitor, PageRequest.ALL);
     var ticked =
         new QuestionAnswer(shown.questions().getFirst().id(), Answer.When.NOW, "yes", false);
-    assertThat(page.apply(visitor, PageRequest.ALL, shown.id(), List.of(ticked), false).sentence())
+    assertThat(
+            page.plans()
+                .apply(visitor, PageRequest.ALL, shown.id(), List.of(ticked), false)
+                .sentence())
         .contains("is not the name ct102");
 
     assertThat(run(PERSON, "ct102\nn\n", "approve", plan).exit()).isEqualTo(ExitCode.DONE);

@@ -60,26 +60,30 @@ class TakenOverTest {
           Objects.requireNonNull(taken.login("mara@pve", "mara", "").visitor(), "she is let in");
       var tickets = new ArrayList<>(List.of("", "guessed", "PVE:root@pam:6A000000::guessed"));
       tickets.add(mara.ticket());
-      int calls = 0;
-      for (Method call : ClusterService.class.getMethods()) {
-        if (List.of(call.getParameterTypes()).contains(LoggedInUser.class)) {
-          for (String ticket : tickets) {
-            var forged = new LoggedInUser("root@pam", ticket);
-            Object[] given =
-                List.of(call.getParameterTypes()).stream()
-                    .map(type -> some(type, forged))
-                    .toArray();
-            Throwable thrown = catchThrowable(() -> call.invoke(taken, given));
-            assertThat(thrown)
-                .as(call + " " + ticket)
-                .isInstanceOf(InvocationTargetException.class);
-            assertThat(thrown.getCause()).as(call.getName()).isInstanceOf(AccessRefused.class);
-          }
-          calls++;
-        }
-      }
-      assertThat(calls).isGreaterThan(12);
+      assertThat(assertRefused(taken, ClusterService.class, tickets)).isGreaterThan(24);
       assertThat(site.runs(100)).isTrue();
     }
+  }
+
+  /** Returns the number of calls that were tried, including those of the service's parts. */
+  private static int assertRefused(Object service, Class<?> api, List<String> tickets)
+      throws Exception {
+    int calls = 0;
+    for (Method call : api.getMethods()) {
+      if (call.getParameterCount() == 0 && call.getReturnType().isInterface()) {
+        calls += assertRefused(call.invoke(service), call.getReturnType(), tickets);
+      } else if (List.of(call.getParameterTypes()).contains(LoggedInUser.class)) {
+        for (String ticket : tickets) {
+          var forged = new LoggedInUser("root@pam", ticket);
+          Object[] given =
+              List.of(call.getParameterTypes()).stream().map(type -> some(type, forged)).toArray();
+          Throwable thrown = catchThrowable(() -> call.invoke(service, given));
+          assertThat(thrown).as(call + " " + ticket).isInstanceOf(InvocationTargetException.class);
+          assertThat(thrown.getCause()).as(call.getName()).isInstanceOf(AccessRefused.class);
+        }
+        calls++;
+      }
+    }
+    return calls;
   }
 }

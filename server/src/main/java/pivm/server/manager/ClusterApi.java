@@ -2,8 +2,6 @@ package pivm.server.manager;
 
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.report.notice.NoticeSender;
@@ -20,27 +18,19 @@ import pivm.server.service.ChangeCounter;
 import pivm.server.service.ClusterService;
 import pivm.server.service.ClusterStanding;
 import pivm.server.service.ClusterWelcome;
-import pivm.server.service.DraftView;
-import pivm.server.service.EditView;
-import pivm.server.service.EntryEditRequest;
-import pivm.server.service.GuestView;
+import pivm.server.service.GuestService;
 import pivm.server.service.HistorySearch;
 import pivm.server.service.HistoryView;
 import pivm.server.service.ImagesView;
 import pivm.server.service.LoggedInUser;
 import pivm.server.service.LoginResult;
 import pivm.server.service.NetworksView;
-import pivm.server.service.NewGuestView;
 import pivm.server.service.Overview;
 import pivm.server.service.PageHeader;
-import pivm.server.service.PageRequest;
-import pivm.server.service.PastMoment;
-import pivm.server.service.PlanView;
-import pivm.server.service.ProposalsView;
-import pivm.server.service.QuestionAnswer;
+import pivm.server.service.PlanService;
+import pivm.server.service.ProposalService;
 import pivm.server.service.RequestResult;
-import pivm.server.service.RunLine;
-import pivm.server.service.RunView;
+import pivm.server.service.RunService;
 import pivm.server.service.SearchQuery;
 import pivm.server.service.SearchResult;
 import pivm.server.service.ServiceUnavailable;
@@ -57,19 +47,18 @@ public final class ClusterApi implements ClusterService, AutoCloseable {
   private final UserLookup visitors;
   private final ClusterCache latest;
   private final RunBoard board = new RunBoard(changes);
+  private final ClusterIndex index;
   private final PlanApi plans;
+  private final RunApi runs;
   private final ClusterSearch finder;
   private final GuestApi guests;
   private final ProposalApi proposals;
-  private final NewGuests fresh;
+
   private final ImageApi images;
   private final NetworkApi networks;
   private final UpdateApi updates;
   private final HistoryApi history;
   private final AssistantPlans assistants;
-  private final Map<Integer, String> names = new ConcurrentHashMap<>();
-  private volatile @Nullable GuestOverview fleet;
-  private volatile RunIndex runs = RunIndex.NONE;
   private volatile Runnable look = () -> {};
 
   /**
@@ -94,27 +83,16 @@ public final class ClusterApi implements ClusterService, AutoCloseable {
     this.latest = new ClusterCache(managers, time, changes);
     this.visitors = new UserLookup(nodes, time, neighbours, managers, latest);
     this.plans = new PlanApi(managers, visitors, latest, board, time);
-    this.guests = new GuestApi(managers, latest, nodes, time);
-    this.proposals = new ProposalApi(latest);
-    this.fresh = new NewGuests(latest);
+    this.index = new ClusterIndex(latest);
+    this.runs = new RunApi(visitors, latest, index, board, plans);
+    this.proposals = new ProposalApi(visitors, latest, index);
+    this.guests = new GuestApi(managers, visitors, latest, index, proposals, nodes, time);
     this.images = new ImageApi(latest, time);
     this.finder = new ClusterSearch(latest, images, proposals);
     this.networks = new NetworkApi(managers, latest, time);
     this.updates = new UpdateApi(latest, time);
     this.history = new HistoryApi(latest, time);
     this.assistants = new AssistantPlans(managers, version);
-  }
-
-  private GuestOverview fleet() {
-    ClusterCache.View view = latest.view();
-    GuestOverview known = fleet;
-    if (known == null || !known.view().dates().equals(view.dates())) {
-      known = GuestOverview.of(view, known);
-      known.all().forEach(guest -> names.put(guest.vmid(), guest.name()));
-      fleet = known;
-    }
-    PastMoment past = latest.asOf();
-    return past == null || past.away() == null ? known : known.unseen(past.away());
   }
 
   @Override
@@ -233,93 +211,24 @@ public final class ClusterApi implements ClusterService, AutoCloseable {
     List<String> untold =
         latest.meanwhile(
             "untold", ClusterCache.SLOWLY, manager -> NoticeSender.refused(manager.site()));
-    return new OverviewBuilder(fleet(), past(), rights, latest.asOf())
+    return new OverviewBuilder(index.guests(), index.runs(), rights, latest.asOf())
         .overview(
             untold == null ? List.of() : untold, () -> proposals.find(rights, _ -> true).size());
   }
 
-  private RunIndex past() {
-    ClusterCache.View view = latest.view();
-    RunIndex known = runs;
-    RunIndex now =
-        latest.keep("runs", ClusterCache.AT_ONCE, () -> RunIndex.of(view.store(), known));
-    runs = now;
-    return now;
-  }
-
   @Override
   public SearchResult find(LoggedInUser visitor, SearchQuery search) {
-    return finder.find(fleet(), past(), visitors.rights(visitor), search);
+    return finder.find(index.guests(), index.runs(), visitors.rights(visitor), search);
   }
 
   @Override
-  public PlanView plan(LoggedInUser visitor, PageRequest request) {
-    AccessRights rights = visitors.rights(visitor);
-    PageRequests.check(request, rights);
-    return plans.plan(request, rights);
+  public PlanService plans() {
+    return plans;
   }
 
   @Override
-  public RequestResult apply(
-      LoggedInUser visitor,
-      PageRequest request,
-      String plan,
-      List<QuestionAnswer> answers,
-      boolean rest) {
-    AccessRights rights = visitors.rightsNow(visitor);
-    PageRequests.check(request, rights);
-    return plans.apply(visitor, rights, request, plan, answers, rest);
-  }
-
-  @Override
-  public RequestResult decline(LoggedInUser visitor, List<String> questions) {
-    return plans.decline(visitor, visitors.rightsNow(visitor), questions);
-  }
-
-  @Override
-  public RequestResult withdraw(LoggedInUser visitor, String question) {
-    return plans.withdraw(visitor, visitors.rightsNow(visitor), question);
-  }
-
-  @Override
-  public RequestResult approve(
-      LoggedInUser visitor, PageRequest request, String plan, List<QuestionAnswer> answers) {
-    AccessRights rights = visitors.rightsNow(visitor);
-    PageRequests.check(request, rights);
-    return plans.approve(visitor, rights, request, plan, answers);
-  }
-
-  @Override
-  public RunView run(LoggedInUser visitor, String id) {
-    AccessRights rights = visitors.rights(visitor);
-    RunLine last = id.isEmpty() && board.untouched() ? past().last(rights) : null;
-    if (last != null) {
-      return run(visitor, last.id());
-    }
-    RunView now = board.view(this::name);
-    // The plan of the agent's run is not known here; its record contains it.
-    boolean told = now.going() || now.id().isEmpty() || board.announced();
-    boolean current = (id.isEmpty() || id.equals(now.id())) && told;
-    RunView view =
-        current
-            ? now
-            : PastSteps.of(latest.view().store(), id.isEmpty() ? now.id() : id, this::name);
-    if (current && !now.going() && !now.id().isEmpty()) {
-      view = view.with(PastSteps.notes(latest.view().store(), now.id(), this::name));
-    }
-    RunView theirs = view.only(vmid -> GuestOverview.sees(rights, vmid));
-    int seen = theirs.steps().size();
-    // The title of a past run names all its guests, so the user must be allowed to see them.
-    if (current ? seen == 0 && !view.steps().isEmpty() : seen < view.steps().size()) {
-      throw new AccessRefused(false, "There is no run " + id + ", or you may not see it.");
-    }
-    return theirs;
-  }
-
-  /** Also finds the names of guests that have been destroyed. */
-  private String name(int vmid) {
-    fleet();
-    return names.getOrDefault(vmid, "guest " + vmid);
+  public RunService runs() {
+    return runs;
   }
 
   /** Receives the events of runs started elsewhere in this process, so that pages show them too. */
@@ -330,19 +239,6 @@ public final class ClusterApi implements ClusterService, AutoCloseable {
         latest.forget(board.guests());
       }
     };
-  }
-
-  @Override
-  public RequestResult stop(LoggedInUser visitor) {
-    AccessRights rights = visitors.rightsNow(visitor);
-    // Proxmox requires the same privilege to stop another user's task.
-    if (!plans.began(visitor) && !rights.has("/nodes", "Sys.Modify")) {
-      throw new AccessRefused(
-          false, "You may not stop this run: somebody else started it, and it needs Sys.Modify.");
-    }
-    return board.stop()
-        ? new RequestResult(true, "Steps under way finish, nothing new starts.")
-        : new RequestResult(false, "Nothing runs.");
   }
 
   @Override
@@ -371,48 +267,13 @@ public final class ClusterApi implements ClusterService, AutoCloseable {
   }
 
   @Override
-  public GuestView guest(LoggedInUser visitor, int vmid) {
-    return guests.guest(fleet(), visitors.rights(visitor), vmid, proposals.followed());
+  public GuestService guests() {
+    return guests;
   }
 
   @Override
-  public RequestResult hold(LoggedInUser visitor, int vmid, String until) {
-    return guests.hold(fleet(), visitor, visitors.rightsNow(visitor), vmid, until);
-  }
-
-  @Override
-  public RequestResult holdAll(LoggedInUser visitor, String until) {
-    return guests.holdAll(visitor, visitors.rightsNow(visitor), until);
-  }
-
-  @Override
-  public RequestResult release(LoggedInUser visitor, int vmid) {
-    return guests.release(fleet(), visitor, visitors.rightsNow(visitor), vmid);
-  }
-
-  @Override
-  public EditView edit(LoggedInUser visitor, int vmid) {
-    return proposals.edit(fleet(), visitors.rights(visitor), vmid);
-  }
-
-  @Override
-  public NewGuestView newGuest(LoggedInUser visitor) {
-    return fresh.form(fleet(), visitors.rights(visitor), proposals.followed());
-  }
-
-  @Override
-  public DraftView draft(LoggedInUser visitor, EntryEditRequest request) {
-    return proposals.draft(fleet(), visitor, visitors.rights(visitor), request);
-  }
-
-  @Override
-  public RequestResult propose(LoggedInUser visitor, EntryEditRequest request) {
-    return proposals.propose(fleet(), visitor, visitors.rightsNow(visitor), request);
-  }
-
-  @Override
-  public ProposalsView proposals(LoggedInUser visitor) {
-    return proposals.all(visitor, visitors.rights(visitor));
+  public ProposalService proposals() {
+    return proposals;
   }
 
   @Override
@@ -437,7 +298,7 @@ public final class ClusterApi implements ClusterService, AutoCloseable {
 
   @Override
   public HistoryView history(LoggedInUser visitor, HistorySearch search) {
-    return history.history(fleet(), past(), visitors.rights(visitor), search);
+    return history.history(index.guests(), index.runs(), visitors.rights(visitor), search);
   }
 
   @Override

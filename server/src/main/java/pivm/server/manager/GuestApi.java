@@ -43,6 +43,7 @@ import pivm.proxmox.TimeSource;
 import pivm.proxmox.https.Endpoint;
 import pivm.server.service.AccessRefused;
 import pivm.server.service.GuestLine;
+import pivm.server.service.GuestService;
 import pivm.server.service.GuestView;
 import pivm.server.service.GuestView.Held;
 import pivm.server.service.GuestView.Saved;
@@ -53,7 +54,7 @@ import pivm.server.service.RunLine;
 import pivm.server.service.ServiceUnavailable;
 
 /** The page of a guest, and holds. */
-final class GuestApi {
+final class GuestApi implements GuestService {
   private static final Duration FRESH = Duration.ofSeconds(30);
   private static final int MOST_RUNS = 20;
   private static final int MOST_SAVED = 8;
@@ -62,7 +63,10 @@ final class GuestApi {
   static final String ALL = "Sys.Modify";
 
   private final ManagerFactory managers;
+  private final UserLookup visitors;
   private final ClusterCache latest;
+  private final ClusterIndex index;
+  private final ProposalApi proposals;
   private final URI proxmox;
   private final TimeSource time;
 
@@ -70,19 +74,27 @@ final class GuestApi {
   private record Details(
       ObservedGuest guest, List<String> addresses, List<Saved> saved, @Nullable GuestLoad load) {}
 
-  GuestApi(ManagerFactory managers, ClusterCache latest, List<Endpoint> nodes, TimeSource time) {
+  GuestApi(
+      ManagerFactory managers,
+      UserLookup visitors,
+      ClusterCache latest,
+      ClusterIndex index,
+      ProposalApi proposals,
+      List<Endpoint> nodes,
+      TimeSource time) {
     this.managers = managers;
+    this.visitors = visitors;
     this.latest = latest;
+    this.index = index;
+    this.proposals = proposals;
     this.proxmox = nodes.getFirst().address();
     this.time = time;
   }
 
-  /**
-   * Returns the data of a guest's page.
-   *
-   * @param proposes true if the cluster follows git, so that changes can be proposed
-   */
-  GuestView guest(GuestOverview fleet, AccessRights rights, int vmid, boolean proposes) {
+  @Override
+  public GuestView guest(LoggedInUser visitor, int vmid) {
+    AccessRights rights = visitors.rights(visitor);
+    GuestOverview fleet = index.guests();
     GuestLine line = line(fleet, rights, vmid);
     ClusterCache.View view = fleet.last().getOrDefault(vmid, fleet.view());
     Details details = details(view, line);
@@ -117,7 +129,7 @@ final class GuestApi {
         fleet.node(line.node(), rights),
         fleet.seenBy(rights).stream().filter(one -> one.node().equals(line.node())).toList(),
         ProposalApi.may(rights, vmid),
-        proposes,
+        proposals.followed(),
         load(details, rights, view));
   }
 
@@ -260,8 +272,10 @@ final class GuestApi {
         + URLEncoder.encode(guest.node(), StandardCharsets.UTF_8);
   }
 
-  RequestResult hold(
-      GuestOverview fleet, LoggedInUser visitor, AccessRights rights, int vmid, String until) {
+  @Override
+  public RequestResult hold(LoggedInUser visitor, int vmid, String until) {
+    AccessRights rights = visitors.rightsNow(visitor);
+    GuestOverview fleet = index.guests();
     GuestLine line = line(fleet, rights, vmid);
     may(rights, line);
     DesiredGuest entry = fleet.view().planned().desired().guest(vmid);
@@ -287,15 +301,19 @@ final class GuestApi {
     return new RequestResult(true, line.name() + " is held.");
   }
 
-  RequestResult release(GuestOverview fleet, LoggedInUser visitor, AccessRights rights, int vmid) {
-    GuestLine line = line(fleet, rights, vmid);
+  @Override
+  public RequestResult release(LoggedInUser visitor, int vmid) {
+    AccessRights rights = visitors.rightsNow(visitor);
+    GuestLine line = line(index.guests(), rights, vmid);
     may(rights, line);
     consents(visitor, manager -> manager.consents().release(vmid));
     return new RequestResult(true, line.name() + " is released.");
   }
 
   /** Same effect as {@code pivm gitops suspend} and {@code resume}. */
-  RequestResult holdAll(LoggedInUser visitor, AccessRights rights, String until) {
+  @Override
+  public RequestResult holdAll(LoggedInUser visitor, String until) {
+    AccessRights rights = visitors.rightsNow(visitor);
     if (!rights.has("/nodes", ALL)) {
       throw new AccessRefused(
           false, "You may not hold or release all changes: that takes " + ALL + ".");

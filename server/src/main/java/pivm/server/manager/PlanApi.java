@@ -26,13 +26,14 @@ import pivm.proxmox.TimeSource;
 import pivm.server.service.AccessRefused;
 import pivm.server.service.LoggedInUser;
 import pivm.server.service.PageRequest;
+import pivm.server.service.PlanService;
 import pivm.server.service.PlanView;
 import pivm.server.service.PlanView.Part;
 import pivm.server.service.QuestionAnswer;
 import pivm.server.service.RequestResult;
 
 /** Shows plans, and has them run as people answer them. */
-final class PlanApi {
+final class PlanApi implements PlanService {
   private static final String CHANGED =
       "The plan has changed since it was shown. Nothing was done; look at it again.";
 
@@ -80,7 +81,10 @@ final class PlanApi {
         .toList();
   }
 
-  PlanView plan(PageRequest request, AccessRights rights) {
+  @Override
+  public PlanView plan(LoggedInUser visitor, PageRequest request) {
+    AccessRights rights = visitors.rights(visitor);
+    PageRequests.check(request, rights);
     ClusterCache.View view = latest.plan(PageRequests.request(request));
     if (PageRequests.against(request, view.planned().desired().guest(PageRequests.vmid(request)))) {
       PageRequests.until(request.detail(), time.now());
@@ -88,19 +92,15 @@ final class PlanApi {
     return new PlanViews(request, view, new PlanSheet(request, view, rights), rights).view();
   }
 
-  /**
-   * Applies the changes that a user selected.
-   *
-   * @param rights the user's current permissions
-   * @param rest true to also apply changes that need no approval
-   */
-  RequestResult apply(
+  @Override
+  public RequestResult apply(
       LoggedInUser visitor,
-      AccessRights rights,
       PageRequest request,
       String plan,
       List<QuestionAnswer> answers,
       boolean rest) {
+    AccessRights rights = visitors.rightsNow(visitor);
+    PageRequests.check(request, rights);
     ClusterCache.View view = latest.plan(PageRequests.request(request));
     var sheet = new PlanSheet(request, view, rights);
     // For a request about a single object, only its questions are selected.
@@ -136,13 +136,11 @@ final class PlanApi {
         new TreeSet<>(ResourceKinds.applied()), new TreeSet<>(choice.done().keySet()));
   }
 
-  /** Stores answers for the maintenance window. Nothing is changed before that. */
-  RequestResult approve(
-      LoggedInUser visitor,
-      AccessRights rights,
-      PageRequest request,
-      String plan,
-      List<QuestionAnswer> given) {
+  @Override
+  public RequestResult approve(
+      LoggedInUser visitor, PageRequest request, String plan, List<QuestionAnswer> given) {
+    AccessRights rights = visitors.rightsNow(visitor);
+    PageRequests.check(request, rights);
     // All approved changes are made in the window, including restarts.
     List<QuestionAnswer> answers =
         given.stream()
@@ -175,12 +173,9 @@ final class PlanApi {
     return keep(person, all -> all.approve(approved, approvals, time.now()), "Approved.");
   }
 
-  /**
-   * Declines changes.
-   *
-   * @param questions ids of the questions; empty for all that the user may answer
-   */
-  RequestResult decline(LoggedInUser visitor, AccessRights rights, List<String> questions) {
+  @Override
+  public RequestResult decline(LoggedInUser visitor, List<String> questions) {
+    AccessRights rights = visitors.rightsNow(visitor);
     var sheet = new PlanSheet(PageRequest.ALL, latest.plan(ClusterCache.ALL), rights);
     var person = new Actor.Human(visitor.user());
     List<Question> declined = new ArrayList<>();
@@ -202,8 +197,9 @@ final class PlanApi {
         : keep(person, approvals -> approvals.decline(declined), "Declined.");
   }
 
-  /** Withdraws an approval or a decline, so that the question is asked again. */
-  RequestResult withdraw(LoggedInUser visitor, AccessRights rights, String question) {
+  @Override
+  public RequestResult withdraw(LoggedInUser visitor, String question) {
+    AccessRights rights = visitors.rightsNow(visitor);
     var sheet = new PlanSheet(PageRequest.ALL, latest.plan(ClusterCache.ALL), rights);
     var person = new Actor.Human(visitor.user());
     List<Question> said = new ArrayList<>();

@@ -32,26 +32,32 @@ import pivm.server.service.EntryEditRequest.Kind;
 import pivm.server.service.GuestLine;
 import pivm.server.service.GuestView.Field;
 import pivm.server.service.LoggedInUser;
+import pivm.server.service.NewGuestView;
+import pivm.server.service.ProposalService;
 import pivm.server.service.ProposalsView;
 import pivm.server.service.ProposalsView.Proposed;
 import pivm.server.service.RequestResult;
 import pivm.server.service.SearchResult.Other;
 
 /** Changes of what git declares: proposed here, merged by people. */
-final class ProposalApi {
+final class ProposalApi implements ProposalService {
   private static final Duration FRESH = Duration.ofMinutes(1);
   private static final int LONGEST_TITLE = 100;
   private static final int MOST_PLANS = 200;
   private static final String OPEN = "proposals";
 
+  private final UserLookup visitors;
   private final ClusterCache latest;
+  private final ClusterIndex index;
   private volatile @Nullable Proposals proposals;
 
   /** The effects of merges, by branch: only a forge stores them with a proposal. */
   private final Map<String, String> plans = new ConcurrentHashMap<>();
 
-  ProposalApi(ClusterCache latest) {
+  ProposalApi(UserLookup visitors, ClusterCache latest, ClusterIndex index) {
+    this.visitors = visitors;
     this.latest = latest;
+    this.index = index;
   }
 
   /** Without this, nothing can be proposed. */
@@ -70,7 +76,16 @@ final class ProposalApi {
             && rights.on("/vms/" + vmid).stream().anyMatch(one -> one.startsWith("VM.Config.")));
   }
 
-  EditView edit(GuestOverview fleet, AccessRights rights, int vmid) {
+  @Override
+  public NewGuestView newGuest(LoggedInUser visitor) {
+    AccessRights rights = visitors.rights(visitor);
+    return new NewGuests(latest).form(index.guests(), rights, followed());
+  }
+
+  @Override
+  public EditView edit(LoggedInUser visitor, int vmid) {
+    AccessRights rights = visitors.rights(visitor);
+    GuestOverview fleet = index.guests();
     GuestLine guest = guest(fleet, rights, vmid);
     DesiredGuest entry = fleet.view().planned().desired().guest(vmid);
     if (entry == null) {
@@ -88,8 +103,10 @@ final class ProposalApi {
     return guest;
   }
 
-  DraftView draft(
-      GuestOverview fleet, LoggedInUser visitor, AccessRights rights, EntryEditRequest request) {
+  @Override
+  public DraftView draft(LoggedInUser visitor, EntryEditRequest request) {
+    AccessRights rights = visitors.rights(visitor);
+    GuestOverview fleet = index.guests();
     try {
       Proposals.Draft draft = drafted(fleet, visitor, rights, request);
       PlanningResult planned = draft.planned();
@@ -120,8 +137,10 @@ final class ProposalApi {
         vmid -> !there.containsKey(vmid) || GuestOverview.sees(rights, vmid));
   }
 
-  RequestResult propose(
-      GuestOverview fleet, LoggedInUser visitor, AccessRights rights, EntryEditRequest request) {
+  @Override
+  public RequestResult propose(LoggedInUser visitor, EntryEditRequest request) {
+    AccessRights rights = visitors.rightsNow(visitor);
+    GuestOverview fleet = index.guests();
     try {
       Proposals.Draft draft = drafted(fleet, visitor, rights, request);
       Proposals.Sent sent = service().send(draft);
@@ -286,7 +305,9 @@ final class ProposalApi {
    * A title may contain the name of any guest, so people who may not see all of them get only their
    * own proposals.
    */
-  ProposalsView all(LoggedInUser visitor, AccessRights rights) {
+  @Override
+  public ProposalsView all(LoggedInUser visitor) {
+    AccessRights rights = visitors.rights(visitor);
     Proposals found = proposals;
     if (found == null) {
       return new ProposalsView(false, true, "", List.of());

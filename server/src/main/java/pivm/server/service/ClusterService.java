@@ -5,6 +5,9 @@ import java.util.List;
 /**
  * The operations of the web page on one cluster. Each call needs the user's own Proxmox ticket and
  * has that user's permissions.
+ *
+ * <p>A subject with several operations is an interface of its own, returned by a method without
+ * parameters. Calls to it reach the manager in the same way.
  */
 public interface ClusterService {
 
@@ -45,49 +48,9 @@ public interface ClusterService {
   /** Searches guests, nodes and runs. */
   SearchResult find(LoggedInUser visitor, SearchQuery search);
 
-  /** Returns the plan for a request. */
-  PlanView plan(LoggedInUser visitor, PageRequest request);
+  PlanService plans();
 
-  /**
-   * Approves questions of a displayed plan and applies it.
-   *
-   * @param plan the id of the plan; if the plan has changed, nothing is approved
-   * @param answers changes whose questions have no answer are left out
-   * @param rest true to also apply all changes that need no approval; always done for a request
-   *     about a single object
-   * @return the page of the run, or the reason why none was started
-   */
-  RequestResult apply(
-      LoggedInUser visitor,
-      PageRequest request,
-      String plan,
-      List<QuestionAnswer> answers,
-      boolean rest);
-
-  /** Approves questions in the same way, but for the next maintenance window. */
-  RequestResult approve(
-      LoggedInUser visitor, PageRequest request, String plan, List<QuestionAnswer> answers);
-
-  /**
-   * Declines questions of the full plan. They are only asked again if the plan would do something
-   * else.
-   *
-   * @param questions their ids; empty for all that the user may answer
-   */
-  RequestResult decline(LoggedInUser visitor, List<String> questions);
-
-  /** Withdraws an approval or a decline, so that the question is asked again. */
-  RequestResult withdraw(LoggedInUser visitor, String question);
-
-  /**
-   * Returns a run.
-   *
-   * @param id empty for the current or last run
-   */
-  RunView run(LoggedInUser visitor, String id);
-
-  /** Stops the current run; running steps are finished. */
-  RequestResult stop(LoggedInUser visitor);
+  RunService runs();
 
   /**
    * Stops all AI assistants in an emergency, or lets them continue. Any user may stop them; letting
@@ -110,37 +73,9 @@ public interface ClusterService {
   RequestResult answerAssistant(
       LoggedInUser visitor, String id, String seen, List<String> typed, boolean backup);
 
-  GuestView guest(LoggedInUser visitor, int vmid);
+  GuestService guests();
 
-  /**
-   * Holds a guest, so that PIVM doesn't change it.
-   *
-   * @param until {@code 4h}, {@code 7d}, {@code morning}; empty to hold it until it is released
-   */
-  RequestResult hold(LoggedInUser visitor, int vmid, String until);
-
-  /**
-   * Pauses all commits.
-   *
-   * @param until as for {@link #hold}; {@code release} ends it
-   */
-  RequestResult holdAll(LoggedInUser visitor, String until);
-
-  /** Ends a hold. */
-  RequestResult release(LoggedInUser visitor, int vmid);
-
-  /** Returns the manifest entry of a guest. */
-  EditView edit(LoggedInUser visitor, int vmid);
-
-  NewGuestView newGuest(LoggedInUser visitor);
-
-  /** Previews a proposal. It isn't published yet. */
-  DraftView draft(LoggedInUser visitor, EntryEditRequest request);
-
-  /** Opens the proposal. */
-  RequestResult propose(LoggedInUser visitor, EntryEditRequest request);
-
-  ProposalsView proposals(LoggedInUser visitor);
+  ProposalService proposals();
 
   ImagesView images(LoggedInUser visitor);
 

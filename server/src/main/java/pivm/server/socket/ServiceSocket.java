@@ -19,6 +19,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
@@ -39,14 +40,14 @@ public final class ServiceSocket implements AutoCloseable {
 
   private final ServerSocketChannel channel;
   private final Supplier<? extends Map<String, ?>> services;
-  private final List<Method> methods;
+  private final Class<?> api;
   private final Semaphore room = new Semaphore(MOST_CALLS);
 
   private ServiceSocket(
       ServerSocketChannel channel, Supplier<? extends Map<String, ?>> services, Class<?> api) {
     this.channel = channel;
     this.services = services;
-    this.methods = List.of(api.getMethods());
+    this.api = api;
   }
 
   /**
@@ -144,9 +145,18 @@ public final class ServiceSocket implements AutoCloseable {
     if (service == null) {
       throw new AccessRefused(false, "There is no such cluster any more.");
     }
-    List<Json> given = asked.list("with");
-    for (Method method : methods) {
-      if (method.getName().equals(name) && method.getParameterCount() == given.size()) {
+    return call(service, api, name, asked.list("with"));
+  }
+
+  private Json call(Object service, Class<?> type, String name, List<Json> given) {
+    for (Method method : type.getMethods()) {
+      if (WireFormat.isPart(method)) {
+        String prefix = method.getName() + ".";
+        if (name.startsWith(prefix)) {
+          Object part = Objects.requireNonNull(invoke(service, method, List.of()));
+          return call(part, method.getReturnType(), name.substring(prefix.length()), given);
+        }
+      } else if (method.getName().equals(name) && method.getParameterCount() == given.size()) {
         return WireFormat.CODEC.json(invoke(service, method, given));
       }
     }

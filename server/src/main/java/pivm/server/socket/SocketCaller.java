@@ -26,9 +26,17 @@ public final class SocketCaller implements InvocationHandler {
   private final Path path;
   private final String name;
 
-  private SocketCaller(Path path, String name) {
+  /** Precedes the names of methods: empty for the service itself, {@code plans.} for a part. */
+  private final String part;
+
+  private SocketCaller(Path path, String name, String part) {
     this.path = path;
     this.name = name;
+    this.part = part;
+  }
+
+  private <T> T as(Class<T> api) {
+    return api.cast(Proxy.newProxyInstance(api.getClassLoader(), new Class<?>[] {api}, this));
   }
 
   /** An interface whose calls another process answers. */
@@ -42,15 +50,13 @@ public final class SocketCaller implements InvocationHandler {
    * @param name among {@link #names}
    */
   public static <T> T of(Path path, Class<T> api, String name) {
-    return api.cast(
-        Proxy.newProxyInstance(
-            api.getClassLoader(), new Class<?>[] {api}, new SocketCaller(path, name)));
+    return new SocketCaller(path, name, "").as(api);
   }
 
   /** Returns the names of the available services. */
   public static List<String> names(Path path) {
     Json.Obj asked = Json.object().put("call", WireFormat.NAMES).build();
-    return new SocketCaller(path, "")
+    return new SocketCaller(path, "", "")
         .ask(asked).get("answer").elements().stream()
             .map(one -> String.valueOf(one.asText()))
             .toList();
@@ -62,6 +68,9 @@ public final class SocketCaller implements InvocationHandler {
     if (method.getDeclaringClass() == Object.class) {
       return method.getName().equals("toString") ? "calls over " + path : null;
     }
+    if (WireFormat.isPart(method)) {
+      return new SocketCaller(path, name, part + method.getName() + ".").as(method.getReturnType());
+    }
     List<Json> given = new ArrayList<>();
     if (arguments != null) {
       for (Object one : arguments) {
@@ -71,7 +80,7 @@ public final class SocketCaller implements InvocationHandler {
     Json.Obj answer =
         ask(
             Json.object()
-                .put("call", method.getName())
+                .put("call", part + method.getName())
                 .put("of", name)
                 .put("with", Json.array(given))
                 .build());

@@ -2,6 +2,7 @@ package pivm.server.socket;
 
 import java.io.IOException;
 import java.io.Reader;
+import java.lang.reflect.Method;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import pivm.engine.store.RecordCodec;
@@ -16,6 +17,15 @@ final class WireFormat {
   static final String NAMES = "names of services";
 
   static final RecordCodec CODEC = RecordCodec.COMMON;
+
+  /** True for a method that returns a part of a service, whose calls are sent like its own. */
+  static boolean isPart(Method method) {
+    Class<?> type = method.getReturnType();
+    return method.getParameterCount() == 0
+        && type.isInterface()
+        && !type.isSealed()
+        && type.getPackageName().equals(method.getDeclaringClass().getPackageName());
+  }
 
   static ByteBuffer bytes(Json json) {
     return ByteBuffer.wrap((JsonText.write(json) + "\n").getBytes(StandardCharsets.UTF_8));

@@ -36,12 +36,15 @@ record DeclarationForms(ClusterService service) {
     }
     EntryEditRequest request = form == null ? null : request(form);
     if (path.equals(ADD)) {
-      NewGuestView seen = service.newGuest(visitor);
-      var draft = request == null || !seen.followed() ? null : service.draft(visitor, request);
+      NewGuestView seen = service.proposals().newGuest(visitor);
+      var draft =
+          request == null || !seen.followed() ? null : service.proposals().draft(visitor, request);
       return NewGuestPage.of(seen, sent, request, draft, frame);
     }
-    EditView seen = service.edit(visitor, PageViews.number(path.replaceAll("\\D", ""), 0));
-    var draft = request == null || !seen.followed() ? null : service.draft(visitor, request);
+    EditView seen =
+        service.proposals().edit(visitor, PageViews.number(path.replaceAll("\\D", ""), 0));
+    var draft =
+        request == null || !seen.followed() ? null : service.proposals().draft(visitor, request);
     return EditPage.of(seen, sent, request, draft, frame);
   }
 

@@ -49,21 +49,25 @@ record FormActions(ClusterService service) {
       case "/apply" -> apply(form, visitor);
       case "/decline" ->
           Next.of(
-              service.decline(
-                  visitor,
-                  form.all("question").stream().filter(question -> !question.isEmpty()).toList()),
+              service
+                  .plans()
+                  .decline(
+                      visitor,
+                      form.all("question").stream()
+                          .filter(question -> !question.isEmpty())
+                          .toList()),
               PLAN);
-      case "/withdraw" -> Next.of(service.withdraw(visitor, form.text("question")), PLAN);
+      case "/withdraw" -> Next.of(service.plans().withdraw(visitor, form.text("question")), PLAN);
       case "/assistants" ->
           Next.of(service.stopAssistants(visitor, !form.text("do").equals("resume")), "/");
-      case "/stop" -> Next.of(service.stop(visitor), RUN);
+      case "/stop" -> Next.of(service.runs().stop(visitor), RUN);
       case "/settle" ->
           Next.of(
               service.settleNetwork(visitor, form.text("of"), form.text("do").equals("keep")),
               "/networks");
-      case "/hold" -> Next.of(service.hold(visitor, vmid, form.text("with")), guest);
-      case "/hold-all" -> Next.of(service.holdAll(visitor, form.text("with")), "/");
-      case "/release" -> Next.of(service.release(visitor, vmid), guest);
+      case "/hold" -> Next.of(service.guests().hold(visitor, vmid, form.text("with")), guest);
+      case "/hold-all" -> Next.of(service.guests().holdAll(visitor, form.text("with")), "/");
+      case "/release" -> Next.of(service.guests().release(visitor, vmid), guest);
       default -> {
         if (path.startsWith(PageViews.PLANS)) {
           yield answer(path.substring(PageViews.PLANS.length()), form, visitor);
@@ -82,12 +86,12 @@ record FormActions(ClusterService service) {
             || (!answers.isEmpty()
                 && answers.stream().allMatch(one -> one.when() == Answer.When.WINDOW));
     if (later) {
-      return Next.of(service.approve(visitor, request, plan, answers), PLAN);
+      return Next.of(service.plans().approve(visitor, request, plan, answers), PLAN);
     }
     // A form without questions applies all changes that need no approval.
     String button = form.text("answer");
     boolean rest = button.equals("rest") || (button.isEmpty() && answers.isEmpty());
-    return Next.of(service.apply(visitor, request, plan, answers, rest), RUN);
+    return Next.of(service.plans().apply(visitor, request, plan, answers, rest), RUN);
   }
 
   private Next answer(String plan, FormData form, LoggedInUser visitor) {
@@ -127,12 +131,12 @@ record FormActions(ClusterService service) {
   }
 
   private Next propose(EntryEditRequest request, LoggedInUser visitor) {
-    return Next.of(service.propose(visitor, request), "/proposals");
+    return Next.of(service.proposals().propose(visitor, request), "/proposals");
   }
 
   private PlanView plan(PageRequest request, LoggedInUser visitor) {
     try {
-      return service.plan(visitor, request);
+      return service.plans().plan(visitor, request);
     } catch (ServiceUnavailable away) {
       throw new AccessRefused(false, away.sentence() + " Nothing was done.");
     }
@@ -150,7 +154,7 @@ record FormActions(ClusterService service) {
     }
     PlanView plan = plan(request, visitor);
     return plan.plain()
-        ? Next.of(service.apply(visitor, request, plan.id(), List.of(), true), RUN)
+        ? Next.of(service.plans().apply(visitor, request, plan.id(), List.of(), true), RUN)
         : new Next(PageRequestForm.address(request), "");
   }
 }

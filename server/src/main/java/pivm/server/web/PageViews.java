@@ -66,9 +66,9 @@ record PageViews(ClusterService service) {
                           GuestStateText.find(query.text("state")),
                           number(query.text("page"), 1)))));
       case "/plan" -> plan(visitor, request(query), frame, FormValues.NOTHING);
-      case "/run" -> frame.page(path, "Run", RunPage.of(service.run(visitor, ""), frame));
+      case "/run" -> frame.page(path, "Run", RunPage.of(service.runs().run(visitor, ""), frame));
       case "/proposals" ->
-          frame.page(path, "Proposals", ProposalsPage.of(service.proposals(visitor)));
+          frame.page(path, "Proposals", ProposalsPage.of(service.proposals().all(visitor)));
       case "/images" -> frame.page(path, "Images", ImagesPage.of(service.images(visitor)));
       case NETWORKS -> frame.page(path, "Networks", NetworksPage.of(service.networks(visitor)));
       case "/updates" -> frame.page(path, "Updates", UpdatesPage.of(service.updates(visitor)));
@@ -89,7 +89,7 @@ record PageViews(ClusterService service) {
           yield confirm(path.substring(NETWORKS.length() + 1), visitor, frame);
         }
         if (path.startsWith("/run/")) {
-          RunView run = service.run(visitor, path.substring(5));
+          RunView run = service.runs().run(visitor, path.substring(5));
           yield frame.page("/history", "Run", RunPage.of(run, frame));
         }
         if (path.startsWith(PLANS)) {
@@ -101,7 +101,7 @@ record PageViews(ClusterService service) {
           throw new AccessRefused(false, NO_PAGE);
         }
         yield frame.page(
-            GUESTS, "Guest " + vmid, GuestPage.of(service.guest(visitor, vmid), frame));
+            GUESTS, "Guest " + vmid, GuestPage.of(service.guests().guest(visitor, vmid), frame));
       }
     };
   }
@@ -133,7 +133,7 @@ record PageViews(ClusterService service) {
       LoggedInUser visitor, PageRequest request, PageFrame frame, FormValues filled) {
     Overview seen = request.isAll() ? service.overview(visitor) : null;
     return frame.page(
-        "/plan", "Plan", PlanPage.of(service.plan(visitor, request), seen, frame, filled));
+        "/plan", "Plan", PlanPage.of(service.plans().plan(visitor, request), seen, frame, filled));
   }
 
   /** The question has a page of its own, so the banner that links to it is omitted. */

@@ -1,0 +1,45 @@
+package pivm.server.manager;
+
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+import pivm.server.service.PastMoment;
+
+/** The guests and past runs of a cluster, prepared once for all pages. */
+final class ClusterIndex {
+  private final ClusterCache latest;
+  private final Map<Integer, String> names = new ConcurrentHashMap<>();
+  private volatile @Nullable GuestOverview guests;
+  private volatile RunIndex runs = RunIndex.NONE;
+
+  ClusterIndex(ClusterCache latest) {
+    this.latest = latest;
+  }
+
+  GuestOverview guests() {
+    ClusterCache.View view = latest.view();
+    GuestOverview known = guests;
+    if (known == null || !known.view().dates().equals(view.dates())) {
+      known = GuestOverview.of(view, known);
+      known.all().forEach(guest -> names.put(guest.vmid(), guest.name()));
+      guests = known;
+    }
+    PastMoment past = latest.asOf();
+    return past == null || past.away() == null ? known : known.unseen(past.away());
+  }
+
+  RunIndex runs() {
+    ClusterCache.View view = latest.view();
+    RunIndex known = runs;
+    RunIndex now =
+        latest.keep("runs", ClusterCache.AT_ONCE, () -> RunIndex.of(view.store(), known));
+    runs = now;
+    return now;
+  }
+
+  /** Also finds the names of guests that have been destroyed. */
+  String name(int vmid) {
+    guests();
+    return names.getOrDefault(vmid, "guest " + vmid);
+  }
+}

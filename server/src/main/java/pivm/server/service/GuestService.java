@@ -1,0 +1,24 @@
+package pivm.server.service;
+
+/** Shows a guest, and holds or releases guests. */
+public interface GuestService {
+
+  GuestView guest(LoggedInUser visitor, int vmid);
+
+  /**
+   * Holds a guest, so that PIVM doesn't change it.
+   *
+   * @param until {@code 4h}, {@code 7d}, {@code morning}; empty to hold it until it is released
+   */
+  RequestResult hold(LoggedInUser visitor, int vmid, String until);
+
+  /**
+   * Pauses all commits.
+   *
+   * @param until as for {@link #hold}; {@code release} ends it
+   */
+  RequestResult holdAll(LoggedInUser visitor, String until);
+
+  /** Ends a hold. */
+  RequestResult release(LoggedInUser visitor, int vmid);
+}

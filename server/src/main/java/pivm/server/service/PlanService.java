@@ -1,0 +1,41 @@
+package pivm.server.service;
+
+import java.util.List;
+
+/** Shows the plans of a cluster and takes the answers to them. */
+public interface PlanService {
+
+  /** Returns the plan for a request. */
+  PlanView plan(LoggedInUser visitor, PageRequest request);
+
+  /**
+   * Approves questions of a displayed plan and applies it.
+   *
+   * @param plan the id of the plan; if the plan has changed, nothing is approved
+   * @param answers changes whose questions have no answer are left out
+   * @param rest true to also apply all changes that need no approval; always done for a request
+   *     about a single object
+   * @return the page of the run, or the reason why none was started
+   */
+  RequestResult apply(
+      LoggedInUser visitor,
+      PageRequest request,
+      String plan,
+      List<QuestionAnswer> answers,
+      boolean rest);
+
+  /** Approves questions in the same way, but for the next maintenance window. */
+  RequestResult approve(
+      LoggedInUser visitor, PageRequest request, String plan, List<QuestionAnswer> answers);
+
+  /**
+   * Declines questions of the full plan. They are only asked again if the plan would do something
+   * else.
+   *
+   * @param questions their ids; empty for all that the user may answer
+   */
+  RequestResult decline(LoggedInUser visitor, List<String> questions);
+
+  /** Withdraws an approval or a decline, so that the question is asked again. */
+  RequestResult withdraw(LoggedInUser visitor, String question);
+}

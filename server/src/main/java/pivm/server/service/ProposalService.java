@@ -1,0 +1,18 @@
+package pivm.server.service;
+
+/** Proposes changes to the manifests in git. */
+public interface ProposalService {
+
+  /** Returns the manifest entry of a guest. */
+  EditView edit(LoggedInUser visitor, int vmid);
+
+  NewGuestView newGuest(LoggedInUser visitor);
+
+  /** Previews a proposal. It isn't published yet. */
+  DraftView draft(LoggedInUser visitor, EntryEditRequest request);
+
+  /** Opens the proposal. */
+  RequestResult propose(LoggedInUser visitor, EntryEditRequest request);
+
+  ProposalsView all(LoggedInUser visitor);
+}

@@ -1,0 +1,15 @@
+package pivm.server.service;
+
+/** Shows and stops the runs of a cluster. */
+public interface RunService {
+
+  /**
+   * Returns a run.
+   *
+   * @param id empty for the current or last run
+   */
+  RunView run(LoggedInUser visitor, String id);
+
+  /** Stops the current run; running steps are finished. */
+  RequestResult stop(LoggedInUser visitor);
+}
