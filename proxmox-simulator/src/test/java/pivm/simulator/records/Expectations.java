@@ -29,6 +29,7 @@ final class Expectations {
           Map.entry("GET /cluster/acme/plugins", "the recorded list lacks the one there always is"),
           Map.entry(
               "GET /cluster/metrics/export", "the recorded node had not gathered any figures yet"),
+          Map.entry("GET /nodes/pve-01/rrddata", "the same"),
           Map.entry("GET /nodes/pve-01/storage/local/rrddata", "the same"),
           Map.entry("GET /nodes/pve-01/qemu/110/rrddata", "the same"),
           Map.entry("GET /nodes/pve-01/lxc/202/rrddata", "the same"));
