@@ -70,17 +70,17 @@ case "$* " in
 esac
 call=("$java" "${flags[@]}" -cp "$classes" pivm.cli.Main "$@")
 
-# Where this user's manager runs, it answers what only looks, and saves the start of Java. Timers go
-# without it: their units confine what they run.
+# A running process answers read-only commands, which saves the start of Java: see manager.pl. Timers
+# don't use it, because their units confine what they run.
 case "${1-status} ${2-}" in
   status\ * | plan\ * | drift\ * | nodes\ * | storages\ * | health\ * | history\ * | changes\ * | why\ * | \
-    guest\ list | guest\ show | gitops\ status)
+    backups\ * | guest\ list | guest\ show | gitops\ status)
     state=/var/lib/pivm
     ((EUID == 0)) || state=${XDG_STATE_HOME:-${HOME-}/.local/state}/pivm
     manager=${PIVM_SETUP_STATE_DIR:-$state}/serve/commands
     client=${BASH_SOURCE[0]%/*}/manager.pl
-    if [[ -S $manager && -O $manager && ${PIVM_ACTOR-} != timer* && -r $client &&
-      -x /usr/bin/perl && -e /dev/stdin && -e /dev/stdout && -e /dev/stderr ]]; then
+    if [[ ${PIVM_ACTOR-} != timer* && -r $client && -x /usr/bin/perl &&
+      -e /dev/stdin && -e /dev/stdout && -e /dev/stderr ]]; then
       PERL_BADLANG=0 exec /usr/bin/perl "$client" "$manager" "$dist/lib/pivm.jar" "${call[@]}"
     fi
     ;;

@@ -149,6 +149,7 @@ final class Processes {
             .redirectOutput(output.toFile());
     builder.environment().keySet().removeIf(name -> name.startsWith("PIVM_"));
     builder.environment().put("PIVM_SETUP_STATE_DIR", work.resolve("state").toString());
+    builder.environment().put("PIVM_STANDBY", "off");
     builder.environment().putAll(environment);
     double before = busyOfEnded();
     long began = System.nanoTime();

@@ -107,6 +107,13 @@ public final class Report {
           time(folder, small.environment(), "plan"),
           "12 ×",
           "6 ×");
+      try (var standby = new StandbyPlans(processes, folder, small.environment())) {
+        var seconds = new ArrayList<Double>();
+        for (int i = 0; i < rounds; i++) {
+          seconds.add(standby.plan().seconds());
+        }
+        row("the same as one of several commands in a row", byStart(median(seconds)), "6 ×", "3 ×");
+      }
     }
     ratio("a real node's pace", "--paced");
     tenThousand(ratio("the simulator's own pace"));
@@ -119,14 +126,15 @@ public final class Report {
       var tool = new LoadTool(cluster.endpoint(), cluster.token());
       List<String> paths = paths(folder, cluster);
       tool.read(paths, 4);
-      var warm = new Warm(folder, cluster.environment());
       var raws = new ArrayList<Double>();
-      var plans = new ArrayList<Double>();
-      var warms = new ArrayList<Double>();
-      for (int i = 0; i < rounds; i++) {
-        raws.add(Math.min(tool.read(paths, 4), tool.read(paths, 8)));
-        plans.add(processes.run(folder, cluster.environment(), "plan").seconds());
-        warms.add(warm.plan());
+      var plans = new ArrayList<Processes.Run>();
+      var warms = new ArrayList<Processes.Run>();
+      try (var standby = new StandbyPlans(processes, folder, cluster.environment())) {
+        for (int i = 0; i < rounds; i++) {
+          raws.add(Math.min(tool.read(paths, 4), tool.read(paths, 8)));
+          plans.add(processes.run(folder, cluster.environment(), "plan"));
+          warms.add(standby.plan());
+        }
       }
       boolean bound = how.length > 0;
       row(
@@ -137,26 +145,28 @@ public final class Report {
           bound ? "1.7 ×" : "",
           bound ? "1.2 ×" : "");
       row(
-          "the same in a process that is already running",
+          "the same as one of several commands in a row",
           byReads(warms, raws),
           bound ? "1.2 ×" : "",
           bound ? "1.05 ×" : "");
-      return median(plans);
+      return median(plans.stream().map(Processes.Run::seconds).toList());
     }
   }
 
   /** Formats durations relative to the raw reads in the same round. */
-  private static String byReads(List<Double> plans, List<Double> raws) {
+  private static String byReads(List<Processes.Run> runs, List<Double> raws) {
+    List<Double> plans = runs.stream().map(Processes.Run::seconds).toList();
     var ratios = new ArrayList<Double>();
     for (int i = 0; i < plans.size(); i++) {
       ratios.add(plans.get(i) / raws.get(i));
     }
     return String.format(
         Locale.ROOT,
-        "%.2f × (%s vs. %s)",
+        "%.2f × (%s vs. %s), CPU %s",
         median(ratios),
         milliseconds(median(plans)),
-        milliseconds(median(raws)));
+        milliseconds(median(raws)),
+        milliseconds(median(runs.stream().map(Processes.Run::busy).toList())));
   }
 
   private List<String> paths(Path folder, Processes.Cluster cluster)

@@ -43,6 +43,7 @@ public final class CommandLineInterface {
           "history",
           "changes",
           "why",
+          "backups",
           "guest list",
           "guest show",
           "gitops status");

@@ -124,6 +124,7 @@ class CommandSocketTest {
               "history",
               "changes --since 2026-01-01",
               "why 100 memory",
+              "backups",
               "guest list",
               "guest show 100",
               "guest show nobody",

@@ -125,6 +125,8 @@ record Launched(Path directory, Path kept, Map<String, String> environment) {
             .redirectOutput(out.toFile())
             .redirectError(err.toFile());
     builder.environment().keySet().removeIf(name -> name.startsWith("PIVM_"));
+    // It would outlive the test.
+    builder.environment().put("PIVM_STANDBY", "off");
     builder.environment().putAll(environment);
     return new Begun(builder.start(), out, err);
   }

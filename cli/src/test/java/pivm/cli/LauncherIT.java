@@ -18,6 +18,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import pivm.cli.terminal.TemporaryFolders;
 import pivm.engine.ExitCode;
 import pivm.proxmox.json.Json;
 import pivm.proxmox.json.JsonText;
@@ -137,6 +138,55 @@ class LauncherIT {
       simulator.destroy();
     }
     assertThat(simulator.waitFor(5, TimeUnit.MINUTES)).isTrue();
+  }
+
+  @Test
+  void theSecondCommandInARowStartsOneStandbyThatAnswersTheNext() throws Exception {
+    Path runtime = Files.createDirectory(folder.resolve("run"));
+    try (Simulation simulation = Simulation.start(Simulation.Options.standard())) {
+      Launched alone = Launched.in(folder).over(simulation);
+      Launched pivm = alone.with("PIVM_STANDBY", "").with("XDG_RUNTIME_DIR", runtime.toString());
+      Launched.Ended first = pivm.run(Launched.launcher(), "storages").ends(ExitCode.DONE);
+      assertThat(standbys(runtime)).isEmpty();
+      // On a busy machine, two commands may be too far apart to count as in a row.
+      for (int i = 0; i < 20 && standbys(runtime).isEmpty(); i++) {
+        // The pipe only ends if the standby doesn't hold it.
+        assertThat(pivm.run("sh", "-c", "\"$0\" storages 7>&1 | cat", Launched.launcher()))
+            .isEqualTo(first);
+      }
+      assertThat(standbys(runtime)).hasSize(1);
+      ProcessHandle standby = standbys(runtime).getFirst();
+      try {
+        assertThat(Files.readString(Path.of("/proc/" + standby.pid() + "/environ")))
+            .doesNotContain("PIVM_TOKEN");
+        // Java can't start with this option.
+        Launched warm = pivm.with("JAVA_TOOL_OPTIONS", "-Xnonsense");
+        Launched.Ended third = warm.run(Launched.launcher(), "storages");
+        for (int i = 0; i < 20 && third.code() != 0; i++) {
+          third = warm.run(Launched.launcher(), "storages");
+        }
+        assertThat(third).isEqualTo(first);
+        assertThat(warm.with("PIVM_TOKEN", "a@pve!b=c").run(Launched.launcher(), "storages").said())
+            .as("each command has its own token")
+            .contains("a@pve!b");
+        for (Launched other : List.of(warm.with("PIVM_STANDBY", "Off"), warm.with("HOME", "/"))) {
+          assertThat(other.run(Launched.launcher(), "storages").said()).contains("-Xnonsense");
+        }
+        assertThat(warm.run(Launched.launcher(), "apply").said()).contains("-Xnonsense");
+        assertThat(standbys(runtime)).containsExactly(standby);
+
+        TemporaryFolders.delete(runtime);
+        standby.onExit().get(5, TimeUnit.MINUTES);
+      } finally {
+        standby.destroy();
+      }
+    }
+  }
+
+  private static List<ProcessHandle> standbys(Path runtime) {
+    return ProcessHandle.allProcesses()
+        .filter(one -> one.info().commandLine().orElse("").contains("Standby " + runtime))
+        .toList();
   }
 
   @Test

@@ -15,7 +15,9 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Predicate;
 import jdk.net.ExtendedSocketOptions;
 import org.jspecify.annotations.Nullable;
 import pivm.cli.CommandLineInterface;
@@ -26,7 +28,7 @@ import pivm.engine.store.OwnerOnly;
 import pivm.engine.workspace.StateFolder;
 
 /**
- * Runs read-only commands in the running manager, for launchers of the same user. This avoids the
+ * Runs read-only commands in a running process, for launchers of the same user. This avoids the
  * start-up time of Java. The launcher runs refused commands in a new process.
  */
 public final class CommandSocket implements AutoCloseable {
@@ -36,15 +38,17 @@ public final class CommandSocket implements AutoCloseable {
   private final ServerSocketChannel channel;
   private final Path path;
   private final Object inode;
-  private final Path state;
+  private final Predicate<CommandCall> suitable;
+  private final AtomicLong commands = new AtomicLong();
   private final ProcessContext here = ProcessContext.ofProcess();
   private final Semaphore room = new Semaphore(MOST_COMMANDS);
 
-  private CommandSocket(ServerSocketChannel channel, Path path, Path state) throws IOException {
+  private CommandSocket(ServerSocketChannel channel, Path path, Predicate<CommandCall> suitable)
+      throws IOException {
     this.channel = channel;
     this.path = path;
     this.inode = inode(path);
-    this.state = state;
+    this.suitable = suitable;
   }
 
   /**
@@ -52,7 +56,18 @@ public final class CommandSocket implements AutoCloseable {
    */
   public static @Nullable CommandSocket open(CommandCall call) {
     Path state = StateFolder.of(call.workspace());
-    Path path = state.resolve("serve").resolve("commands");
+    // The state folder must be the same, because a service can't write to any other.
+    return open(
+        state.resolve("serve").resolve("commands"),
+        command -> StateFolder.of(command.workspace()).equals(state));
+  }
+
+  /**
+   * Variant for any socket.
+   *
+   * @param suitable tests whether this process can run a read-only command
+   */
+  static @Nullable CommandSocket open(Path path, Predicate<CommandCall> suitable) {
     try {
       OwnerOnly.makeFolder(path.resolveSibling(""));
       Files.setPosixFilePermissions(
@@ -62,7 +77,7 @@ public final class CommandSocket implements AutoCloseable {
       try {
         channel.bind(UnixDomainSocketAddress.of(path));
         Files.setPosixFilePermissions(path, PosixFilePermissions.fromString("rw-------"));
-        var socket = new CommandSocket(channel, path, state);
+        var socket = new CommandSocket(channel, path, suitable);
         Thread.ofPlatform().daemon().name("commands").start(socket::accept);
         Runtime.getRuntime().addShutdownHook(Thread.ofPlatform().unstarted(socket::close));
         return socket;
@@ -103,6 +118,7 @@ public final class CommandSocket implements AutoCloseable {
       try {
         run(command, caller);
       } finally {
+        commands.incrementAndGet();
         room.release();
       }
     } catch (IOException gone) {
@@ -115,13 +131,12 @@ public final class CommandSocket implements AutoCloseable {
     return user.equals(System.getProperty("user.name"));
   }
 
-  /** The state folder must be the same, because a service can't write to any other. */
   private boolean onlyLooks(HandedCommand command) {
     var nowhere = OutputStream.nullOutputStream();
     try {
       CommandCall call =
           new CommandLineInterface(command.shell(nowhere, nowhere)).look(command.arguments());
-      return call != null && StateFolder.of(call.workspace()).equals(state);
+      return call != null && suitable.test(call);
     } catch (PivmException wrong) {
       return false;
     }
@@ -184,6 +199,24 @@ public final class CommandSocket implements AutoCloseable {
     @Override
     public void write(byte[] bytes, int from, int length) throws IOException {
       send(to, kind, bytes, from, length);
+    }
+  }
+
+  /** Returns the number of commands that have ended. */
+  long commands() {
+    return commands.get();
+  }
+
+  boolean isBusy() {
+    return room.availablePermits() < MOST_COMMANDS;
+  }
+
+  /** Returns false if the socket was deleted or replaced, or if PIVM was upgraded or removed. */
+  boolean isCurrent() {
+    try {
+      return inode(path).equals(inode) && ProcessContext.ofProcess().equals(here);
+    } catch (IOException gone) {
+      return false;
     }
   }
 

@@ -1,0 +1,46 @@
+package pivm.cli.serve;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import pivm.proxmox.TimeSource;
+
+/**
+ * The background process that answers a user's read-only commands when no manager runs. The
+ * launcher starts it ({@code manager.pl}). It keeps no data about clusters between commands.
+ */
+public final class Standby {
+  /** The process ends after this time without a command. */
+  private static final Duration IDLE = Duration.ofMinutes(5);
+
+  private static final Duration TICK = Duration.ofSeconds(2);
+
+  /**
+   * @param args the path of the socket
+   */
+  public static void main(String[] args) throws InterruptedException {
+    try (var socket = CommandSocket.open(Path.of(args[0]), _ -> true)) {
+      if (socket != null) {
+        serve(socket, TimeSource.system());
+      }
+    }
+    System.exit(0);
+  }
+
+  /** Returns when the socket is idle or outdated, but never during a command. */
+  static void serve(CommandSocket socket, TimeSource time) throws InterruptedException {
+    Duration idle = Duration.ZERO;
+    long commands = 0;
+    while (socket.isBusy() || (idle.compareTo(IDLE) < 0 && socket.isCurrent())) {
+      time.sleep(TICK);
+      idle = idle.plus(TICK);
+      if (!socket.isBusy() && socket.commands() != commands) {
+        commands = socket.commands();
+        idle = Duration.ZERO;
+        // Returns the memory of a large plan to the system.
+        System.gc();
+      }
+    }
+  }
+
+  private Standby() {}
+}
