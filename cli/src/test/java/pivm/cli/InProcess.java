@@ -90,6 +90,17 @@ record InProcess(Path directory, Map<String, String> environment, Terminal termi
     return run(typed, new ByteArrayOutputStream(), args);
   }
 
+  /** Runs the command, and again with the confirmations that it asks for. */
+  Result confirmed(String... args) {
+    Result asked = run(args);
+    var words = new ArrayList<>(List.of(args));
+    Pattern.compile("--confirm (\\w+)")
+        .matcher(asked.err())
+        .results()
+        .forEach(found -> words.addAll(List.of("--confirm", found.group(1))));
+    return words.size() == args.length ? asked : run(words.toArray(String[]::new));
+  }
+
   /** Runs the command with a user who reads standard error and types the answers. */
   Result run(Typist person, String... args) {
     return run(person, person.screen(), args);

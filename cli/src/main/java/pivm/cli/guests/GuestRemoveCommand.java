@@ -49,6 +49,8 @@ public final class GuestRemoveCommand implements Command {
         takeOut(call, vmid);
         return ExitCode.DONE;
       }
+      // Nothing is destroyed if the entry can't be removed afterwards.
+      new ManifestTexts(call.workspace()).apply(List.of(new ManifestChange.RemoveGuests(vmid)));
       ExitCode exit =
           new ApplyFlow(call, manager, new Request.Act(vmid, new GuestActionPlanner.Destroy()))
               .apply();

@@ -12,6 +12,7 @@ import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.HostUpdates;
 import pivm.engine.model.manifest.read.ImageReader;
 import pivm.engine.model.manifest.read.ManifestReader;
+import pivm.engine.model.manifest.read.NeedsCheck;
 import pivm.engine.model.manifest.read.NetworkReader;
 import pivm.engine.model.manifest.read.ScriptDigests;
 import pivm.engine.model.manifest.read.UpdateReader;
@@ -43,7 +44,8 @@ public final class ResourceKinds {
               "compute/guest/proxmox_dsc_state.json", true, SettingKeys.MANIFEST, null),
           new ManifestFormat<>(
               (files, context) ->
-                  ScriptDigests.add(ManifestReader.read(files, context.keys()), context.files()),
+                  ScriptDigests.add(
+                      NeedsCheck.add(ManifestReader.read(files, context.keys())), context.files()),
               () -> new DesiredState(List.of()),
               SchemaFields.ENTRY,
               "guest",

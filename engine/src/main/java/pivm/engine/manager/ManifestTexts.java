@@ -5,6 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -34,6 +35,7 @@ import pivm.engine.model.manifest.edit.ManifestEditor;
 import pivm.engine.model.manifest.edit.NetworkEditor;
 import pivm.engine.model.manifest.edit.UpdateEditor;
 import pivm.engine.model.manifest.read.ManifestReader;
+import pivm.engine.model.manifest.read.NeedsCheck;
 import pivm.engine.model.manifest.read.ReadManifest;
 import pivm.engine.model.manifest.schema.KnownKeys;
 import pivm.engine.model.settings.SettingKeys;
@@ -103,7 +105,31 @@ public final class ManifestTexts {
     for (ManifestChange change : changes) {
       apply(change);
     }
+    requireNeeded();
     return this;
+  }
+
+  /** Refuses changes that add a circle of {@code needs}, or leave it with an unknown name. */
+  private void requireNeeded() throws IOException {
+    boolean any = !Collections.disjoint(texts.files(), files());
+    List<Finding> errors = any ? errors(NeedsCheck.findings(desired())) : List.of();
+    if (errors.isEmpty()) {
+      return;
+    }
+    List<String> before =
+        NeedsCheck.findings(guests.read(keys).value()).stream().map(Finding::message).toList();
+    for (Finding error : errors) {
+      if (!before.contains(error.message())) {
+        throw refused(
+            ExitCode.BAD_MANIFEST,
+            "After this change, "
+                + error.subject()
+                + " would be wrong: "
+                + error.message()
+                + (error.message().endsWith("?") ? "" : "."),
+            "");
+      }
+    }
   }
 
   /**

@@ -22,6 +22,7 @@ import pivm.engine.model.inventory.Storage;
 import pivm.engine.model.inventory.VolumeUses;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DesiredState;
+import pivm.engine.model.manifest.NeededGuests;
 import pivm.engine.model.manifest.Origin;
 import pivm.engine.model.manifest.Place;
 import pivm.engine.model.manifest.Setting;
@@ -317,7 +318,8 @@ public final class World {
             accepted,
             backedUp,
             null,
-            null));
+            null,
+            NeededGuests.NONE));
     return this;
   }
 

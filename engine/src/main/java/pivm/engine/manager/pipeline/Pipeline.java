@@ -22,7 +22,9 @@ import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.UnreadPart;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DesiredState;
+import pivm.engine.model.manifest.StartOrder;
 import pivm.engine.model.plan.KindPlanner;
+import pivm.engine.model.plan.NeedsOrdering;
 import pivm.engine.model.plan.Plan;
 import pivm.engine.model.plan.PlanOptions;
 import pivm.engine.model.plan.Planner;
@@ -279,7 +281,7 @@ public final class Pipeline {
       Consents words)
       throws InterruptedException {
     Inventory detailed = detailed(observed.inventory(), needs);
-    Plan made = plan.apply(detailed);
+    Plan made = NeedsOrdering.of(plan.apply(detailed), StartOrder.of(desired));
     Inventory inventory =
         Rails.needUses(made.steps()) ? around.observer().withUses(detailed) : detailed;
     if (Rails.needAddresses(made, inventory)) {

@@ -40,6 +40,7 @@ import pivm.proxmox.GuestType;
  * @param backedUp the changes that need a backup first if no snapshot is possible
  * @param setup packages and script for the first start, never compared; null for none
  * @param health the health check, never compared; null if not declared
+ * @param needs the guests that start before this one, and shut down after it
  */
 public record DesiredGuest(
     Place place,
@@ -64,7 +65,8 @@ public record DesiredGuest(
     boolean unsnapshottableAccepted,
     BackedUp backedUp,
     @Nullable GuestSetup setup,
-    @Nullable GuestHealth health) {
+    @Nullable GuestHealth health,
+    NeededGuests needs) {
   private static final Place NOWHERE = new Place("", 0, 0);
 
   /** The declared power state, or existence, of a guest. */
@@ -162,7 +164,8 @@ public record DesiredGuest(
         unsnapshottableAccepted,
         backedUp,
         setup,
-        health);
+        health,
+        needs);
   }
 
   /**
@@ -214,7 +217,8 @@ public record DesiredGuest(
         unsnapshottableAccepted,
         backedUp,
         setup,
-        health);
+        health,
+        needs);
   }
 
   /** Returns a copy with another setup. */
@@ -242,7 +246,8 @@ public record DesiredGuest(
         unsnapshottableAccepted,
         backedUp,
         other,
-        health);
+        health,
+        needs);
   }
 
   /** The name in messages: {@code lxc 210 proxy-01}. */

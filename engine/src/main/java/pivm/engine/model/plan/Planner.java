@@ -141,6 +141,20 @@ public final class Planner {
         plans.stream().map(Plan::id).toList());
   }
 
+  /** Returns a plan whose steps have other dependencies, with a new id. */
+  static Plan reordered(Plan plan, List<Step> steps) {
+    List<Step> ordered = ordered(steps);
+    return new Plan(
+        id(List.of(plan.id()), ordered, plan.basis()),
+        plan.changes(),
+        ordered,
+        plan.obstacles(),
+        plan.foreign(),
+        plan.unknown(),
+        plan.coverage(),
+        plan.basis());
+  }
+
   /** Returns the guests whose configuration is needed for planning. */
   public SortedSet<Integer> managed(DesiredState desired) {
     var managed = new TreeSet<Integer>();

@@ -79,7 +79,8 @@ public final class RandomEntry {
         false,
         DesiredGuest.BackedUp.ALL,
         null,
-        null);
+        null,
+        NeededGuests.NONE);
   }
 
   private boolean shortDisk() {

@@ -11,6 +11,7 @@ import pivm.engine.model.manifest.DiskSetting;
 import pivm.engine.model.manifest.GuestHealth;
 import pivm.engine.model.manifest.GuestSetup;
 import pivm.engine.model.manifest.HighAvailability;
+import pivm.engine.model.manifest.NeededGuests;
 import pivm.engine.model.manifest.Origin;
 import pivm.engine.model.manifest.SecretReference;
 import pivm.engine.model.manifest.Setting;
@@ -114,7 +115,16 @@ final class EntryReader {
         "unavailable-accepted".equals(snapshot),
         "disks-only".equals(snapshot) ? DesiredGuest.BackedUp.DISKS : DesiredGuest.BackedUp.ALL,
         setup,
-        health);
+        health,
+        needs());
+  }
+
+  private NeededGuests needs() {
+    JsonTree.Member member = fields.get("needs");
+    List<String> needed = isNull("needs") ? List.of() : reader.names(member);
+    return member == null || needed.isEmpty()
+        ? NeededGuests.NONE
+        : new NeededGuests(needed, !layers.isOwn(member.value()));
   }
 
   private DesiredGuest.NodePolicy nodePolicy() {

@@ -8,6 +8,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.manifest.schema.FieldShape;
 import pivm.engine.model.manifest.schema.NearestName;
+import pivm.engine.model.manifest.schema.SchemaField;
 import pivm.engine.model.manifest.schema.SchemaFields;
 import pivm.engine.text.JsonTree;
 
@@ -110,6 +111,11 @@ public final class FieldReader {
     return null;
   }
 
+  private boolean takesVmids(JsonTree.Member member) {
+    SchemaField field = fields.find(member.name());
+    return field != null && field.shape() instanceof FieldShape.Names(boolean vmids) && vmids;
+  }
+
   public List<String> names(JsonTree.@Nullable Member member) {
     List<String> names = new ArrayList<>();
     if (member == null) {
@@ -120,6 +126,8 @@ public final class FieldReader {
     for (JsonTree value : values) {
       if (value instanceof JsonTree.Text text && !text.value().isBlank()) {
         names.add(text.value());
+      } else if (value.wholeNumber() != null && takesVmids(member)) {
+        names.add(String.valueOf(value.wholeNumber()));
       } else {
         findings.error(
             value.start(), prefix + member.name() + " has " + value.what() + "; write names");

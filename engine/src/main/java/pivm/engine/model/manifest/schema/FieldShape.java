@@ -27,8 +27,16 @@ public sealed interface FieldShape {
    */
   record Pattern(String regex, String form) implements FieldShape {}
 
-  /** A list of names. */
-  record Names() implements FieldShape {}
+  /**
+   * A list of names.
+   *
+   * @param vmids true if it may also contain VMIDs, as numbers
+   */
+  record Names(boolean vmids) implements FieldShape {
+    public Names() {
+      this(false);
+    }
+  }
 
   /** The source that a guest is created from. */
   record Template() implements FieldShape {}

@@ -207,6 +207,7 @@ public final class GuestSchema {
                   .put("type", "string")
                   .put("pattern", "^(?:" + regex + ")$" + (layered ? "|" + FILLED : ""))
                   .build();
+          case FieldShape.Names(boolean vmids) when vmids -> guests();
           case FieldShape.Names _, FieldShape.SshKeys _ -> texts();
           case FieldShape.Template _ -> template();
           case FieldShape.Key(String key) -> keyed(field, key);
@@ -235,6 +236,15 @@ public final class GuestSchema {
         Json.object().put("anyOf", Json.array(List.of(reference("exception"), nothing))).build();
     return object(
         Json.object().build(), comments().put("^[1-9][0-9]{2,8}$", one).build(), List.of());
+  }
+
+  private static Json.Obj guests() {
+    Json.Obj one =
+        Json.object()
+            .put("type", Json.array(List.of(Json.of("string"), Json.of("integer"))))
+            .build();
+    Json.Obj list = Json.object().put("type", "array").put("items", one).build();
+    return Json.object().put("anyOf", Json.array(List.of(one, list))).build();
   }
 
   private static Json.Obj texts() {

@@ -188,7 +188,12 @@ public final class SchemaFields {
             "health",
             new FieldShape.Group(HEALTH),
             BOTH,
-            "Health checks; a change that makes one fail is reverted");
+            "Health checks; a change that makes one fail is reverted")
+        .add(
+            "needs",
+            new FieldShape.Names(true),
+            BOTH,
+            "Guests that start before this one and shut down after it: names, VMIDs or ranges");
   }
 
   private static void placement(SchemaFields fields) {

@@ -1,0 +1,90 @@
+package pivm.engine.model.manifest.read;
+
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.SortedSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import pivm.engine.model.manifest.DesiredGuest;
+import pivm.engine.model.manifest.DesiredState;
+import pivm.engine.model.manifest.Finding;
+import pivm.engine.model.manifest.StartOrder;
+import pivm.engine.model.manifest.schema.NearestName;
+
+/** Checks the {@code needs} of all entries together, since they may be in different files. */
+public final class NeedsCheck {
+  /** Adds the findings to a manifest that has no other errors; those can hide a needed entry. */
+  public static ReadManifest<DesiredState> add(ReadManifest<DesiredState> read) {
+    if (read.hasErrors()) {
+      return read;
+    }
+    var findings = new ArrayList<>(read.findings());
+    findings.addAll(findings(read.value()));
+    return new ReadManifest<>(read.value(), findings, read.doubts());
+  }
+
+  /** Finds names of no declared guest, circles, and needed guests that are to be destroyed. */
+  public static List<Finding> findings(DesiredState desired) {
+    StartOrder order = StartOrder.of(desired);
+    var findings = new ArrayList<Finding>();
+    var reported = new HashSet<String>();
+    for (DesiredGuest guest : desired.guests()) {
+      for (String name : guest.needs().names()) {
+        if (guest.power() != DesiredGuest.Power.ABSENT && reported.add(guest.place() + name)) {
+          named(guest, name, order.named(name), desired, findings);
+        }
+      }
+    }
+    for (List<Integer> circle : order.circles()) {
+      List<DesiredGuest> guests = circle.stream().map(vmid -> entry(desired, vmid)).toList();
+      String names =
+          Stream.concat(guests.stream(), Stream.of(guests.getFirst()))
+              .map(guest -> guest.hostname() == null ? guest.subject() : guest.hostname())
+              .collect(Collectors.joining(" → "));
+      findings.add(
+          finding(
+              Finding.Severity.ERROR,
+              guests.getFirst(),
+              "needs goes in a circle: " + names + "; remove one of these"));
+    }
+    return findings;
+  }
+
+  private static void named(
+      DesiredGuest guest,
+      String name,
+      SortedSet<Integer> vmids,
+      DesiredState desired,
+      List<Finding> findings) {
+    if (vmids.isEmpty()) {
+      List<String> names =
+          desired.guests().stream().map(DesiredGuest::hostname).filter(Objects::nonNull).toList();
+      String hint = NearestName.hint(name, names);
+      findings.add(
+          finding(
+              Finding.Severity.ERROR,
+              guest,
+              "needs names "
+                  + name
+                  + ", which no entry declares"
+                  + (hint.isEmpty() ? "; declare it (pivm import), or remove it here" : hint)));
+    } else if (vmids.stream()
+        .allMatch(vmid -> entry(desired, vmid).power() == DesiredGuest.Power.ABSENT)) {
+      findings.add(
+          finding(
+              Finding.Severity.WARNING, guest, "needs names " + name + ", whose state is absent"));
+    }
+  }
+
+  private static DesiredGuest entry(DesiredState desired, int vmid) {
+    return Objects.requireNonNull(desired.guest(vmid));
+  }
+
+  private static Finding finding(Finding.Severity severity, DesiredGuest guest, String message) {
+    return new Finding(severity, guest.place(), guest.subject(), message);
+  }
+
+  private NeedsCheck() {}
+}
