@@ -83,7 +83,8 @@ class NeedsTest {
         .containsExactly("shutdown 104", "start 104", "shutdown 100", "start 100");
     assertThat(switched("guest", "shutdown", "100", "104", "--yes"))
         .containsExactly("shutdown 100", "shutdown 104");
-    assertThat(switched("guest", "start", "100", "104")).containsExactly("start 104", "start 100");
+    assertThat(switched("guest", "start", "100", "104", "--yes"))
+        .containsExactly("start 104", "start 100");
   }
 
   @Test
