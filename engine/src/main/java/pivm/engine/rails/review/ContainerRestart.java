@@ -27,7 +27,7 @@ final class ContainerRestart {
     Map<String, String> starts = new HashMap<>();
     for (Step step : steps) {
       if (step.operation() instanceof Operation.Reboot reboot && isSafe(reboot, request)) {
-        apart.addAll(RestartSteps.of(step, reboot));
+        apart.addAll(RestartSteps.of(after(step, starts), reboot));
         starts.put(step.id(), RestartSteps.start(reboot.vmid()));
       } else {
         apart.add(after(step, starts));
