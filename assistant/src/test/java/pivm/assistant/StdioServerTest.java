@@ -102,7 +102,7 @@ class StdioServerTest {
   void whereAPageIsServedAPlanLeadsThere() throws Exception {
     try (var place = new Place(folder, false)) {
       String start = tool(1, "plan_task", "{'task': 'start', 'targets': ['102']}", "");
-      assertThat(talk(place, start).toString()).contains("in a shell of their own: pivm approve");
+      assertThat(talk(place, start).toString()).contains("in their own shell: pivm approve");
       PageAddress.keep(place.site(), "https://pve-1:8007");
       assertThat(talk(place, start).toString()).contains("at https://pve-1:8007/plans/");
     }
