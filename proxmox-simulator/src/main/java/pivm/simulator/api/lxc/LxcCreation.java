@@ -15,7 +15,7 @@ import pivm.simulator.api.guest.Destruction;
 import pivm.simulator.api.guest.HaApi;
 import pivm.simulator.api.guest.LxcVolumes;
 import pivm.simulator.api.guest.Power;
-import pivm.simulator.api.qemu.QemuConfig;
+import pivm.simulator.api.qemu.Credentials;
 import pivm.simulator.config.ConfigText;
 import pivm.simulator.config.Drive;
 import pivm.simulator.config.GuestConfig;
@@ -93,7 +93,7 @@ final class LxcCreation {
     call.take("password");
     var sshKeys = call.take("ssh-public-keys");
     if (sshKeys != null) {
-      QemuConfig.checkPublicKeys(sshKeys);
+      Credentials.checkPublicKeys(sshKeys);
     }
     checkRights();
     split();

@@ -59,7 +59,7 @@ public final class QemuConfig {
     var revert = call.take("revert");
     force = call.takeFlag("force");
     keys = new TreeMap<>(call.rest());
-    checkSshKeys(keys.get("sshkeys"));
+    Credentials.checkSshKeys(keys.get("sshkeys"));
     deletes = new ArrayList<>(Call.list(delete));
     reverts = new ArrayList<>(Call.list(revert));
     if (deletes.isEmpty() && reverts.isEmpty() && keys.isEmpty()) {
@@ -102,28 +102,6 @@ public final class QemuConfig {
           change.apply(() -> call.cluster().guest(Kind.QEMU, node, vmid), task);
           task.after(Pace.QUICK, t -> {});
         });
-  }
-
-  /** Rejects invalid SSH keys; accepts null and empty text. */
-  static void checkSshKeys(@Nullable String urlEncoded) {
-    if (urlEncoded == null) {
-      return;
-    }
-    String text =
-        java.net.URLDecoder.decode(
-            urlEncoded.replace("+", "%2B"), java.nio.charset.StandardCharsets.UTF_8);
-    checkPublicKeys(text);
-  }
-
-  public static void checkPublicKeys(String text) {
-    for (String line : text.split("\n")) {
-      if (!line.isBlank()
-          && !line.startsWith("#")
-          && !line.matches(
-              "(.* )?(ssh-(rsa|dss|ed25519)|ecdsa-\\S+|sk-\\S+) [A-Za-z0-9+/=]{16,}( .*)?")) {
-        throw ApiError.die("SSH public key validation error");
-      }
-    }
   }
 
   private boolean isKnown(String key) {
@@ -205,17 +183,6 @@ public final class QemuConfig {
     var tags = new TreeSet<String>();
     Call.list(text).forEach(tag -> tags.add(tag.toLowerCase(Locale.ROOT)));
     return String.join(";", tags);
-  }
-
-  private static String hash(Cluster cluster, String password) {
-    if (password.matches("\\$(?:[156]|2[ay])(\\$.+){2}")) {
-      return password;
-    }
-    String salt = cluster.random().secret().replaceAll("[+=]", ".").substring(0, 8);
-    String digest =
-        pivm.simulator.config.Digests.sha1(salt + password)
-            + pivm.simulator.config.Digests.sha1(password);
-    return "$5$" + salt + "$" + digest.substring(0, 43);
   }
 
   /** Loads the VM and checks that its state allows changes. */
@@ -385,7 +352,7 @@ public final class QemuConfig {
       }
     } else if (key.equals("cipassword")) {
       config.keep(key);
-      config.put(key, hash(cluster, value));
+      config.put(key, Credentials.hash(cluster, value));
     } else {
       rights.checkDevice(key, value);
       config.putPending(key, normal(config, key, value));

@@ -60,7 +60,7 @@ final class QemuCreation {
   private String run() {
     var cluster = call.cluster();
     var keys = new TreeMap<>(call.rest());
-    QemuConfig.checkSshKeys(keys.get("sshkeys"));
+    Credentials.checkSshKeys(keys.get("sshkeys"));
     cluster.checkQuorum();
     if (pool != null && !cluster.pools().containsKey(pool)) {
       throw ApiError.denied("pool '" + pool + "' does not exist");

@@ -7,7 +7,6 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.guest.compare.GuestDiff;
 import pivm.engine.kinds.guest.compare.KeyDifference;
-import pivm.engine.kinds.guest.compare.OmittedParts;
 import pivm.engine.kinds.guest.compare.StepChain;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
@@ -287,7 +286,7 @@ public final class GuestChangePlanner {
 
   private GuestPlan result(List<KeyDifference> differences) {
     UnreadPart unseen = unseenPower();
-    suggestSolutions();
+    notes.addAll(ReportedDifferenceAdvice.of(desired, fields));
     new UnrelatedPendingChanges(desired, observed, config).tell(chain.steps(), fields, notes);
     if (fields.isEmpty() && obstacles.isEmpty() && unseen == null) {
       return GuestPlan.NOTHING;
@@ -345,7 +344,7 @@ public final class GuestChangePlanner {
 
   private ChangeAction action(List<KeyDifference> differences) {
     if (chain.isEmpty()) {
-      return fields.stream().allMatch(GuestChangePlanner::isReported)
+      return fields.stream().allMatch(ReportedDifferenceAdvice::isReported)
           ? ChangeAction.REPORT
           : ChangeAction.PENDING;
     }
@@ -373,40 +372,5 @@ public final class GuestChangePlanner {
       return desired.power() == Power.RUNNING ? ChangeAction.START : ChangeAction.STOP;
     }
     return ChangeAction.RESTART;
-  }
-
-  /** Suggests how to deal with differences that are only reported. */
-  private void suggestSolutions() {
-    List<FieldChange> reported =
-        fields.stream().filter(field -> isReported(field) && !field.isLeft()).toList();
-    if (fields.stream().anyMatch(field -> field.isLeft() && field.path().equals("node"))) {
-      notes.add(
-          "its entry has node "
-              + desired.node()
-              + ", which only applies when it is created; to move it: pivm guest migrate "
-              + desired.vmid()
-              + " "
-              + desired.node());
-    }
-    if (reported.stream().anyMatch(this::isPartOfDeclared)) {
-      notes.add(
-          "it has parts that its entry leaves out: declare them, or remove them with pivm guest"
-              + " approve "
-              + desired.vmid());
-    }
-    if (!reported.stream().allMatch(this::isPartOfDeclared)) {
-      notes.add(
-          "it has settings that its entry does not name: declare them, remove them (null in its"
-              + " entry), or set \"others\": \"ignore\"");
-    }
-  }
-
-  private static boolean isReported(FieldChange field) {
-    return field.effect() == ChangeEffect.REPORTED;
-  }
-
-  private boolean isPartOfDeclared(FieldChange field) {
-    String key = field.path().split("\\.", 2)[0];
-    return desired.settings().containsKey(key) && !OmittedParts.isShort(desired, key);
   }
 }

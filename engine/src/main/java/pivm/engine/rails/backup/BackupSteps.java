@@ -1,0 +1,205 @@
+package pivm.engine.rails.backup;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.inventory.TextDigest;
+import pivm.engine.model.manifest.DesiredGuest;
+import pivm.engine.model.plan.Operation;
+import pivm.engine.model.plan.PlanBasis;
+import pivm.engine.model.plan.Step;
+import pivm.engine.model.plan.Work;
+import pivm.engine.model.plan.WorkDescription.Trait;
+import pivm.engine.rails.Actor;
+import pivm.engine.rails.GuestDisk;
+import pivm.engine.rails.Hold;
+import pivm.engine.rails.ReviewRequest;
+import pivm.engine.rails.SpelledNumbers;
+import pivm.engine.rails.StandingConsent;
+
+/** Adds a backup before changes that a snapshot can't protect, or blocks them. */
+final class BackupSteps {
+  private final ObservedGuest guest;
+  private final int vmid;
+  private final List<Step> changes;
+  private final ReviewRequest request;
+  private final GuestSafeguards made;
+
+  BackupSteps(
+      ObservedGuest guest, List<Step> changes, ReviewRequest request, GuestSafeguards made) {
+    this.guest = guest;
+    this.vmid = guest.vmid();
+    this.changes = changes;
+    this.request = request;
+    this.made = made;
+  }
+
+  /**
+   * @param why the reason why a snapshot doesn't protect the guest
+   */
+  void add(String why) {
+    var touched = new TreeSet<String>();
+    List<GuestDisk> disks = GuestDisk.of(guest);
+    changes.forEach(step -> touched.addAll(SnapshotRail.touched(step.operation(), disks)));
+    Step first = changes.getFirst();
+    var edit = new SmallEdit(vmid, changes, request);
+    if (edit.goesWithout(made, why)) {
+      return;
+    }
+    switch (FallbackBackup.choose(guest, touched, meaning(), request)) {
+      case FallbackBackup.Recent recent -> {
+        removeOlder(recent.older(), serves(), first);
+        made.allowed(
+            first,
+            why
+                + "; the backup "
+                + recent.volume()
+                + ", "
+                + SpelledNumbers.age(recent.age())
+                + " old, protects "
+                + vmid
+                + ", since nothing has changed"
+                + removalNote(recent.older()));
+      }
+      case FallbackBackup.Make make -> {
+        SortedSet<String> room = make.crowded() ? releaseOlder(make, first) : first.after();
+        Step backup = made.step("backup", make.operation(), first, room);
+        made.insert(backup, first, serves());
+        changes.forEach(step -> made.rewire(step, backup));
+        var done = new TreeSet<>(serves());
+        done.add(backup.id());
+        removeOlder(make.older(), done, first);
+        made.allowed(
+            first,
+            why
+                + "; "
+                + vmid
+                + " is backed up to "
+                + make.operation().storage()
+                + " before ("
+                + make.operation().mode()
+                + " mode: "
+                + make.disturbance()
+                + "; at most "
+                + SpelledNumbers.size(make.bytes())
+                + " of "
+                + SpelledNumbers.size(make.available())
+                + " free"
+                + lastDuration()
+                + ")"
+                + removalNote(make.older())
+                + edit.hint());
+      }
+      case FallbackBackup.None none -> unprotected(why, none.reason());
+    }
+  }
+
+  private String lastDuration() {
+    Duration took = request.backupTimes().get(vmid);
+    return took == null ? "" : "; the last one took " + SpelledNumbers.passed(took);
+  }
+
+  /**
+   * Removes the protection of an older backup if Proxmox's limit of protected backups is reached.
+   * The older backup is only deleted after the new one is complete.
+   */
+  private SortedSet<String> releaseOlder(FallbackBackup.Make make, Step first) {
+    String storage = make.operation().storage() + ":";
+    String older =
+        make.older().stream().filter(one -> one.startsWith(storage)).findFirst().orElseThrow();
+    var release = new Operation.RemoveBackup(make.operation().type(), vmid, older, true);
+    Step step = made.step("backup-make-room", release, first, first.after());
+    made.insert(step, first, serves());
+    return one(step.id());
+  }
+
+  /**
+   * Removes older backups, so that one is kept. They are deleted by name after the new backup is
+   * complete and the change is made, because Proxmox's retention settings would also delete backups
+   * made by users. The deletion runs on the guest's node before the run, as the guest may be
+   * migrated.
+   */
+  private void removeOlder(List<String> older, SortedSet<String> after, Step first) {
+    int number = 1;
+    for (String volume : older) {
+      String name = "backup-remove" + (number == 1 ? "" : "-" + number);
+      number++;
+      var release = new Operation.RemoveBackup(guest.type(), vmid, volume, true);
+      Step before = made.step(name + "-release", release, guest.node(), after);
+      made.insert(before, first, serves());
+      var remove = new Operation.RemoveBackup(guest.type(), vmid, volume, false);
+      made.insert(made.step(name, remove, guest.node(), one(before.id())), first, serves());
+    }
+  }
+
+  private static String removalNote(List<String> older) {
+    return older.isEmpty()
+        ? ""
+        : "; then "
+            + SpelledNumbers.list(older)
+            + ", which PIVM made for an earlier change, is removed";
+  }
+
+  private void unprotected(String why, String reason) {
+    DesiredGuest entry = request.entry(vmid);
+    boolean accepted =
+        changes.stream()
+            .allMatch(step -> step.operation() instanceof Work work && work.has(Trait.UNPROTECTED));
+    boolean wanted = BackupFirst.isAsked(vmid, request);
+    if (!wanted && (accepted || (entry != null && entry.unsnapshottableAccepted()))) {
+      Step first = changes.getFirst();
+      String said =
+          vmid
+              + " is changed without protection, as its manifest accepts (snapshot: "
+              + "unavailable-accepted): "
+              + why
+              + ", and "
+              + reason;
+      StandingConsent consent =
+          new StandingConsent(
+              request.subject(vmid),
+              "its manifest says snapshot: unavailable-accepted",
+              entry == null ? TextDigest.of(first.operation().toString(), 6) : Hold.entry(entry));
+      if (made.rests(first, consent, "change without a snapshot or backup", request)) {
+        made.allowed(first, said);
+      } else {
+        made.confirm(first, said + StandingConsent.ONLY_BY_PERSON);
+      }
+      return;
+    }
+    changes.forEach(step ->
+        made.blocked(
+            step,
+            vmid
+                + " can't be protected: "
+                + why
+                + ", and "
+                + reason
+                + (wanted
+                    ? "; it was approved with a backup before it"
+                    : "; add a storage for backups, or accept it with \"snapshot\": "
+                        + "\"unavailable-accepted\" in its entry"
+                        + (request.actor() instanceof Actor.Assistant
+                            ? ", which a person has to approve"
+                            : ""))));
+  }
+
+  private String meaning() {
+    PlanBasis basis = request.plan().basis().get(vmid);
+    return basis == null ? "" : basis.meaning();
+  }
+
+  private SortedSet<String> serves() {
+    var ids = new TreeSet<String>();
+    changes.forEach(step -> ids.add(step.id()));
+    return ids;
+  }
+
+  private static SortedSet<String> one(String id) {
+    var set = new TreeSet<String>();
+    set.add(id);
+    return set;
+  }
+}
