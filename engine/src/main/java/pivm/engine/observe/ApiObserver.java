@@ -128,7 +128,7 @@ final class ApiObserver implements Observer {
       if (!node.online()) {
         long count = guests.values().stream().filter(g -> g.node().equals(node.name())).count();
         unknown.add(
-            new UnreadPart(
+            UnreadPart.offline(
                 "node " + node.name(),
                 "offline; " + CountedNouns.of(count, "guest") + " can't be seen"));
       }

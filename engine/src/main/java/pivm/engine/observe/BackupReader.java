@@ -112,7 +112,7 @@ public final class BackupReader {
                   .anyMatch(one ->
                       BackupStatus.holdsBackups(one) && !one.shared() && one.onNode(node.name()));
           if (!node.online() && local) {
-            unread.add(new UnreadPart("backups on " + node.name(), "it is offline"));
+            unread.add(UnreadPart.offline("backups on " + node.name(), "it is offline"));
           }
         });
     List<List<Backup>> found = ParallelReads.mapSlow(places, place -> of(place, vmid, unread));

@@ -64,7 +64,8 @@ final class FilesystemObserver implements Observer {
     for (Node node : nodes.values()) {
       if (!node.online()) {
         unknown.add(
-            new UnreadPart("node " + node.name(), "offline; the state of its guests is unknown"));
+            UnreadPart.offline(
+                "node " + node.name(), "offline; the state of its guests is unknown"));
       }
     }
     if (status.isEmpty()) {

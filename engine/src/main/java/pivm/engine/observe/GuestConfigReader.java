@@ -82,7 +82,7 @@ final class GuestConfigReader {
           case Outcome.Elsewhere(ObservedGuest guest) -> elsewhere.add(guest);
           case Outcome.Hidden(ObservedGuest guest, String reason) -> {
             guests.put(guest.vmid(), guest);
-            unknown.add(new UnreadPart(guest.subject(), reason));
+            unknown.add(new UnreadPart(guest.subject(), reason, isOffline(guest.node())));
           }
         }
       }
@@ -157,9 +157,13 @@ final class GuestConfigReader {
     }
   }
 
-  private @Nullable String obstacle(String name) {
+  private boolean isOffline(String name) {
     Node node = nodes.get(name);
-    if (node != null && !node.online()) {
+    return node != null && !node.online();
+  }
+
+  private @Nullable String obstacle(String name) {
+    if (isOffline(name)) {
       return name + " is offline";
     }
     return failures.getOrDefault(name, 0) >= NODE_FAILURES ? name + " does not answer" : null;

@@ -7,6 +7,7 @@ import java.time.ZonedDateTime;
 import java.time.format.DateTimeFormatter;
 import java.time.temporal.ChronoUnit;
 import java.util.Locale;
+import java.util.regex.Pattern;
 
 /**
  * Formats times for display in the user's time zone. Dates are absolute, since output is often
@@ -17,6 +18,8 @@ import java.util.Locale;
  * @param exact true for output read by programs: includes the year, seconds and time zone
  */
 public record DateText(ZoneId zone, Instant now, boolean exact) {
+  private static final Pattern INSTANT =
+      Pattern.compile("\\d{4}-\\d\\d-\\d\\dT\\d\\d:\\d\\d:\\d\\d(?:\\.\\d+)?Z");
   private static final DateTimeFormatter DAY = pattern("d MMM");
   private static final DateTimeFormatter DAY_OF_YEAR = pattern("d MMM yyyy");
   private static final DateTimeFormatter HOUR = pattern("HH:mm");
@@ -65,5 +68,10 @@ public record DateText(ZoneId zone, Instant now, boolean exact) {
       return (local.getHour() >= EVENING ? "tonight " : "today ") + local.format(HOUR);
     }
     return days > 0 && days < 7 ? local.format(WEEKDAY) + " " + local.format(HOUR) : moment(moment);
+  }
+
+  /** Replaces each ISO timestamp in a message with its {@link #moment}. */
+  String moments(String message) {
+    return INSTANT.matcher(message).replaceAll(found -> moment(Instant.parse(found.group())));
   }
 }

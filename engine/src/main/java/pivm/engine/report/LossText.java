@@ -32,7 +32,7 @@ final class LossText {
     String saved = String.join(" ", losses.sentences);
     losses.sentences.clear();
     losses.sentences.add(saved);
-    losses.running("Up for " + losses.uptime());
+    losses.running("Up for " + losses.uptime(), true);
     losses.list(check.dependents(), "Needed by: ");
     losses.list(check.goesToo(), "Also destroyed: ");
     return losses.sentences;
@@ -43,7 +43,7 @@ final class LossText {
     var losses = new LossText(check, dates);
     Duration last = check.lastDown();
     String before = last == null ? "" : ", last time for " + SpelledNumbers.passed(last);
-    losses.running("Down meanwhile" + before);
+    losses.running("Down meanwhile" + before, last != null);
     return losses.sentences;
   }
 
@@ -97,7 +97,10 @@ final class LossText {
         + (last.certain() ? "." : ", perhaps of an earlier guest " + check.vmid() + ".");
   }
 
-  private void running(String start) {
+  /**
+   * @param informative true if the start of the sentence is worth showing without any services
+   */
+  private void running(String start, boolean informative) {
     if (check.power() == PowerState.STOPPED) {
       return;
     }
@@ -106,7 +109,7 @@ final class LossText {
     read(check.services(), "", found, unread);
     read(check.ports(), "ports ", found, unread);
     String said = found.isEmpty() ? start + "." : start + ": " + String.join("; ", found) + ".";
-    boolean tells = !found.isEmpty() || !start.equals("Down meanwhile");
+    boolean tells = !found.isEmpty() || informative;
     String untold = unread.isEmpty() ? "" : unread(unread.getFirst());
     if (tells || !untold.isEmpty()) {
       sentences.add(((tells ? said + " " : "") + untold).strip());

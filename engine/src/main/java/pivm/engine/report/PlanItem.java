@@ -1,13 +1,17 @@
 package pivm.engine.report;
 
 import java.util.ArrayList;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.SequencedMap;
-import java.util.Set;
+import java.util.regex.Pattern;
+import pivm.engine.model.plan.Change;
 import pivm.engine.model.plan.Step;
 import pivm.engine.model.plan.Work;
+import pivm.engine.rails.Rail;
+import pivm.engine.rails.Verdict;
 import pivm.engine.report.PlanGroup.Category;
 import pivm.engine.report.PlanReport.Standing;
 import pivm.engine.report.PlanReport.StepLine;
@@ -79,18 +83,25 @@ public record PlanItem(String name, String noun, List<Step> steps, boolean block
 
   /** Changes postponed until a restart is allowed, with the reason. */
   public static List<Hindrance> waiting(PlanReport report, DateText dates) {
-    Set<Integer> left = new HashSet<>();
-    report.steps().stream()
-        .filter(line -> line.standing() == Standing.BLOCKED)
-        .forEach(line -> left.add(line.step().vmid()));
-    return PlanLines.each(report, dates).stream()
-        .filter(line -> line.category() == Category.WAITING && !line.notes().isEmpty())
-        .filter(line -> left.contains(line.things().getFirst().vmid()))
-        .map(line ->
-            new Hindrance(
-                PrintableText.line(line.things().getFirst().name()),
-                line.notes().getFirst().replaceFirst("^It ", "").replaceFirst("\\.$", "")))
-        .toList();
+    Map<String, Integer> guests = new HashMap<>();
+    report.steps().forEach(line -> guests.put(line.id(), line.step().vmid()));
+    Map<Integer, Verdict> first = new HashMap<>();
+    for (Verdict verdict : report.verdicts()) {
+      if (verdict.isBlocked() && guests.containsKey(verdict.step())) {
+        first.putIfAbsent(guests.get(verdict.step()), verdict);
+      }
+    }
+    var waiting = new ArrayList<Hindrance>();
+    for (Change change : report.changes()) {
+      Verdict verdict = first.get(change.vmid());
+      if (verdict != null && verdict.rail() == Rail.WINDOW) {
+        String name = PlanSubject.of(change.subject(), change.node()).name();
+        String reason =
+            verdict.message().replaceFirst("^" + Pattern.quote(change.subject() + " "), "");
+        waiting.add(new Hindrance(PrintableText.line(name), dates.moments(reason)));
+      }
+    }
+    return waiting;
   }
 
   private static String reason(PlanLine line) {

@@ -1,6 +1,5 @@
 package pivm.engine.report;
 
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -41,8 +40,6 @@ final class PlanLines {
   private static final Pattern PROTECTION =
       Pattern.compile("without protection|is backed up to \\S+ before \\(");
   private static final Pattern OLDER = Pattern.compile("; then [^;]*? is removed");
-  private static final Pattern INSTANT =
-      Pattern.compile("\\d{4}-\\d\\d-\\d\\dT\\d\\d:\\d\\d:\\d\\d(?:\\.\\d+)?Z");
 
   private final PlanReport report;
   private final DateText dates;
@@ -371,12 +368,11 @@ final class PlanLines {
   }
 
   private PlanLine unseen(UnreadPart one) {
-    boolean offline = one.reason().contains("offline");
     return new PlanLine(
         Category.UNCHECKED,
         PlanSign.UNKNOWN,
         null,
-        offline ? BlockCause.OFFLINE : BlockCause.UNREADABLE,
+        one.offline() ? BlockCause.OFFLINE : BlockCause.UNREADABLE,
         List.of(PlanSubject.of(one.subject(), null)),
         "",
         List.of(sentence(one.reason())),
@@ -385,10 +381,7 @@ final class PlanLines {
 
   /** Formats a sentence, without a full stop after a command, so that it can be copied. */
   private String sentence(String message) {
-    String sentence =
-        INSTANT
-            .matcher(LossText.sentence(message))
-            .replaceAll(found -> dates.moment(Instant.parse(found.group())));
+    String sentence = dates.moments(LossText.sentence(message));
     return RailRemarks.endsWithCommand(message)
         ? sentence.substring(0, sentence.length() - 1)
         : sentence;

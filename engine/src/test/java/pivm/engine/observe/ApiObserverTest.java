@@ -193,8 +193,8 @@ final class ApiObserverTest {
     assertThat(guest(inventory, 101).config()).isNotNull();
     assertThat(inventory.unknown())
         .contains(
-            new UnreadPart("node pve-b", "offline; 1 guest can't be seen"),
-            new UnreadPart("vm 102 web", "pve-b is offline"));
+            UnreadPart.offline("node pve-b", "offline; 1 guest can't be seen"),
+            UnreadPart.offline("vm 102 web", "pve-b is offline"));
     assertThat(proxmox.asked()).noneMatch(path -> path.startsWith("/nodes/pve-b"));
   }
 

@@ -94,7 +94,7 @@ class PlanReportTest {
                   Question.Loss.SERVICE)),
           new TreeMap<>(),
           List.of("lxc 105 dns on pve-01"),
-          List.of(new UnreadPart("node pve-03", "offline")),
+          List.of(UnreadPart.offline("node pve-03", "offline")),
           Coverage.of(2, List.of()),
           new PlanReport.Seen(3, 41, Duration.ofMillis(212)),
           "");

@@ -84,7 +84,7 @@ class PlanTextTest {
   void whatCouldNotBeCheckedIsNeverLeftOut() {
     var plan = new Plans().live("lxc 210 cache-01", "pve-1", Plans.field("memory", "6144", "4096"));
     for (int i = 1; i <= 41; i++) {
-      plan.unseen(String.format("lxc %d app-%02d", 500 + i, i), "its node pve-3 is offline");
+      plan.offline(String.format("lxc %d app-%02d", 500 + i, i), "its node pve-3 is offline");
     }
     assertThat(PlanText.of(plan.report(195), Plans.screen(80), TONIGHT))
         .isEqualTo(

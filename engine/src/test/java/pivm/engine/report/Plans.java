@@ -202,8 +202,8 @@ final class Plans {
     return step("delete", where, standing, delete);
   }
 
-  Plans unseen(String subject, String reason) {
-    unseen.add(new UnreadPart(subject, reason));
+  Plans offline(String subject, String reason) {
+    unseen.add(UnreadPart.offline(subject, reason));
     return this;
   }
 

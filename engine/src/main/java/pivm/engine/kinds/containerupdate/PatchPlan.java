@@ -345,7 +345,7 @@ final class PatchPlan {
     }
     String reason = unable(guest);
     if (reason != null && isUnknown(guest)) {
-      unseen.add(new UnreadPart(guest.subject(), reason));
+      unseen.add(new UnreadPart(guest.subject(), reason, !inventory.online(guest.node())));
     }
     return reason;
   }

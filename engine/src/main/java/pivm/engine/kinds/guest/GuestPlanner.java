@@ -136,7 +136,7 @@ public final class GuestPlanner implements KindPlanner {
     }
     if (!inventory.online(observed.node())) {
       return done(
-          GuestPlan.unknown(guest.subject(), "its node " + observed.node() + " is offline"));
+          GuestPlan.offline(guest.subject(), "its node " + observed.node() + " is offline"));
     }
     if (guest.ha() != null && !inventory.cluster().haSeen()) {
       return done(GuestPlan.unknown(guest.subject(), "its HA state could not be read"));

@@ -94,7 +94,8 @@ final class ImageDraft {
             unknown.add(
                 new UnreadPart(
                     image.subject() + " on " + one.subject().replaceFirst("^node ", ""),
-                    one.reason())));
+                    one.reason(),
+                    one.offline())));
     ImageVersions entry = ImageVersions.of(image);
     switch (observation.sources().get(image)) {
       case ImageObservation.Source.Offers(OfferedFile offer) -> {

@@ -106,7 +106,7 @@ public record ImagePlaces(
       } else if (!storage.onNode(node)) {
         problems.add("storage " + storage.id() + " is not for node " + node + "; name another");
       } else if (!inventory.online(node)) {
-        unknown.add(new UnreadPart("node " + node, "it is offline"));
+        unknown.add(UnreadPart.offline("node " + node, "it is offline"));
       } else if (!reachable(storage, node, inventory)) {
         unknown.add(new UnreadPart("storage " + storage.id() + " on " + node, "it is not active"));
       } else {

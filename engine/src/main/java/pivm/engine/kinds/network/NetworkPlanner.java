@@ -51,6 +51,9 @@ public final class NetworkPlanner implements KindPlanner {
      * @param reason why the node could not be read
      */
     record Unseen(String reason) implements Look {}
+
+    /** The node is offline. */
+    record Offline() implements Look {}
   }
 
   /**
@@ -218,6 +221,8 @@ public final class NetworkPlanner implements KindPlanner {
 
     void node(String node, DesiredNetwork.OfNode of) {
       switch (looks.getOrDefault(node, new Look.Unseen("it was not checked"))) {
+        case Look.Offline() ->
+            unknown.add(UnreadPart.offline("network of " + node, "the node is offline"));
         case Look.Unseen(String reason) ->
             unknown.add(new UnreadPart("network of " + node, reason));
         case Look.Seen(ObservedNetwork network) -> seen(node, of, network);

@@ -5,5 +5,15 @@ package pivm.engine.model.inventory;
  *
  * @param subject {@code node pve-03}, {@code storage nfs on pve-02}, {@code lxc 210}
  * @param reason the cause, in Proxmox's words if available
+ * @param offline true if the cause is a node that is offline
  */
-public record UnreadPart(String subject, String reason) {}
+public record UnreadPart(String subject, String reason, boolean offline) {
+  public UnreadPart(String subject, String reason) {
+    this(subject, reason, false);
+  }
+
+  /** Information on a node that is offline. */
+  public static UnreadPart offline(String subject, String reason) {
+    return new UnreadPart(subject, reason, true);
+  }
+}

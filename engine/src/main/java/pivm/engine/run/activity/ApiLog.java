@@ -95,7 +95,8 @@ final class ApiLog {
     for (Pattern guest : List.of(CONTAINER, VM)) {
       Matcher about = guest.matcher(path);
       if (about.matches()) {
-        String what = about.group(2).equals("config") ? "settings changed" : "firewall changed";
+        String what =
+            about.group(2).equals("config") ? ActivityType.CONFIGURED.words() : "firewall changed";
         return new ActivityEntry(
             at, by, name.apply(Integer.parseInt(about.group(1))), what, false, "");
       }

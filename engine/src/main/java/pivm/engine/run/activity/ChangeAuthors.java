@@ -28,8 +28,13 @@ import pivm.proxmox.command.NodeShell;
 public final class ChangeAuthors {
   private static final Duration BACK = Duration.ofDays(1);
 
-  private static final Set<String> POWER =
-      Set.of("started", "shut down", "powered off", "suspended", "resumed");
+  private static final Set<ActivityType> POWER =
+      Set.of(
+          ActivityType.STARTED,
+          ActivityType.SHUT_DOWN,
+          ActivityType.POWERED_OFF,
+          ActivityType.SUSPENDED,
+          ActivityType.RESUMED);
 
   private final Way way;
   private final Store store;
@@ -114,8 +119,8 @@ public final class ChangeAuthors {
 
   private static boolean isAbout(ActivityEntry deed, Field field) {
     return field.path().equals("power")
-        ? POWER.contains(deed.what())
-        : deed.what().equals("settings changed") || isCertain(deed, field);
+        ? ActivityType.any(POWER, deed)
+        : ActivityType.CONFIGURED.describes(deed) || isCertain(deed, field);
   }
 
   /** Some records name the changed setting, others only the changed object. */

@@ -25,11 +25,13 @@ public record LastChange(@Nullable OwnChange run, @Nullable Manual manual) {
   /** The maximum time by which the clock of a node may be behind. */
   private static final Duration SKEW = Duration.ofSeconds(30);
 
-  private static final Set<String> ANY_SETTING =
-      Set.of("settings changed", "restored from a backup", "rolled back to a snapshot");
+  private static final Set<ActivityType> ANY_SETTING =
+      Set.of(ActivityType.CONFIGURED, ActivityType.RESTORED, ActivityType.ROLLED_BACK);
 
-  private static final Set<String> STARTS = Set.of("started", "resumed", "restarted");
-  private static final Set<String> STOPS = Set.of("shut down", "powered off");
+  private static final Set<ActivityType> STARTS =
+      Set.of(ActivityType.STARTED, ActivityType.RESUMED, ActivityType.RESTARTED);
+  private static final Set<ActivityType> STOPS =
+      Set.of(ActivityType.SHUT_DOWN, ActivityType.POWERED_OFF);
 
   /**
    * A change without PIVM.
@@ -71,7 +73,7 @@ public record LastChange(@Nullable OwnChange run, @Nullable Manual manual) {
 
   /** Returns the config keys that a recorded change names. */
   public static List<String> keys(ActivityEntry deed) {
-    return ANY_SETTING.contains(deed.what()) || !deed.task().isEmpty()
+    return ActivityType.any(ANY_SETTING, deed) || !deed.task().isEmpty()
         ? List.of()
         : List.of(deed.what().split("; ")).stream()
             .map(one -> one.replaceFirst("^no ", "").replaceFirst(" .*", ""))
@@ -128,7 +130,7 @@ public record LastChange(@Nullable OwnChange run, @Nullable Manual manual) {
     private Manual unnamed(OwnChange run, List<ActivityEntry> others) {
       List<ActivityEntry> possible =
           others.stream()
-              .filter(deed -> ANY_SETTING.contains(deed.what()) && !deed.by().equals(user(run)))
+              .filter(deed -> ActivityType.any(ANY_SETTING, deed) && !deed.by().equals(user(run)))
               .toList();
       List<String> people = possible.stream().map(ActivityEntry::by).distinct().toList();
       return new Manual(possible.size() == 1 ? possible.getFirst().at() : null, people);
@@ -159,8 +161,8 @@ public record LastChange(@Nullable OwnChange run, @Nullable Manual manual) {
 
     private void add(ActivityEntry deed, List<Edit> edits) {
       if (field.equals("power")) {
-        if (STARTS.contains(deed.what()) || STOPS.contains(deed.what())) {
-          edits.add(new Edit(deed, STARTS.contains(deed.what()) ? "running" : "stopped"));
+        if (ActivityType.any(STARTS, deed) || ActivityType.any(STOPS, deed)) {
+          edits.add(new Edit(deed, ActivityType.any(STARTS, deed) ? "running" : "stopped"));
         }
       } else if (keys(deed).contains(field)) {
         for (String one : deed.what().split("; ")) {

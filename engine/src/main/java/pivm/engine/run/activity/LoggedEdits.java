@@ -67,6 +67,6 @@ final class LoggedEdits {
         settings.add(key + " " + RedactedValue.of(key, one.group(2).strip()));
       }
     }
-    return settings.isEmpty() ? "settings changed" : String.join("; ", settings);
+    return settings.isEmpty() ? ActivityType.CONFIGURED.words() : String.join("; ", settings);
   }
 }

@@ -30,6 +30,11 @@ public record GuestPlan(
     return new GuestPlan(null, List.of(), List.of(), new UnreadPart(subject, reason));
   }
 
+  /** Variant for a guest that depends on a node that is offline. */
+  public static GuestPlan offline(String subject, String reason) {
+    return new GuestPlan(null, List.of(), List.of(), UnreadPart.offline(subject, reason));
+  }
+
   public static GuestPlan obstacle(int vmid, String subject, String message) {
     return new GuestPlan(null, List.of(), List.of(new Obstacle(vmid, subject, message)), null);
   }

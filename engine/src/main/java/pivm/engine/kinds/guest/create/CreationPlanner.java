@@ -248,7 +248,7 @@ public final class CreationPlanner {
     }
     String sourceNode = cloning.sourceNode();
     if (sourceNode == null) {
-      return GuestPlan.unknown(
+      return GuestPlan.offline(
           guest.subject(), "the node of its template " + origin.source() + " is offline");
     }
     Setting declared = guest.settings().get("memory");

@@ -87,7 +87,7 @@ final class NodeChoice {
                   + "'; the cluster has "
                   + String.join(", ", inventory.nodes().keySet()));
     } else if (!there.online()) {
-      problem = GuestPlan.unknown(guest.subject(), "its node " + name + " is offline");
+      problem = GuestPlan.offline(guest.subject(), "its node " + name + " is offline");
     } else if (guest.node() != null && !guest.node().equals(name)) {
       problem =
           GuestPlan.obstacle(

@@ -118,7 +118,7 @@ public final class NetworkKind implements KindObserver {
       String node, DesiredNetwork.OfNode declared, Inventory inventory, Addresses cluster)
       throws InterruptedException {
     if (!inventory.online(node)) {
-      return new Look.Unseen("the node is offline");
+      return new Look.Offline();
     }
     try {
       return new Look.Seen(read(node, declared, inventory, cluster));
