@@ -1,11 +1,16 @@
 package pivm.cli.guests;
 
+import java.time.ZoneId;
+import java.time.ZonedDateTime;
 import pivm.cli.plan.ApplyFlow;
 import pivm.cli.plan.FollowedCluster;
 import pivm.cli.terminal.Command;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
+import pivm.cli.terminal.ParsedArguments;
 import pivm.engine.ExitCode;
+import pivm.engine.kinds.guest.restore.BackupDate;
+import pivm.engine.kinds.guest.restore.RestoreOptions;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.Request;
 
@@ -22,29 +27,66 @@ public final class GuestRestoreCommand implements Command {
     options
         .parameters("GUEST", 1, 1, "its VMID or name")
         .value("--backup", "VOLUME", "the backup (default: the latest)")
+        .value("--from", "DATE", "the latest backup up to then: 2026-12-24, yesterday, 3d")
+        .value("--as", "NEW", "restore a copy instead: a free VMID, a name, or next")
+        .value("--to", "NODE", "the node to restore it on (default: its own)")
+        .flag("--live", "start a VM while its data arrive; needs a Proxmox Backup Server")
         .value("--storage", "ID", "storage for its disks (default: where they were)");
     ApplyFlow.declare(options).manifest();
   }
 
   @Override
   public ExitCode run(CommandCall call) throws InterruptedException {
+    RestoreOptions options = options(call);
     try (ClusterManager manager = followed.acting(call)) {
       int vmid = manager.guest(call.parsed().parameters().getFirst());
-      var request =
-          new Request.Restore(
-              vmid, call.parsed().text("--backup"), call.parsed().text("--storage"));
-      ExitCode exit = new ApplyFlow(call, manager, request).apply();
-      if (exit == ExitCode.DONE) {
+      var flow = new ApplyFlow(call, manager, new Request.Restore(vmid, options));
+      ExitCode exit = flow.apply();
+      String state = options.isLive() ? "running" : "stopped";
+      if (exit == ExitCode.DONE && options.as() != null) {
+        int copy = flow.outcome().proposal().planned().plan().steps().getFirst().vmid();
+        call.say(
+            "Guest "
+                + copy
+                + " is a copy of "
+                + vmid
+                + ", "
+                + state
+                + " and disconnected. Next: pivm guest "
+                + (options.isLive() ? "console " : "start ")
+                + copy
+                + "; to remove it: pivm undo.");
+      } else if (exit == ExitCode.DONE) {
         KeptBackups.tell(call, manager.connection().observer(), vmid);
         boolean declared = manager.declared().guests().guest(vmid) != null;
         call.say(
             "Guest "
                 + vmid
-                + " is restored, and stopped. Next: "
-                + (declared ? "pivm plan" : "pivm guest start " + vmid)
+                + " is restored, and "
+                + state
+                + ". Next: "
+                + (declared
+                    ? "pivm plan"
+                    : (options.isLive() ? "pivm guest show " : "pivm guest start ") + vmid)
                 + ".");
       }
       return exit;
+    }
+  }
+
+  private static RestoreOptions options(CommandCall call) {
+    ParsedArguments given = call.parsed();
+    String from = given.text("--from");
+    try {
+      return new RestoreOptions(
+          given.text("--backup"),
+          given.text("--storage"),
+          from == null ? null : BackupDate.end(from, ZonedDateTime.now(ZoneId.systemDefault())),
+          given.text("--as"),
+          given.text("--to"),
+          given.has("--live"));
+    } catch (IllegalArgumentException wrong) {
+      throw given.usage(String.valueOf(wrong.getMessage()));
     }
   }
 }

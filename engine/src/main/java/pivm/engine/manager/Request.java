@@ -8,6 +8,7 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.ResourceKind;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.guest.GuestActionPlanner;
+import pivm.engine.kinds.guest.restore.RestoreOptions;
 import pivm.engine.kinds.network.NetworkOptions;
 import pivm.engine.model.settings.SettingKeys;
 import pivm.engine.workspace.Workspace;
@@ -25,7 +26,13 @@ public sealed interface Request {
     return switch (this) {
       case Reconcile reconcile -> !reconcile.network().stageOnly();
       case ChangeOnce _, Undo _ -> true;
-      case Act _, Recreate _, Restore _, UpdateContainers _, UpdateHosts _, RevertNetwork _ ->
+      case Act _,
+          BackUp _,
+          Recreate _,
+          Restore _,
+          UpdateContainers _,
+          UpdateHosts _,
+          RevertNetwork _ ->
           false;
     };
   }
@@ -34,7 +41,8 @@ public sealed interface Request {
   default boolean atomic() {
     return switch (this) {
       case Recreate _, Restore _, RevertNetwork _ -> true;
-      case Reconcile _, Act _, ChangeOnce _, Undo _, UpdateContainers _, UpdateHosts _ -> false;
+      case Reconcile _, Act _, BackUp _, ChangeOnce _, Undo _, UpdateContainers _, UpdateHosts _ ->
+          false;
     };
   }
 
@@ -122,13 +130,19 @@ public sealed interface Request {
   /** Re-creates a guest from its entry and keeps its data disks. */
   record Recreate(int vmid) implements Request {}
 
+  /** Restores a guest from a backup, in its place or as a new guest. */
+  record Restore(int vmid, RestoreOptions options) implements Request {}
+
   /**
-   * Restores a guest from a backup.
+   * Backs up guests now.
    *
-   * @param backup its volume; null for the latest one
-   * @param storage for the disks; null for their previous storages
+   * @param storage null to let PIVM choose
    */
-  record Restore(int vmid, @Nullable String backup, @Nullable String storage) implements Request {}
+  record BackUp(SortedSet<Integer> vmids, @Nullable String storage) implements Request {
+    public BackUp {
+      vmids = Collections.unmodifiableSortedSet(new TreeSet<>(vmids));
+    }
+  }
 
   /**
    * Undoes the changes of a run, including those of manifests.

@@ -7,6 +7,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.guest.GuestActionPlanner;
+import pivm.engine.kinds.guest.restore.RestoreOptions;
 import pivm.engine.kinds.network.NetworkOptions;
 
 /**
@@ -21,6 +22,9 @@ public enum RequestAction {
   SNAPSHOT,
   ROLL_BACK,
   MOVE,
+  BACK_UP,
+  RESTORE,
+  RESTORE_COPY,
   FETCH_IMAGES,
   APPLY_NETWORK,
   REVERT_NETWORK,
@@ -35,13 +39,15 @@ public enum RequestAction {
    * @param name the name of a snapshot, or of the node to move to
    * @param description of a new snapshot
    * @param network how a change of a network is confirmed
+   * @param restore the choices for a restore; a backup only uses the storage
    */
   public record Details(
       SortedSet<Integer> guests,
       List<String> nodes,
       String name,
       String description,
-      NetworkOptions network) {
+      NetworkOptions network,
+      RestoreOptions restore) {
 
     /** No details, for actions on everything that is declared. */
     public static final Details NONE =
@@ -50,6 +56,15 @@ public enum RequestAction {
     public Details {
       guests = Collections.unmodifiableSortedSet(new TreeSet<>(guests));
       nodes = List.copyOf(nodes);
+    }
+
+    public Details(
+        SortedSet<Integer> guests,
+        List<String> nodes,
+        String name,
+        String description,
+        NetworkOptions network) {
+      this(guests, nodes, name, description, network, RestoreOptions.LATEST);
     }
   }
 
@@ -75,7 +90,17 @@ public enum RequestAction {
   /** True for an action on guests that must be named. */
   public boolean isOnGuests() {
     return switch (this) {
-      case START, SHUTDOWN, RESTART, POWER_OFF, SNAPSHOT, ROLL_BACK, MOVE -> true;
+      case START,
+          SHUTDOWN,
+          RESTART,
+          POWER_OFF,
+          SNAPSHOT,
+          ROLL_BACK,
+          MOVE,
+          BACK_UP,
+          RESTORE,
+          RESTORE_COPY ->
+          true;
       case FETCH_IMAGES, APPLY_NETWORK, REVERT_NETWORK, UPDATE_NODES, UPDATE_CONTAINERS -> false;
     };
   }
@@ -99,6 +124,9 @@ public enum RequestAction {
               new GuestActionPlanner.Snapshot(snapshot(details.name()), details.description()));
       case ROLL_BACK -> act(details, new GuestActionPlanner.Rollback(snapshot(details.name())));
       case MOVE -> act(details, new GuestActionPlanner.Migrate(node(details.name())));
+      case BACK_UP -> new Request.BackUp(guests(details), details.restore().storage());
+      case RESTORE -> new Request.Restore(guest(details), details.restore());
+      case RESTORE_COPY -> new Request.Restore(guest(details), details.restore().asCopy());
       case FETCH_IMAGES -> Request.Reconcile.of(ResourceKinds.IMAGES);
       case APPLY_NETWORK -> Request.Reconcile.of(ResourceKinds.NETWORK);
       case REVERT_NETWORK -> {
@@ -113,10 +141,21 @@ public enum RequestAction {
   }
 
   private static Request act(Details details, GuestActionPlanner action) {
+    return new Request.Act(guests(details), action);
+  }
+
+  private static int guest(Details details) {
+    if (guests(details).size() > 1) {
+      throw new IllegalArgumentException("this takes one guest at a time");
+    }
+    return details.guests().first();
+  }
+
+  private static SortedSet<Integer> guests(Details details) {
     if (details.guests().isEmpty()) {
       throw new IllegalArgumentException("there is no such guest");
     }
-    return new Request.Act(details.guests(), action);
+    return details.guests();
   }
 
   private static String snapshot(String name) {

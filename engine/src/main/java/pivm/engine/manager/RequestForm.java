@@ -7,6 +7,7 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.ResourceKind;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.guest.GuestActionPlanner;
+import pivm.engine.kinds.guest.restore.RestoreOptions;
 import pivm.engine.kinds.network.NetworkOptions;
 import pivm.engine.model.manifest.GuestSetup;
 import pivm.engine.model.manifest.SecretReference;
@@ -51,6 +52,7 @@ final class RequestForm {
           Request.class,
           RecordCodec.COMMON
               .withNames(Map.of("guests", "vmids", "goesOn", "continue"))
+              .withFlat(RestoreOptions.class)
               .with(
                   new Spelling<>(
                       ResourceKind.class,
@@ -64,16 +66,17 @@ final class RequestForm {
                       RecordCodec.COMMON::write,
                       json -> RecordCodec.COMMON.read(NetworkOptions.DEFAULT, json.asObject()))),
           "request",
-          Map.of(
-              "reconcile", Request.Reconcile.class,
-              "act", Request.Act.class,
-              "change", Request.ChangeOnce.class,
-              "recreate", Request.Recreate.class,
-              "restore", Request.Restore.class,
-              "undo", Request.Undo.class,
-              "update-containers", Request.UpdateContainers.class,
-              "update-hosts", Request.UpdateHosts.class,
-              "revert-network", Request.RevertNetwork.class));
+          Map.ofEntries(
+              Map.entry("reconcile", Request.Reconcile.class),
+              Map.entry("act", Request.Act.class),
+              Map.entry("change", Request.ChangeOnce.class),
+              Map.entry("recreate", Request.Recreate.class),
+              Map.entry("restore", Request.Restore.class),
+              Map.entry("back-up", Request.BackUp.class),
+              Map.entry("undo", Request.Undo.class),
+              Map.entry("update-containers", Request.UpdateContainers.class),
+              Map.entry("update-hosts", Request.UpdateHosts.class),
+              Map.entry("revert-network", Request.RevertNetwork.class)));
 
   static Json.Obj write(Request request) {
     return REQUESTS.write(request);

@@ -16,7 +16,10 @@ import pivm.engine.PivmException;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.containerupdate.ContainerPatching;
 import pivm.engine.kinds.guest.GuestActionPlanner;
+import pivm.engine.kinds.guest.restore.BackupPlanner;
+import pivm.engine.kinds.guest.restore.CopyPlanner;
 import pivm.engine.kinds.guest.restore.RecreationPlanner;
+import pivm.engine.kinds.guest.restore.RestoreOptions;
 import pivm.engine.kinds.guest.restore.RestorePlanner;
 import pivm.engine.kinds.guest.restore.UndoPlanner;
 import pivm.engine.kinds.network.live.NodeRollback;
@@ -83,6 +86,7 @@ final class RequestPlanner {
       case Request.ChangeOnce change -> Proposal.of(change, changeOnce(change, answers));
       case Request.Recreate recreate -> Proposal.of(recreate, recreate(recreate.vmid(), answers));
       case Request.Restore restore -> Proposal.of(restore, restore(restore, answers));
+      case Request.BackUp backUp -> Proposal.of(backUp, backUp(backUp, answers));
       case Request.Undo undo -> undo(undo, answers);
       case Request.UpdateContainers update -> updateContainers(update, answers);
       case Request.UpdateHosts update -> updateHosts(update, answers);
@@ -155,12 +159,6 @@ final class RequestPlanner {
   }
 
   private PlanningResult directly(
-      int vmid, EarlierAnswers answers, BiFunction<Inventory, DesiredState, Plan> make)
-      throws InterruptedException {
-    return directly(new TreeSet<>(List.of(vmid)), answers, make);
-  }
-
-  private PlanningResult directly(
       SortedSet<Integer> named,
       EarlierAnswers answers,
       BiFunction<Inventory, DesiredState, Plan> make)
@@ -208,8 +206,13 @@ final class RequestPlanner {
    * depends on it.
    */
   int spare(Inventory seen) {
+    return spare(seen, 0);
+  }
+
+  private int spare(Inventory seen, int except) {
     int id = site.settings().whole(SettingKeys.FIRST_VMID);
-    while (seen.guest(id) != null
+    while (id == except
+        || seen.guest(id) != null
         || declared.guests().guest(id) != null
         || seen.cluster().claims().containsKey(id)) {
       id++;
@@ -219,13 +222,55 @@ final class RequestPlanner {
 
   private PlanningResult restore(Request.Restore request, EarlierAnswers answers)
       throws InterruptedException {
-    var restoration = new RestorePlanner(request.vmid(), request.backup(), request.storage());
+    RestoreOptions options = request.options();
     RestorePlanner.Saved saved =
         (backup, type, node) -> SavedConfig.in(parts.around().proxmox(), backup, type, node);
+    var named = new TreeSet<>(List.of(request.vmid()));
+    if (options.as() == null && options.node() == null) {
+      return inPlace(request, named, saved, answers);
+    }
+    // Naming a free VMID has the backups on all nodes listed.
+    Integer given = options.newVmid();
+    int copy =
+        given != null
+            ? given
+            : spare(
+                parts.around().observer().observe(ObservationRequest.of(new TreeSet<>())),
+                request.vmid());
+    named.add(copy);
+    if (options.as() == null) {
+      return inPlace(request, named, saved, answers);
+    }
+    var planner =
+        new CopyPlanner(
+            request.vmid(), copy, options, parts.around().actor() instanceof Actor.Assistant);
+    return directly(named, answers, (inventory, all) -> planner.plan(all, inventory, saved));
+  }
+
+  private PlanningResult inPlace(
+      Request.Restore request,
+      SortedSet<Integer> named,
+      RestorePlanner.Saved saved,
+      EarlierAnswers answers)
+      throws InterruptedException {
+    var planner = new RestorePlanner(request.vmid(), request.options());
     return directly(
-        request.vmid(),
+        named,
         answers,
-        (inventory, all) -> restoration.plan(all, inventory, pipeline.options(), saved));
+        (inventory, all) -> planner.plan(all, inventory, pipeline.options(), saved));
+  }
+
+  private PlanningResult backUp(Request.BackUp request, EarlierAnswers answers)
+      throws InterruptedException {
+    var planner = new BackupPlanner(request.storage(), parts.around().policy());
+    return directly(
+        request.vmids(),
+        answers,
+        (inventory, _) ->
+            Planner.together(
+                request.vmids().stream()
+                    .map(vmid -> planner.plan(seen(inventory, vmid), inventory))
+                    .toList()));
   }
 
   private Proposal undo(Request.Undo request, EarlierAnswers answers) throws InterruptedException {

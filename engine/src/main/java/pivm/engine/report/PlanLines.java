@@ -132,8 +132,9 @@ final class PlanLines {
               case WAITING -> waiting(change, happening, steps);
               case LEFT, UNCHECKED -> change.notes().stream().map(LossText::sentence).toList();
             });
-    // The effects of work on a node on its guests are always shown.
-    if (change.kind().ofNode()) {
+    // The effects of work on a node on its guests are always shown, and so is what a backup holds.
+    boolean ofBackup = change.fields().stream().anyMatch(field -> field.path().equals("backup"));
+    if (change.kind().ofNode() || (ofBackup && category == Category.FREE)) {
       change.notes().stream()
           .map(LossText::sentence)
           .filter(note -> !notes.contains(note) && !note.endsWith(": none."))

@@ -10,6 +10,7 @@ import pivm.engine.model.plan.Operation;
 import pivm.engine.rails.Question;
 import pivm.engine.rails.Rail;
 import pivm.engine.rails.Verdict;
+import pivm.engine.rails.backup.RequestedBackup;
 import pivm.engine.report.PlanGroup.Category;
 import pivm.engine.report.PlanReport.Standing;
 
@@ -185,6 +186,7 @@ public final class PlanText {
     return report.steps().stream()
         .filter(
             line -> line.standing() != Standing.BLOCKED && how.isInstance(line.step().operation()))
+        .filter(line -> !RequestedBackup.is(line.step().operation()))
         .mapToInt(line -> line.step().vmid())
         .distinct()
         .count();

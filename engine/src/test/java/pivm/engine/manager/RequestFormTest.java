@@ -3,11 +3,13 @@ package pivm.engine.manager;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.time.Instant;
 import java.util.List;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.guest.GuestActionPlanner;
+import pivm.engine.kinds.guest.restore.RestoreOptions;
 import pivm.engine.kinds.network.NetworkOptions;
 import pivm.engine.model.manifest.GuestSetup;
 import pivm.engine.model.manifest.SecretReference;
@@ -40,12 +42,15 @@ class RequestFormTest {
           act(new GuestActionPlanner.SetUp(new GuestSetup(List.of(), null, ""))),
           new Request.ChangeOnce(210, List.of("memory=2048", "cores=2")),
           new Request.Recreate(210),
-          new Request.Restore(210, "pbs:backup/vm/210", "local"),
-          new Request.Restore(210, null, null),
+          new Request.Restore(210, RestoreOptions.of("pbs:backup/vm/210", "local")),
+          new Request.Restore(210, RestoreOptions.LATEST),
           new Request.Undo("run-1", GUESTS),
           new Request.UpdateContainers(GUESTS),
           new Request.UpdateHosts(List.of("pve-1"), true),
-          new Request.RevertNetwork("pve-1", NETWORK));
+          new Request.RevertNetwork("pve-1", NETWORK),
+          new Request.Restore(
+              210, new RestoreOptions(null, null, Instant.EPOCH, "900", "pve-2", true)),
+          new Request.BackUp(GUESTS, "nas"));
 
   private static Request act(GuestActionPlanner action) {
     return new Request.Act(GUESTS, action);

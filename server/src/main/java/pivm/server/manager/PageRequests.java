@@ -8,11 +8,13 @@ import java.time.ZonedDateTime;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.ResourceKind;
 import pivm.engine.kinds.ResourceKinds;
+import pivm.engine.kinds.guest.restore.RestoreOptions;
 import pivm.engine.kinds.network.NetworkOptions;
 import pivm.engine.manager.Request;
 import pivm.engine.manager.RequestAction;
@@ -20,6 +22,7 @@ import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.settings.SettingType;
+import pivm.engine.rails.backup.BackupName;
 import pivm.server.service.AccessRefused;
 import pivm.server.service.PageRequest;
 
@@ -49,7 +52,8 @@ final class PageRequests {
                   request.object().isEmpty() ? List.of() : List.of(request.object()),
                   request.detail(),
                   "",
-                  NetworkOptions.DEFAULT));
+                  NetworkOptions.DEFAULT,
+                  RestoreOptions.of(backup(request), null)));
     } catch (IllegalArgumentException wrong) {
       String reason = String.valueOf(wrong.getMessage());
       throw new AccessRefused(
@@ -58,6 +62,17 @@ final class PageRequests {
               + reason.substring(1)
               + ". Nothing was done.");
     }
+  }
+
+  /** Returns the backup that a request names; null for none. It must be the guest's own. */
+  private static @Nullable String backup(PageRequest request) {
+    if (request.verb().detail() != PageRequest.Detail.BACKUP || request.detail().isEmpty()) {
+      return null;
+    }
+    if (!Objects.equals(BackupName.owner(request.detail()), vmid(request))) {
+      throw new IllegalArgumentException("that is no backup of this guest");
+    }
+    return request.detail();
   }
 
   /**
@@ -112,7 +127,9 @@ final class PageRequests {
               (request.object().isEmpty() || seesGuest(request, rights))
                   && rights.has(guest, "VM.Console"),
               "VM.Console");
-      case Request.ChangeOnce _, Request.Recreate _, Request.Restore _, Request.Undo _ ->
+      case Request.BackUp _, Request.Restore _ ->
+          need(seesGuest(request, rights) && rights.has(guest, "VM.Backup"), "VM.Backup");
+      case Request.ChangeOnce _, Request.Recreate _, Request.Undo _ ->
           throw new AccessRefused(false, "The page can't do that.");
     }
   }
@@ -131,8 +148,10 @@ final class PageRequests {
   static List<PageRequest.Verb> offered(AccessRights rights, int vmid) {
     return Arrays.stream(PageRequest.Verb.values())
         .filter(verb -> {
-          var one = new PageRequest(verb, Integer.toString(vmid), "any");
-          return request(one) instanceof Request.Act && may(one, rights);
+          String detail = verb.detail() == PageRequest.Detail.BACKUP ? "" : "any";
+          return verb != PageRequest.Verb.APPLY
+              && RequestAction.of(verb.name()).isOnGuests()
+              && may(new PageRequest(verb, Integer.toString(vmid), detail), rights);
         })
         .toList();
   }

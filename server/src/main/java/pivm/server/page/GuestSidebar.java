@@ -124,11 +124,25 @@ final class GuestSidebar {
     List<Html> lines =
         seen.saved().stream().filter(one -> one.snapshot() == snapshots).map(this::saved).toList();
     return Html.of(
-        "<section><h2>{}</h2>{}</section>",
+        "<section><h2>{}</h2>{}{}</section>",
         title,
         lines.isEmpty()
             ? Html.of("<p class=\"soft\">{}</p>", guest.unseen() == null ? "none" : "unknown")
-            : Html.all(lines));
+            : Html.all(lines),
+        Html.when(!snapshots && forms.may(Verb.BACK_UP), backUp()));
+  }
+
+  private Html backUp() {
+    return forms.form(
+        "row slim after", GuestForms.button(Verb.BACK_UP, "", new Html("Back up now")));
+  }
+
+  private Html restore(Verb verb, Saved backup) {
+    return Html.of(
+        "<a href=\"{}\">{}</a>",
+        PageRequestForm.address(
+            new PageRequest(verb, Integer.toString(guest.vmid()), backup.name())),
+        verb.title());
   }
 
   private Html saved(Saved one) {
@@ -139,7 +153,10 @@ final class GuestSidebar {
                     + " then</span>",
                 PageRequestForm.address(
                     new PageRequest(Verb.ROLL_BACK, Integer.toString(guest.vmid()), one.name())))
-            : Html.NONE;
+            : Html.when(
+                !one.snapshot() && forms.may(Verb.RESTORE),
+                Html.of(
+                    "<br>{} · {}", restore(Verb.RESTORE, one), restore(Verb.RESTORE_COPY, one)));
     return Html.of("<p class=\"fold\">{}{}{}</p>", one.name(), when(one.at()), back);
   }
 

@@ -18,7 +18,9 @@ public record PageRequest(Verb verb, String object, String detail) {
     UNTIL,
     /** The name of a snapshot. */
     NEW_SNAPSHOT,
-    SNAPSHOT
+    SNAPSHOT,
+    /** The volume of a backup; empty for the latest. */
+    BACKUP
   }
 
   /** The actions of the page. Apart from {@link #APPLY}, their names are those of the engine. */
@@ -31,6 +33,9 @@ public record PageRequest(Verb verb, String object, String detail) {
     POWER_OFF("Power off", "Power off NAME", "", Detail.UNTIL),
     SNAPSHOT("Take snapshot", "Take a snapshot of NAME", "", Detail.NEW_SNAPSHOT),
     ROLL_BACK("Roll back", "Roll NAME back to DETAIL", "", Detail.SNAPSHOT),
+    BACK_UP("Back up now", "Back up NAME", "", Detail.NONE),
+    RESTORE("Restore", "Restore NAME from a backup", "", Detail.BACKUP),
+    RESTORE_COPY("Restore as a copy", "Restore a copy of NAME", "", Detail.BACKUP),
     FETCH_IMAGES("Fetch", "", "Fetch images", Detail.NONE),
     /** Applies the networks of nodes; each has to be confirmed. */
     APPLY_NETWORK("Apply", "", "Apply networks", Detail.NONE),

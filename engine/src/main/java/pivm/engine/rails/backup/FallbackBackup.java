@@ -12,7 +12,6 @@ import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.Storage;
 import pivm.engine.model.plan.Operation;
-import pivm.engine.model.settings.RailPolicy;
 import pivm.engine.rails.GuestDisk;
 import pivm.engine.rails.ReviewRequest;
 import pivm.engine.rails.SpelledNumbers;
@@ -63,7 +62,8 @@ sealed interface FallbackBackup {
     }
     if (BackupFirst.isAsked(guest.vmid(), request)) {
       String notes = LastBackup.notes(guest, "a disk of it was deleted");
-      return make(guest, notes, ServedStorages.of(guest, request), request.policy());
+      return make(
+          guest, notes, ServedStorages.of(guest, request), request.policy().backupStorage());
     }
     Recent recent = recent(guest, meaning, request);
     return recent != null
@@ -72,7 +72,7 @@ sealed interface FallbackBackup {
             guest,
             OwnBackups.notes(guest, meaning),
             ServedStorages.of(guest, request),
-            request.policy());
+            request.policy().backupStorage());
   }
 
   /** Returns why a backup would not include the changed disks; null if it would. */
@@ -125,7 +125,7 @@ sealed interface FallbackBackup {
 
   /** Plans a backup of all disks that are included in the guest's backups. */
   static FallbackBackup make(
-      ObservedGuest guest, String notes, ServedStorages served, RailPolicy policy) {
+      ObservedGuest guest, String notes, ServedStorages served, @Nullable String wanted) {
     Inventory inventory = served.inventory();
     List<GuestDisk> disks = GuestDisk.of(guest);
     long bytes = 0;
@@ -138,8 +138,11 @@ sealed interface FallbackBackup {
     }
     List<String> reasons = new ArrayList<>();
     // Backups made before something was destroyed are only removed by a user.
-    List<String> older = LastBackup.isKept(notes) ? List.of() : OwnBackups.of(guest, inventory);
-    Storage best = storage(guest, bytes, served, policy, older, reasons);
+    List<String> older =
+        LastBackup.isKept(notes) || notes.equals(RequestedBackup.NOTES)
+            ? List.of()
+            : OwnBackups.of(guest, inventory);
+    Storage best = storage(guest, bytes, served, wanted, older, reasons);
     if (best == null) {
       return new None(
           reasons.isEmpty()
@@ -161,11 +164,11 @@ sealed interface FallbackBackup {
       ObservedGuest guest,
       long bytes,
       ServedStorages served,
-      RailPolicy policy,
+      @Nullable String wanted,
       List<String> older,
       List<String> reasons) {
     String node = guest.node();
-    String wanted = policy.backupStorage();
+
     List<Storage> roomy = new ArrayList<>();
     for (Storage storage : served.inventory().storages().values()) {
       if (!storage.content().contains("backup")

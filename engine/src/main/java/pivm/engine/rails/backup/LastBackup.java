@@ -35,11 +35,19 @@ public record LastBackup(Operation.@Nullable Backup operation, String terms, Str
    */
   static LastBackup before(
       String loss, ObservedGuest guest, ServedStorages served, RailPolicy policy) {
+    return with(notes(guest, loss), guest, served, policy.backupStorage());
+  }
+
+  /**
+   * @param storage null for the one with the most free space
+   */
+  static LastBackup with(
+      String notes, ObservedGuest guest, ServedStorages served, @Nullable String storage) {
     if (guest.config() == null) {
       // Without the configuration, the disks excluded from a backup are not known.
       return new LastBackup(null, "", "its configuration could not be read");
     }
-    return switch (FallbackBackup.make(guest, notes(guest, loss), served, policy)) {
+    return switch (FallbackBackup.make(guest, notes, served, storage)) {
       case FallbackBackup.Make make ->
           new LastBackup(
               make.operation(),

@@ -30,6 +30,11 @@ public final class NamingRail implements RailRule {
       return List.of();
     }
     return switch (step.operation()) {
+      // A guest that returns from its own backup keeps its name.
+      case Operation.Create create
+          when create.restores()
+              && ProjectedCluster.name(create.type(), create.parameters(), "").isEmpty() ->
+          List.of();
       case Operation.Create create ->
           made(
               step,

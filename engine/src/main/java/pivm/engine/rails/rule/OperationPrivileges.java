@@ -2,6 +2,7 @@ package pivm.engine.rails.rule;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -15,6 +16,7 @@ import pivm.engine.rails.Actor;
 import pivm.engine.rails.GuestDisk;
 import pivm.engine.rails.MemoryEffect;
 import pivm.engine.rails.ProjectedCluster;
+import pivm.engine.rails.backup.BackupName;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.config.BooleanText;
 import pivm.proxmox.config.PropertyString;
@@ -128,11 +130,32 @@ final class OperationPrivileges {
         allocate(
             create.vmid(),
             create.parameters().get("pool") instanceof Setting.Value(String pool) ? pool : null));
+    if (create.restores()) {
+      restore(Setting.values(create.parameters()), all);
+    }
     boolean privileged =
         create.parameters().get("unprivileged") instanceof Setting.Value(String text)
             && !BooleanText.isOn(text);
     if (privileged && create.type() == GuestType.LXC) {
       all.add(RequiredPrivileges.on("/", "make a privileged container", "Sys.Modify"));
+    }
+  }
+
+  /** A backup is read with the privileges of its own guest (pve-storage, check_volume_access). */
+  private static void restore(Map<String, String> parameters, List<RequiredPrivileges> all) {
+    String backup = parameters.getOrDefault("archive", parameters.getOrDefault("ostemplate", ""));
+    Integer owner = BackupName.owner(backup);
+    all.add(
+        RequiredPrivileges.on(
+            "/storage/" + backup.replaceFirst(":.*", ""),
+            "read a backup there",
+            owner == null ? "Datastore.Allocate" : SPACE));
+    if (owner != null) {
+      all.add(RequiredPrivileges.on("/vms/" + owner, "read its backups", "VM.Backup"));
+    }
+    if (parameters.containsKey("storage")) {
+      all.add(
+          RequiredPrivileges.on("/storage/" + parameters.get("storage"), "put disks there", SPACE));
     }
   }
 

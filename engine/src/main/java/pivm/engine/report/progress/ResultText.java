@@ -9,6 +9,7 @@ import pivm.engine.model.plan.Downtime;
 import pivm.engine.model.plan.Operation;
 import pivm.engine.model.plan.Work;
 import pivm.engine.rails.SpelledNumbers;
+import pivm.engine.rails.backup.RequestedBackup;
 import pivm.proxmox.GuestType;
 
 /** Describes the result for an object, based on the completed operations. */
@@ -42,6 +43,7 @@ final class ResultText {
       case Operation.Migrate move -> "moved to " + move.target();
       case Operation.ConvertToTemplate _ -> "made a template";
       case Operation.Reboot _ -> "restarted";
+      case Operation.Backup backup when RequestedBackup.is(backup) -> "backed up";
       case Work work -> work.description().done();
       default -> "";
     };
@@ -49,7 +51,9 @@ final class ResultText {
 
   /** True if the result is worth a line of its own, even though it was requested. */
   static boolean isNotable(List<Operation> done) {
-    return any(done, Operation.Destroy.class::isInstance) || any(done, Downtime::begins);
+    return any(done, Operation.Destroy.class::isInstance)
+        || any(done, RequestedBackup::is)
+        || any(done, Downtime::begins);
   }
 
   /**
@@ -63,6 +67,9 @@ final class ResultText {
     List<String> facts = new ArrayList<>();
     if (down != null) {
       facts.add("down for " + SpelledNumbers.took(down));
+    }
+    if (backup != null && any(done, RequestedBackup::is)) {
+      facts.add(backup);
     }
     boolean made = any(done, Operation::makesGuest);
     boolean images = any(done, Operation.Create.class::isInstance);

@@ -5,6 +5,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.plan.Operation;
 import pivm.engine.rails.backup.LastBackup;
+import pivm.engine.rails.backup.RequestedBackup;
 
 /** The backup that a step creates, found in its task's log. */
 public final class KeptBackup {
@@ -40,8 +41,8 @@ public final class KeptBackup {
     String volume = volume(operation, line);
     return volume != null
             && operation instanceof Operation.Backup backup
-            && LastBackup.isKept(backup.notes())
-        ? "backed up first: "
+            && (LastBackup.isKept(backup.notes()) || RequestedBackup.is(backup))
+        ? (LastBackup.isKept(backup.notes()) ? "backed up first: " : "backed up: ")
             + volume
             + "; to restore it: pivm guest restore "
             + backup.vmid()

@@ -11,6 +11,7 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import pivm.engine.kinds.guest.restore.RestoreOptions;
 import pivm.engine.kinds.guest.restore.RestorePlanner;
 import pivm.engine.manager.approval.AnswerStore;
 import pivm.engine.model.plan.StepStatus;
@@ -132,7 +133,7 @@ class BackupBeforeDestroyTest {
             Manager.read("[]"),
             new TreeSet<>(List.of(210)),
             (inventory, desired) ->
-                new RestorePlanner(210, backups().getFirst().text("volid"), null)
+                new RestorePlanner(210, RestoreOptions.of(backups().getFirst().text("volid"), null))
                     .plan(
                         desired,
                         inventory,

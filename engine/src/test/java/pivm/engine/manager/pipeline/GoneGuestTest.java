@@ -13,6 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import pivm.engine.kinds.guest.restore.RecreationPlanner;
+import pivm.engine.kinds.guest.restore.RestoreOptions;
 import pivm.engine.kinds.guest.restore.RestorePlanner;
 import pivm.engine.model.plan.Operation;
 import pivm.engine.model.plan.OperationCalls;
@@ -151,7 +152,7 @@ class GoneGuestTest {
     return direct(
         manifest,
         (inventory, desired) ->
-            new RestorePlanner(210, null, null)
+            new RestorePlanner(210, RestoreOptions.LATEST)
                 .plan(
                     desired,
                     inventory,

@@ -34,6 +34,7 @@ final class QemuCreation {
   private final boolean start;
   private final boolean haManaged;
   private final boolean unique;
+  private final boolean live;
 
   private QemuCreation(Call call) {
     this.call = call;
@@ -49,7 +50,7 @@ final class QemuCreation {
     haManaged = call.takeFlag("ha-managed");
     unique = call.takeFlag("unique");
     call.take("bwlimit");
-    call.take("live-restore");
+    live = call.takeFlag("live-restore");
     call.take("import-working-storage");
   }
 
@@ -234,6 +235,10 @@ final class QemuCreation {
     var cluster = call.cluster();
     String id = archive == null ? "" : archive;
     var backup = Volumes.need(cluster, node, id);
+    if (live && !Volumes.storageOf(cluster, backup).type().equals("pbs")) {
+      throw ApiError.die(
+          "live-restore is only compatible with backup images from a Proxmox Backup Server");
+    }
     var saved = backup.savedConfig();
     task.log("restore vma archive: " + id);
     var config = ConfigText.read(Kind.QEMU, saved == null ? "" : saved);
@@ -272,8 +277,8 @@ final class QemuCreation {
       task.log("Add as HA resource");
       HaApi.add(cluster, "vm:" + vmid, Map.of("state", start ? "started" : "stopped"));
     }
-    if (start) {
-      task.log("Execute autostart");
+    if (start || live) {
+      task.log(live ? "starting VM for live-restore" : "Execute autostart");
       cluster
           .tasks()
           .start(

@@ -1,9 +1,9 @@
 package pivm.engine.kinds.guest.restore;
 
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -12,7 +12,6 @@ import pivm.engine.kinds.guest.change.GuestRemoval;
 import pivm.engine.kinds.guest.compare.StepChain;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
-import pivm.engine.model.inventory.Storage;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.DiskSetting;
@@ -36,15 +35,14 @@ import pivm.proxmox.config.GuestConfig;
 
 /**
  * Plans the restore of a guest from a backup, at a user's request. An existing guest is backed up
- * and destroyed first. The restored guest is left stopped, and is checked for sufficient memory
- * when it is started.
- *
- * @param backup the volume id; null for the latest backup
- * @param storage target storage of the disks; null for their current or previous storage
+ * and destroyed first. Unless the restore is live, the guest is left stopped, and is checked for
+ * sufficient memory when it is started.
  */
-public record RestorePlanner(int vmid, @Nullable String backup, @Nullable String storage) {
+public record RestorePlanner(int vmid, RestoreOptions choices) {
 
-  private record Found(Storage.Volume volume, String node) {}
+  static final String LIVE = "live-restore";
+  static final String RUNS_AT_ONCE =
+      "it runs while its data arrive; if the restore fails, what it wrote meanwhile is lost";
 
   /** Reads the configuration stored in a backup; null if a node can't read it. */
   public interface Saved {
@@ -54,24 +52,14 @@ public record RestorePlanner(int vmid, @Nullable String backup, @Nullable String
   public Plan plan(DesiredState desired, Inventory inventory, PlanOptions options, Saved saved) {
     ObservedGuest old = inventory.guest(vmid);
     DesiredGuest entry = desired.guest(vmid);
-    GuestType type = old != null ? old.type() : entry != null ? entry.type() : null;
-    String subject =
-        old != null ? old.subject() : entry != null ? entry.subject() : "guest " + vmid;
-    Found found = find(type, old == null ? null : old.node(), inventory);
+    GuestType type = type(desired, inventory);
+    String subject = subject(desired, inventory);
+    String at = choices.node() != null || old == null ? choices.node() : old.node();
+    FoundBackup found = FoundBackup.of(vmid, type, choices, at, inventory);
     if (found == null) {
-      return refused(
-          subject,
-          backup == null
-              ? "no backup of it was found on any visible storage; choose one with --backup"
-              : "there is no backup " + backup + " of it on any visible storage",
-          inventory);
+      return refused(missing(type, inventory), desired, inventory);
     }
-    GuestType kind =
-        type != null
-            ? type
-            : BackupName.mayHold(GuestType.LXC, found.volume().id())
-                ? GuestType.LXC
-                : GuestType.QEMU;
+    GuestType kind = type(type, found);
     String backedUp = found.volume().id();
     RestoredDisks disks =
         kind == GuestType.QEMU
@@ -79,22 +67,43 @@ public record RestorePlanner(int vmid, @Nullable String backup, @Nullable String
             : ofContainer(saved.in(backedUp, kind, found.node()), old, entry, found, inventory);
     if (disks == null) {
       return refused(
-          subject,
           "the previous storage of its disks is unknown; choose one with --storage",
+          desired,
           inventory);
     }
-    var chain = new StepChain(vmid, found.node());
-    List<FieldChange> fields = new ArrayList<>();
-    if (old != null) {
-      String problem = replace(old, chain, fields, inventory, options);
-      if (problem != null) {
-        return refused(subject, problem, inventory);
-      }
+    GuestConfig config =
+        choices.isLive() || choices.node() != null ? saved.in(backedUp, kind, found.node()) : null;
+    String problem = choices.isLive() ? found.notLive(kind, inventory) : null;
+    if (problem == null && choices.node() != null) {
+      problem = disks.unavailable(kind == GuestType.QEMU ? config : null, found.node(), inventory);
     }
+    var chain = new StepChain(vmid, old == null ? found.node() : old.node());
+    List<FieldChange> fields = new ArrayList<>();
+    if (problem == null && old != null) {
+      problem = replace(old, chain, fields, inventory, options);
+    }
+    if (problem != null) {
+      return refused(problem, desired, inventory);
+    }
+    TreeMap<String, Setting> parameters = parameters(kind, backedUp, disks.parameters());
+    if (old != null && old.pool() != null) {
+      parameters.put("pool", Setting.of(old.pool()));
+    }
+    long memory = 0;
+    if (choices.isLive()) {
+      if (config == null) {
+        return refused("the configuration in " + backedUp + " can't be read", desired, inventory);
+      }
+      parameters.put(LIVE, Setting.of("1"));
+      memory = new GuestCopy(config, null).memory();
+    }
+    chain.moveTo(found.node());
     chain.add(
         "restore",
-        new Operation.Create(kind, vmid, parameters(kind, backedUp, disks)),
-        ChangeEffect.NONE);
+        new Operation.Create(kind, vmid, parameters),
+        ChangeEffect.NONE,
+        memory,
+        Set.of());
     fields.add(new FieldChange("backup", null, backedUp, ChangeEffect.NONE, ""));
     var change =
         new Change(
@@ -106,13 +115,68 @@ public record RestorePlanner(int vmid, @Nullable String backup, @Nullable String
             "asked",
             fields,
             List.of(
-                disks.note(), "it is left stopped; the next plan compares it with its manifest"));
+                "from " + backedUp,
+                disks.note(),
+                (choices.isLive() ? RUNS_AT_ONCE : "it is left stopped")
+                    + "; the next plan compares it with its manifest"));
     var basis = new TreeMap<Integer, PlanBasis>(Map.of(vmid, GuestBasis.of(vmid, old)));
     return Planner.assemble(
-        List.of(change), chain.steps(), List.of(), inventory.unknown(), basis, List.of(toString()));
+        List.of(change), chain.steps(), List.of(), inventory.unknown(), basis, List.of(backedUp));
   }
 
-  private Plan refused(String subject, String why, Inventory inventory) {
+  /** Returns the guest's type; null if it neither exists nor is declared. */
+  @Nullable GuestType type(DesiredState desired, Inventory inventory) {
+    ObservedGuest old = inventory.guest(vmid);
+    DesiredGuest entry = desired.guest(vmid);
+    return old != null ? old.type() : entry != null ? entry.type() : null;
+  }
+
+  static GuestType type(@Nullable GuestType known, FoundBackup found) {
+    if (known != null) {
+      return known;
+    }
+    return BackupName.mayHold(GuestType.LXC, found.volume().id()) ? GuestType.LXC : GuestType.QEMU;
+  }
+
+  private String subject(DesiredState desired, Inventory inventory) {
+    ObservedGuest old = inventory.guest(vmid);
+    DesiredGuest entry = desired.guest(vmid);
+    return old != null ? old.subject() : entry != null ? entry.subject() : "guest " + vmid;
+  }
+
+  /** Explains why no backup fits the choices. */
+  String missing(@Nullable GuestType type, Inventory inventory) {
+    String node = choices.node();
+    if (node != null && !inventory.online(node)) {
+      return inventory.node(node) != null
+          ? node + " is offline"
+          : "there is no node "
+              + node
+              + "; the cluster has "
+              + String.join(", ", inventory.nodes().keySet());
+    }
+    FoundBackup elsewhere = FoundBackup.of(vmid, type, choices, null, inventory);
+    if (elsewhere != null && node != null) {
+      return node
+          + " can't read "
+          + elsewhere.volume().id()
+          + "; restore it on "
+          + elsewhere.node();
+    }
+    if (choices.until() != null
+        && FoundBackup.of(vmid, type, RestoreOptions.LATEST, null, inventory) != null) {
+      return "none of its backups is that old; pivm guest show " + vmid + " lists them";
+    }
+    return choices.backup() == null
+        ? "no backup of it was found on any visible storage; choose one with --backup"
+        : "there is no backup " + choices.backup() + " of it on any visible storage";
+  }
+
+  Plan refused(String why, DesiredState desired, Inventory inventory) {
+    return refused(vmid, subject(desired, inventory), why, inventory);
+  }
+
+  static Plan refused(int vmid, String subject, String why, Inventory inventory) {
     return Planner.assemble(
         List.of(),
         List.of(),
@@ -122,36 +186,9 @@ public record RestorePlanner(int vmid, @Nullable String backup, @Nullable String
         List.of());
   }
 
-  /**
-   * Finds the backup and a node that can access it.
-   *
-   * @param at the guest's current node, which is kept; null if the guest doesn't exist
-   */
-  private @Nullable Found find(@Nullable GuestType type, @Nullable String at, Inventory inventory) {
-    List<Found> all = new ArrayList<>();
-    for (Storage one : inventory.storages().values()) {
-      one.volumes()
-          .forEach((node, held) ->
-              held.values().stream()
-                  .filter(volume -> isWanted(volume, type))
-                  .filter(_ -> at == null || node.equals(at) || one.shared())
-                  .forEach(volume -> all.add(new Found(volume, at == null ? node : at))));
-    }
-    return all.stream()
-        .filter(found -> inventory.online(found.node()))
-        .max(Comparator.comparingLong(found -> found.volume().created()))
-        .orElse(null);
-  }
-
-  private boolean isWanted(Storage.Volume volume, @Nullable GuestType type) {
-    Integer owner = volume.owner();
-    return volume.content().equals("backup")
-        && (type == null || BackupName.mayHold(type, volume.id()))
-        && (backup == null ? owner != null && owner == vmid : backup.equals(volume.id()));
-  }
-
   /** Proxmox restores each disk of a VM to its original storage. */
   private RestoredDisks ofVm() {
+    String storage = choices.storage();
     return storage == null
         ? new RestoredDisks(new TreeMap<>(), "its disks are restored to their previous storages")
         : RestoredDisks.on(storage);
@@ -162,8 +199,9 @@ public record RestorePlanner(int vmid, @Nullable String backup, @Nullable String
       @Nullable GuestConfig saved,
       @Nullable ObservedGuest old,
       @Nullable DesiredGuest entry,
-      Found found,
+      FoundBackup found,
       Inventory inventory) {
+    String storage = choices.storage();
     if (storage != null) {
       return RestoredDisks.on(storage);
     }
@@ -179,9 +217,9 @@ public record RestorePlanner(int vmid, @Nullable String backup, @Nullable String
     return apart != null || place == null ? apart : RestoredDisks.on(place);
   }
 
-  private static TreeMap<String, Setting> parameters(
-      GuestType type, String volume, RestoredDisks disks) {
-    var parameters = new TreeMap<>(disks.parameters());
+  static TreeMap<String, Setting> parameters(
+      GuestType type, String volume, Map<String, Setting> others) {
+    var parameters = new TreeMap<>(others);
     if (type == GuestType.QEMU) {
       parameters.put("archive", Setting.of(volume));
     } else {

@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.SequencedMap;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.guest.compare.DiskParameter;
 import pivm.engine.model.inventory.Inventory;
@@ -26,6 +27,28 @@ import pivm.proxmox.config.GuestConfig;
  * @param note shown to the user who approves the plan
  */
 record RestoredDisks(SortedMap<String, Setting> parameters, String note) {
+
+  /**
+   * Returns why a node can't take the disks; null if it can.
+   *
+   * @param saved the configuration of a VM, whose disks return to their storages by default
+   */
+  @Nullable String unavailable(@Nullable GuestConfig saved, String node, Inventory inventory) {
+    var storages = new TreeSet<String>();
+    Setting.values(parameters)
+        .values()
+        .forEach(value -> storages.add(value.replaceFirst(":.*", "")));
+    if (storages.isEmpty() && saved != null) {
+      storages.addAll(new GuestCopy(saved, null).sizes().keySet());
+    }
+    for (String id : storages) {
+      Storage storage = inventory.storage(id);
+      if (storage == null || !storage.onNode(node)) {
+        return node + " has no storage " + id + " for its disks; choose one with --storage";
+      }
+    }
+    return null;
+  }
 
   /** Puts all disks on one storage. */
   static RestoredDisks on(String storage) {

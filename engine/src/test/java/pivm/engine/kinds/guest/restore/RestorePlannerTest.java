@@ -8,6 +8,8 @@ import static pivm.engine.kinds.guest.PlanningWorld.refusal;
 import static pivm.engine.kinds.guest.PlanningWorld.step;
 import static pivm.engine.kinds.guest.PlanningWorld.steps;
 
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -21,6 +23,7 @@ import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.Operation;
 import pivm.engine.model.plan.Plan;
 import pivm.engine.model.plan.PlanOptions;
+import pivm.proxmox.config.GuestConfigFile;
 
 /** Restores guests from a backup at a user's request. */
 class RestorePlannerTest {
@@ -34,7 +37,7 @@ class RestorePlannerTest {
 
   private static Plan restore(
       PlanningWorld world, @Nullable String backup, @Nullable String storage, String manifest) {
-    return new RestorePlanner(310, backup, storage)
+    return new RestorePlanner(310, RestoreOptions.of(backup, storage))
         .plan(
             PlanningWorld.read(manifest),
             world.inventory(),
@@ -70,6 +73,60 @@ class RestorePlannerTest {
     assertThat(plan.basis()).containsOnlyKeys(310);
     assertThat(parameters(restore(world, VM, "ceph", "[]")))
         .isEqualTo(Map.of("archive", Setting.of(VM), "storage", Setting.of("ceph")));
+  }
+
+  private static Plan restore(PlanningWorld world, RestoreOptions options, String saved) {
+    RestorePlanner.Saved configs =
+        (_, type, _) -> GuestConfigFile.read(type, saved.getBytes(StandardCharsets.UTF_8)).config();
+    return options.as() == null
+        ? new RestorePlanner(310, options)
+            .plan(PlanningWorld.read("[]"), world.inventory(), PlanOptions.defaults(), configs)
+        : new CopyPlanner(310, 900, options, false)
+            .plan(PlanningWorld.read("[]"), world.inventory(), configs);
+  }
+
+  @Test
+  void aDateChoosesTheLatestBackupUpToThen() {
+    PlanningWorld world =
+        world(
+            backup(VM.replace("2026", "2025"), 310, 1),
+            backup(VM, 310, 5),
+            backup(VM.replace("2026", "2027"), 310, 6));
+    var options = new RestoreOptions(null, null, Instant.ofEpochSecond(5), null, null, null);
+    assertThat(parameters(restore(world, options, DISK))).containsEntry("archive", Setting.of(VM));
+  }
+
+  @Test
+  void aVmReturnsLiveOnAnotherNode() {
+    String backup = "pbs:backup/vm/310/2026-01-01T00:00:00Z";
+    PlanningWorld world =
+        world()
+            .storage("pbs", "pbs", true, "backup")
+            .stoppedVm(310, DISK)
+            .holds("pve-01", backup(backup, 310, 1));
+    var options = new RestoreOptions(null, null, null, null, "pve-02", true);
+    Plan plan = restore(world, options, DISK + "memory: 2048\n");
+    assertThat(step(plan, "310/destroy").node()).isEqualTo("pve-01");
+    assertThat(step(plan, "310/restore").node()).isEqualTo("pve-02");
+    assertThat(step(plan, "310/restore").memory()).isEqualTo(2L << 30);
+    assertThat(parameters(plan)).containsEntry("live-restore", Setting.of("1"));
+    assertThat(refusal(restore(world, options, DISK.replace("ceph", "gone"))))
+        .contains("pve-02 has no storage gone");
+  }
+
+  @Test
+  void aCopyLosesTheDevicesOfItsOriginal() {
+    PlanningWorld world = world(backup(VM, 310, 1), backup(LXC, 310, 0));
+    Plan plan =
+        restore(
+            world,
+            RestoreOptions.of(VM, null).asCopy(),
+            DISK + "hostpci0: 01:00\nserial0: socket\nhookscript: local:snippets/a\n");
+    assertThat(((Operation.Configure) step(plan, "900/detach").operation()).delete())
+        .containsExactly("hookscript", "hostpci0");
+    String raw = "rootfs: ceph:vm-310-disk-0,size=8G\nlxc.mount.entry: /srv srv none bind 0 0\n";
+    assertThat(refusal(restore(world, RestoreOptions.of(LXC, null).asCopy(), raw)))
+        .contains("lxc.mount.entry");
   }
 
   @Test

@@ -1,0 +1,38 @@
+package pivm.cli.guests;
+
+import pivm.cli.plan.ApplyFlow;
+import pivm.cli.plan.FollowedCluster;
+import pivm.cli.terminal.Command;
+import pivm.cli.terminal.CommandCall;
+import pivm.cli.terminal.CommandOptions;
+import pivm.engine.ExitCode;
+import pivm.engine.manager.ClusterManager;
+import pivm.engine.manager.Request;
+
+/** {@code pivm guest backup}: backs up guests now. */
+public final class GuestBackupCommand implements Command {
+
+  private final FollowedCluster followed;
+
+  GuestBackupCommand(FollowedCluster followed) {
+    this.followed = followed;
+  }
+
+  @Override
+  public void declare(CommandOptions options) {
+    options
+        .parameters("GUEST", 1, Integer.MAX_VALUE, "VMIDs, ranges, names, tag:NAME or pool:NAME")
+        .value("--storage", "ID", "storage for the backup (default: where its last one is)");
+    ApplyFlow.declare(options).manifest();
+  }
+
+  @Override
+  public ExitCode run(CommandCall call) throws InterruptedException {
+    try (ClusterManager manager = followed.acting(call)) {
+      var request =
+          new Request.BackUp(
+              manager.guests(call.parsed().parameters()), call.parsed().text("--storage"));
+      return new ApplyFlow(call, manager, request).apply();
+    }
+  }
+}

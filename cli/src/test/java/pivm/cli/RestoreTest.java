@@ -1,0 +1,104 @@
+package pivm.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import pivm.engine.ExitCode;
+import pivm.engine.workspace.GuestManifests;
+import pivm.engine.workspace.SafeFile;
+import pivm.simulator.Simulation;
+
+/** Backs up guests on request, and restores them beside the original. */
+class RestoreTest {
+
+  @TempDir Path folder;
+  private Simulation simulation;
+  private InProcess pivm;
+
+  @BeforeEach
+  void start() throws IOException {
+    simulation = Simulation.start(Simulation.Options.standard().withSpeed(500));
+    SafeFile.write(folder.resolve(GuestManifests.FOLDER).resolve(GuestManifests.FILE), "[]");
+    String state = folder.resolve("state").toString();
+    pivm =
+        InProcess.in(folder)
+            .with(InProcess.over(simulation, "PIVM_ACTOR", "human", "PIVM_SETUP_STATE_DIR", state));
+  }
+
+  @AfterEach
+  void end() {
+    simulation.close();
+  }
+
+  private Map<String, String> config(int vmid) {
+    return simulation
+        .cluster()
+        .with(cluster ->
+            new TreeMap<>(Objects.requireNonNull(cluster.findGuest(vmid)).config().values()));
+  }
+
+  private void set(int vmid, String key, String value) {
+    simulation
+        .cluster()
+        .change(
+            cluster -> Objects.requireNonNull(cluster.findGuest(vmid)).config().put(key, value));
+  }
+
+  private String done(String... line) {
+    InProcess.Result result = pivm.run(line);
+    assertThat(result.exit()).as(result.toString()).isEqualTo(ExitCode.DONE);
+    return (result.out() + result.err()).replaceAll("\\s+", " ");
+  }
+
+  private String refused(String... line) {
+    InProcess.Result result = pivm.run(line);
+    assertThat(result.exit()).as(result.toString()).isNotEqualTo(ExitCode.DONE);
+    return (result.out() + result.err()).replaceAll("\\s+", " ");
+  }
+
+  @Test
+  void aCopySharesNothingWithItsOriginal() {
+    set(102, "net0", "name=eth0,bridge=vmbr0,hwaddr=BC:24:11:00:00:07,ip=10.0.0.7/24,type=veth");
+    set(102, "mp0", "/srv/mail,mp=/mail");
+    set(102, "onboot", "1");
+    set(102, "protection", "1");
+    assertThat(done("guest", "backup", "102", "--yes"))
+        .contains("It lacks mp0", "local:backup/vzdump-lxc-102-");
+    Map<String, String> before = config(102);
+
+    assertThat(done("guest", "restore", "102", "--as", "900", "--yes"))
+        .contains("Guest 900 is a copy of 102, stopped and disconnected");
+
+    assertThat(config(102)).isEqualTo(before);
+    assertThat(config(900))
+        .containsEntry("hostname", "ct102-copy-900")
+        .containsEntry("onboot", "0")
+        .containsEntry("protection", "0")
+        .doesNotContainKey("mp0");
+    assertThat(config(900).get("net0"))
+        .contains("link_down=1", "ip=10.0.0.7/24")
+        .doesNotContain("00:00:07");
+  }
+
+  @Test
+  void whatCannotBeDoneIsToldBeforeAnythingChanges() {
+    done("guest", "backup", "101", "--yes");
+    assertThat(refused("guest", "restore", "101", "--as", "102", "--yes"))
+        .contains("102 already exists");
+    assertThat(refused("guest", "restore", "101", "--from", "2001-01-01"))
+        .contains("of its backups is that old");
+    assertThat(refused("guest", "restore", "101", "--to", "nowhere")).contains("no node nowhere");
+    assertThat(refused("guest", "restore", "101", "--live")).contains("Proxmox Backup Server");
+    assertThat(refused("guest", "restore", "101", "--as", "a b")).contains("neither a VMID");
+    assertThat(refused("guest", "backup", "101", "--storage", "nas")).contains("no storage nas");
+    assertThat(done("guest", "restore", "101", "--as", "old-db", "--yes")).contains("old-db");
+  }
+}

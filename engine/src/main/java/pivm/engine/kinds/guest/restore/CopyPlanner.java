@@ -1,0 +1,153 @@
+package pivm.engine.kinds.guest.restore;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import pivm.engine.kinds.guest.GuestBasis;
+import pivm.engine.kinds.guest.compare.StepChain;
+import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.manifest.DesiredState;
+import pivm.engine.model.manifest.NetworkCard;
+import pivm.engine.model.manifest.Setting;
+import pivm.engine.model.plan.Change;
+import pivm.engine.model.plan.ChangeAction;
+import pivm.engine.model.plan.ChangeEffect;
+import pivm.engine.model.plan.FieldChange;
+import pivm.engine.model.plan.ObjectKind;
+import pivm.engine.model.plan.Operation;
+import pivm.engine.model.plan.Plan;
+import pivm.engine.model.plan.Planner;
+import pivm.engine.rails.SpelledNumbers;
+import pivm.engine.rails.rule.AutoName;
+import pivm.proxmox.GuestType;
+import pivm.proxmox.config.GuestConfig;
+
+/**
+ * Plans the restore of a backup as a new guest. The original isn't touched. The copy has the same
+ * addresses inside, so its network cards are disconnected.
+ *
+ * @param copy the new guest's VMID
+ * @param byAssistant true if it must be named and tagged as made by an assistant
+ */
+public record CopyPlanner(int vmid, int copy, RestoreOptions choices, boolean byAssistant) {
+
+  public Plan plan(DesiredState desired, Inventory inventory, RestorePlanner.Saved saved) {
+    var original = new RestorePlanner(vmid, choices);
+    GuestType known = original.type(desired, inventory);
+    FoundBackup found = FoundBackup.of(vmid, known, choices, choices.node(), inventory);
+    if (found == null) {
+      return original.refused(original.missing(known, inventory), desired, inventory);
+    }
+    ObservedGuest old = inventory.guest(vmid);
+    if (old != null && choices.node() == null) {
+      found = found.preferring(old.node(), inventory);
+    }
+    GuestType type = RestorePlanner.type(known, found);
+    GuestConfig config = saved.in(found.volume().id(), type, found.node());
+    if (config == null) {
+      return original.refused(
+          "the configuration in " + found.volume().id() + " can't be read", desired, inventory);
+    }
+    var made = new GuestCopy(config, choices.storage());
+    SortedSet<String> shared = GuestCopy.hostKeys(config);
+    String problem = made.problem(found.node(), inventory);
+    if (desired.guest(copy) != null || copy == vmid) {
+      problem = copy + " belongs to another guest; choose a free VMID, or --as next";
+    } else if (problem == null && choices.isLive()) {
+      problem =
+          shared.isEmpty()
+              ? found.notLive(type, inventory)
+              : "the copy would start with the original's "
+                  + SpelledNumbers.list(shared)
+                  + "; leave out --live";
+    }
+    return problem == null
+        ? plan(made, shared, found, inventory)
+        : original.refused(problem, desired, inventory);
+  }
+
+  private Plan plan(
+      GuestCopy made, SortedSet<String> shared, FoundBackup found, Inventory inventory) {
+    GuestType type = made.saved().type();
+    String backup = found.volume().id();
+    var parameters =
+        new TreeMap<>(
+            made.parameters(
+                backup, card -> card.with(NetworkCard.mac(type), null).with("link_down", "1")));
+    String name = name(made.saved());
+    parameters.put(type == GuestType.QEMU ? "name" : "hostname", Setting.of(name));
+    if (type == GuestType.QEMU) {
+      // For a VM, the given cards win, and this only renews its SMBIOS UUID.
+      parameters.put("unique", Setting.of("1"));
+    }
+    if (byAssistant) {
+      parameters.put("tags", Setting.of(AutoName.TAG));
+    }
+    if (choices.isLive()) {
+      parameters.put(RestorePlanner.LIVE, Setting.of("1"));
+    }
+    var chain = new StepChain(copy, found.node());
+    chain.add(
+        "restore",
+        new Operation.Create(type, copy, parameters),
+        ChangeEffect.NONE,
+        choices.isLive() ? made.memory() : 0,
+        Set.of());
+    if (!shared.isEmpty()) {
+      chain.add(
+          "detach",
+          new Operation.Configure(type, copy, new TreeMap<>(), shared),
+          ChangeEffect.NONE);
+    }
+    var change =
+        new Change(
+            ObjectKind.GUESTS,
+            type.manifestName() + " " + copy + " " + name,
+            copy,
+            found.node(),
+            ChangeAction.CREATE,
+            "asked",
+            List.of(new FieldChange("backup", null, backup, ChangeEffect.NONE, "")),
+            notes(made, shared, backup));
+    return Planner.assemble(
+        List.of(change),
+        chain.steps(),
+        List.of(),
+        inventory.unknown(),
+        new TreeMap<>(Map.of(copy, GuestBasis.of(copy, inventory.guest(copy)))),
+        List.of(backup));
+  }
+
+  private String name(GuestConfig saved) {
+    String old = Objects.requireNonNullElse(saved.name(), "guest").replaceFirst("\\..*", "");
+    String given = choices.newName();
+    if (byAssistant) {
+      return AutoName.closest(given == null ? old : given, copy);
+    }
+    return given != null ? given : old + "-copy-" + copy;
+  }
+
+  private List<String> notes(GuestCopy made, SortedSet<String> shared, String backup) {
+    List<String> notes = new ArrayList<>(List.of("from " + backup));
+    notes.add(
+        "a copy of "
+            + vmid
+            + ", which isn't touched; "
+            + (choices.isLive() ? RestorePlanner.RUNS_AT_ONCE : "it is left stopped"));
+    if (made.saved().values().keySet().stream().anyMatch(GuestCopy::isCard)) {
+      notes.add("its network cards are disconnected, since it has the original's IP addresses");
+    }
+    var without = new TreeSet<>(shared);
+    without.addAll(made.lacking());
+    if (!without.isEmpty()) {
+      notes.add("it lacks what the original has in " + SpelledNumbers.list(without));
+    }
+    return notes;
+  }
+}

@@ -1,0 +1,87 @@
+package pivm.engine.kinds.guest.restore;
+
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.inventory.Storage;
+import pivm.engine.rails.backup.BackupName;
+import pivm.proxmox.GuestType;
+
+/**
+ * A backup, and a node that can read it.
+ *
+ * @param shared true if its storage is shared, so that other nodes can read it too
+ */
+public record FoundBackup(Storage.Volume volume, String node, boolean shared) {
+
+  /**
+   * Finds the latest backup that fits the choices.
+   *
+   * @param type null if it is unknown
+   * @param at the node that must be able to read it; null for any
+   */
+  public static @Nullable FoundBackup of(
+      int vmid,
+      @Nullable GuestType type,
+      RestoreOptions options,
+      @Nullable String at,
+      Inventory inventory) {
+    List<FoundBackup> all = new ArrayList<>();
+    for (Storage one : inventory.storages().values()) {
+      one.volumes()
+          .forEach((node, held) ->
+              held.values().stream()
+                  .filter(volume -> isWanted(volume, vmid, type, options))
+                  .filter(_ -> at == null || node.equals(at) || (one.shared() && one.onNode(at)))
+                  .forEach(volume ->
+                      all.add(new FoundBackup(volume, at == null ? node : at, one.shared()))));
+    }
+    return all.stream()
+        .filter(found -> inventory.online(found.node()))
+        .max(Comparator.comparing(FoundBackup::at))
+        .orElse(null);
+  }
+
+  private static boolean isWanted(
+      Storage.Volume volume, int vmid, @Nullable GuestType type, RestoreOptions options) {
+    Integer owner = volume.owner();
+    String named = options.backup();
+    Instant until = options.until();
+    return volume.content().equals("backup")
+        && (type == null || BackupName.mayHold(type, volume.id()))
+        && (until == null || volume.created() <= until.getEpochSecond())
+        && (named == null ? owner != null && owner == vmid : named.equals(volume.id()));
+  }
+
+  public Instant at() {
+    return Instant.ofEpochSecond(volume.created());
+  }
+
+  public String storage() {
+    return volume.id().substring(0, volume.id().indexOf(':'));
+  }
+
+  /** Returns the same backup on another node if that can read it, otherwise this one. */
+  public FoundBackup preferring(String other, Inventory inventory) {
+    Storage holder = inventory.storage(storage());
+    return shared && holder != null && holder.onNode(other) && inventory.online(other)
+        ? new FoundBackup(volume, other, true)
+        : this;
+  }
+
+  /** Returns why a VM can't run while this backup is restored; null if it can. */
+  @Nullable String notLive(GuestType type, Inventory inventory) {
+    Storage holder = inventory.storage(storage());
+    if (type == GuestType.LXC) {
+      return "only VMs can run while they are restored; leave out --live";
+    }
+    return holder != null && holder.type().equals("pbs")
+        ? null
+        : "a VM can only run while it is restored from a Proxmox Backup Server, and "
+            + storage()
+            + " is none; leave out --live";
+  }
+}

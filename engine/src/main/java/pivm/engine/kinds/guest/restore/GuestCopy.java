@@ -1,0 +1,163 @@
+package pivm.engine.kinds.guest.restore;
+
+import java.util.List;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.UnaryOperator;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.kinds.guest.compare.DiskParameter;
+import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.inventory.Storage;
+import pivm.engine.model.manifest.DiskSetting;
+import pivm.engine.model.manifest.Setting;
+import pivm.engine.rails.GuestDisk;
+import pivm.engine.rails.GuestMemory;
+import pivm.proxmox.GuestType;
+import pivm.proxmox.config.GuestConfig;
+import pivm.proxmox.config.PropertyString;
+import pivm.proxmox.schema.GuestKeys;
+
+/**
+ * A guest that is restored beside its original, without anything that the two would share.
+ *
+ * @param saved the configuration in the backup
+ * @param storage for all disks; null for their previous storages
+ */
+public record GuestCopy(GuestConfig saved, @Nullable String storage) {
+
+  private static final Pattern CARD = Pattern.compile("net\\d+");
+  private static final Pattern OF_HOST =
+      Pattern.compile("hookscript|args|ivshmem|(dev|hostpci|usb|parallel|virtiofs)\\d+");
+  private static final Pattern RAW_OF_HOST =
+      Pattern.compile("lxc\\.(mount\\.(entry|fstab)|net|hook|include|rootfs|namespace)\\b.*");
+
+  /** These devices have no state that a copy could share with its original. */
+  private static final Pattern RAW_HARMLESS =
+      Pattern.compile("lxc\\.mount\\.entry\\W+dev/(net/tun|net|fuse)\\s.*");
+
+  public static boolean isCard(String key) {
+    return CARD.matcher(key).matches();
+  }
+
+  /**
+   * Returns the parameters of the restore. Every card is named whole and {@code unique} is not
+   * used: with it, a container gets the cards of its backup, whatever is given (pve-container,
+   * src/PVE/LXC/Create.pm {@code sanitize_and_merge_config}). Naming a container's disks leaves out
+   * its bind mounts.
+   *
+   * @param card changes each network card
+   */
+  public SortedMap<String, Setting> parameters(String backup, UnaryOperator<PropertyString> card) {
+    var parameters = new TreeMap<String, Setting>();
+    if (saved.type() == GuestType.LXC) {
+      for (GuestDisk disk : disks()) {
+        DiskSetting old = Objects.requireNonNull(disk.setting());
+        var made = new DiskSetting.Allocate(place(disk), old.bytes(), old.options());
+        parameters.put(disk.key(), Setting.of(DiskParameter.text(made, null, 0)));
+      }
+    } else if (storage != null) {
+      parameters.put("storage", Setting.of(storage));
+    }
+    saved
+        .values()
+        .forEach((key, value) -> {
+          if (isCard(key)) {
+            var known = Objects.requireNonNull(GuestKeys.of(saved.type()).find(key));
+            parameters.put(
+                key, Setting.of(card.apply(PropertyString.parseLeniently(known, value)).print()));
+          }
+        });
+    for (String key : List.of("onboot", "protection")) {
+      if (saved.value(key) != null) {
+        parameters.put(key, Setting.of("0"));
+      }
+    }
+    return RestorePlanner.parameters(saved.type(), backup, parameters);
+  }
+
+  /** Returns the keys that reach into the node. They are removed before the first start. */
+  public static SortedSet<String> hostKeys(GuestConfig config) {
+    var keys = new TreeSet<String>();
+    config
+        .values()
+        .forEach((key, value) -> {
+          boolean device = key.matches("serial\\d+") && !value.equals("socket");
+          boolean virtual = key.startsWith("usb") && value.matches("(host=)?spice\\b.*");
+          if (device || (OF_HOST.matcher(key).matches() && !virtual)) {
+            keys.add(key);
+          }
+        });
+    return keys;
+  }
+
+  /** Returns the bind mounts, devices and disks whose data the backup lacks. */
+  public List<String> lacking() {
+    return GuestDisk.of(saved).stream()
+        .filter(disk -> !disk.inBackup())
+        .map(GuestDisk::key)
+        .toList();
+  }
+
+  /** Returns the size of the copy's disks by storage, in bytes. */
+  public SortedMap<String, Long> sizes() {
+    var sizes = new TreeMap<String, Long>();
+    disks().forEach(disk -> sizes.merge(place(disk), size(disk), Long::sum));
+    return sizes;
+  }
+
+  /** Returns the memory of the running copy, in bytes. */
+  public long memory() {
+    return Objects.requireNonNullElse(GuestMemory.parse(saved.value("memory")), 0L);
+  }
+
+  /** Returns why no such copy can be made on a node; null if it can. */
+  public @Nullable String problem(String node, Inventory inventory) {
+    for (String line :
+        Objects.requireNonNullElse(saved.value(GuestConfig.RAW), "").lines().toList()) {
+      if (RAW_OF_HOST.matcher(line).matches() && !RAW_HARMLESS.matcher(line).matches()) {
+        return "a copy would share with the original what \""
+            + line
+            + "\" gives it, and Proxmox can't leave that line out";
+      }
+    }
+    if (saved.type() == GuestType.LXC) {
+      if (disks().stream().noneMatch(disk -> disk.key().equals("rootfs"))) {
+        return "its root file system is not a volume of a storage";
+      }
+      for (GuestDisk disk : disks()) {
+        if (disk.size() == null) {
+          return "its backup doesn't tell the size of " + disk.key();
+        }
+      }
+    }
+    String content = saved.type() == GuestType.QEMU ? "images" : "rootdir";
+    for (String id : sizes().keySet()) {
+      Storage target = inventory.storage(id);
+      if (target == null || !target.onNode(node) || !target.content().contains(content)) {
+        return node + " has no storage " + id + " for its disks; choose one with --storage";
+      }
+    }
+    return null;
+  }
+
+  /** A container gets an empty volume for a mount point that the backup lacks; a VM gets none. */
+  private List<GuestDisk> disks() {
+    return GuestDisk.of(saved).stream()
+        .filter(disk -> disk.setting() != null)
+        .filter(disk -> saved.type() == GuestType.QEMU ? disk.inBackup() : !disk.isPath())
+        .toList();
+  }
+
+  private static long size(GuestDisk disk) {
+    return Objects.requireNonNullElse(disk.size(), 0L);
+  }
+
+  /** Proxmox falls back to {@code local} for a disk that was a device of the node. */
+  private String place(GuestDisk disk) {
+    return storage != null ? storage : Objects.requireNonNullElse(disk.storage(), "local");
+  }
+}

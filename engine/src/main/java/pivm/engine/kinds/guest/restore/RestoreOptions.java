@@ -1,0 +1,67 @@
+package pivm.engine.kinds.guest.restore;
+
+import java.time.Instant;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The choices for a restore.
+ *
+ * @param backup the backup's volume; null for the latest one
+ * @param storage for the disks; null for their previous storages
+ * @param until only backups up to this time count; null for all
+ * @param as the VMID or name of a new guest, or {@link #NEXT}; null to replace the guest
+ * @param node null for the guest's node, or for one that has the backup
+ * @param live true to start a VM while its data arrive; null otherwise, which isn't stored
+ */
+public record RestoreOptions(
+    @Nullable String backup,
+    @Nullable String storage,
+    @Nullable Instant until,
+    @Nullable String as,
+    @Nullable String node,
+    @Nullable Boolean live) {
+
+  /** Replaces the guest with its latest backup. */
+  public static final RestoreOptions LATEST = of(null, null);
+
+  /** The value of {@code as} for the next free VMID and a name derived from the original's. */
+  public static final String NEXT = "next";
+
+  /**
+   * @throws IllegalArgumentException if the choices contradict each other, or {@code as} is invalid
+   */
+  public RestoreOptions {
+    live = Boolean.TRUE.equals(live) ? Boolean.TRUE : null;
+    if (backup != null && until != null) {
+      throw new IllegalArgumentException("choose the backup by its volume or by a date, not both");
+    }
+    if (as != null
+        && !as.matches("[1-9]\\d{2,8}|(?!\\d+$)\\p{Alnum}([\\p{Alnum}.-]*\\p{Alnum})?")) {
+      throw new IllegalArgumentException(
+          as + " is neither a VMID (100 or more) nor a name of letters, digits, dots and dashes");
+    }
+  }
+
+  public static RestoreOptions of(@Nullable String backup, @Nullable String storage) {
+    return new RestoreOptions(backup, storage, null, null, null, null);
+  }
+
+  public boolean isLive() {
+    return live != null;
+  }
+
+  /** Returns the VMID that {@code as} names; null if it names none. */
+  public @Nullable Integer newVmid() {
+    return as != null && as.matches("\\d+") ? Integer.valueOf(as) : null;
+  }
+
+  /** Returns the name that {@code as} gives; null if it gives none. */
+  @Nullable String newName() {
+    return newVmid() != null || NEXT.equalsIgnoreCase(as) ? null : as;
+  }
+
+  /** Returns the same choices for a new guest. */
+  public RestoreOptions asCopy() {
+    return new RestoreOptions(backup, storage, until, as == null ? NEXT : as, node, live);
+  }
+}

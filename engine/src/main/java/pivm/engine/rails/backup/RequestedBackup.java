@@ -1,0 +1,43 @@
+package pivm.engine.rails.backup;
+
+import java.util.Comparator;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.inventory.Storage;
+import pivm.engine.model.plan.Operation;
+import pivm.engine.model.settings.RailPolicy;
+
+/** Chooses the storage and mode of a backup that a user asks for. */
+public final class RequestedBackup {
+
+  /** The notes of such a backup. */
+  public static final String NOTES = "PIVM, made on request";
+
+  private RequestedBackup() {}
+
+  /** True if the operation makes such a backup. */
+  public static boolean is(Operation operation) {
+    return operation instanceof Operation.Backup backup && backup.notes().equals(NOTES);
+  }
+
+  /**
+   * @param storage null for the storage of the guest's latest backup, or else the usual one
+   */
+  public static LastBackup of(
+      ObservedGuest guest, @Nullable String storage, Inventory inventory, RailPolicy policy) {
+    var served = ServedStorages.of(inventory);
+    if (storage != null) {
+      Storage named = inventory.storage(storage);
+      return named != null && named.content().contains("backup") && named.onNode(guest.node())
+          ? LastBackup.with(NOTES, guest, served, storage)
+          : new LastBackup(null, "", guest.node() + " has no storage " + storage + " for backups");
+    }
+    return KnownBackups.of(guest.vmid(), inventory)
+        .max(Comparator.comparingLong(Storage.Volume::created))
+        .map(last -> last.id().substring(0, last.id().indexOf(':')))
+        .map(usual -> LastBackup.with(NOTES, guest, served, usual))
+        .filter(backup -> backup.operation() != null)
+        .orElseGet(() -> LastBackup.with(NOTES, guest, served, policy.backupStorage()));
+  }
+}
