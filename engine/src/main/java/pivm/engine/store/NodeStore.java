@@ -30,6 +30,7 @@ public final class NodeStore implements Store {
           "given-ids",
           "network",
           "plans",
+          "rehearsals",
           "secret-key",
           "setups",
           "source",

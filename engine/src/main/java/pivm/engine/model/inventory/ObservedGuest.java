@@ -37,6 +37,8 @@ public record ObservedGuest(
     @Nullable List<Snapshot> snapshots,
     @Nullable FileSystemUse root) {
 
+  private static final String REHEARSAL_TAG = "pivm-rehearsal";
+
   public ObservedGuest {
     tags = Collections.unmodifiableSortedSet(new TreeSet<>(tags));
     snapshots = snapshots == null ? null : List.copyOf(snapshots);
@@ -108,6 +110,19 @@ public record ObservedGuest(
   public boolean unfinished() {
     return beingMade()
         || (type == GuestType.LXC && config != null && config.value("rootfs") == null);
+  }
+
+  /**
+   * Returns true if it is tagged as the temporary copy of a rehearsal. The second tag contains its
+   * own VMID, so a clone of a copy, or a guest that merely has the first tag, is none.
+   */
+  public boolean rehearsalCopy() {
+    return tags.contains(REHEARSAL_TAG) && tags.containsAll(rehearsalTags(vmid));
+  }
+
+  /** Returns the tags of a rehearsal's copy. */
+  public static List<String> rehearsalTags(int vmid) {
+    return List.of("pivm-copy-" + vmid, REHEARSAL_TAG);
   }
 
   /** The guest's description in messages: {@code lxc 210 proxy-01}. */

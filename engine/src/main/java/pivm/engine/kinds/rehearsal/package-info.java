@@ -1,0 +1,5 @@
+/** Proves backups by restoring them as temporary, isolated copies. */
+@NullMarked
+package pivm.engine.kinds.rehearsal;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,62 @@
+package pivm.engine.model.backup;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The last rehearsal of a guest's backup.
+ *
+ * @param backup the backup's volume
+ * @param restoring the time that the restore took
+ * @param starting the time from the copy's start until its checks ended
+ * @param reason why it isn't proven, as part of a sentence; empty if it is
+ * @param output the last lines of the failed task, or of the guest; untrusted text
+ * @param proven when a rehearsal last proved a backup of this guest; null if none has
+ */
+public record RehearsalResult(
+    int vmid,
+    Instant at,
+    String backup,
+    Outcome outcome,
+    Duration restoring,
+    Duration starting,
+    String reason,
+    List<String> output,
+    @Nullable Instant proven) {
+
+  /** The end of a rehearsal. */
+  public enum Outcome {
+    /** The copy passed the guest's health check. */
+    CAME_BACK,
+    /** The copy started, but no health check is declared or could be asked. */
+    STARTED,
+    /** The backup couldn't be restored, or the copy didn't start or isn't healthy. */
+    FAILED
+  }
+
+  public RehearsalResult {
+    output = List.copyOf(output);
+  }
+
+  public boolean cameBack() {
+    return outcome == Outcome.CAME_BACK;
+  }
+
+  public boolean failed() {
+    return outcome == Outcome.FAILED;
+  }
+
+  /** Returns the time until the guest was back. */
+  public Duration took() {
+    return restoring.plus(starting);
+  }
+
+  /** Keeps the time of the last proof if this rehearsal gave none. */
+  public RehearsalResult after(@Nullable RehearsalResult earlier) {
+    Instant last = cameBack() ? at : earlier == null ? null : earlier.proven();
+    return new RehearsalResult(
+        vmid, at, backup, outcome, restoring, starting, reason, output, last);
+  }
+}
