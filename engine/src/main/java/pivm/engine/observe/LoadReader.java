@@ -79,12 +79,16 @@ public final class LoadReader {
     var load = new GuestLoad(series, guest.maxMemory(), known, null, unread);
     return load.shortages().isEmpty()
         ? load
-        : new GuestLoad(series, guest.maxMemory(), known, node(guest.node()), unread);
+        : new GuestLoad(series, guest.maxMemory(), known, node(guest.node(), "hour"), unread);
   }
 
-  /** Reads the last hour of a node, and its running tasks. */
-  private NodeLoad node(String name) {
-    NodeLoad load = pressure(name);
+  /** Reads the last 24 hours of a node, and its running tasks. */
+  public NodeLoad node(String name) {
+    return node(name, "day");
+  }
+
+  private NodeLoad node(String name, String timeframe) {
+    NodeLoad load = pressure(name, timeframe);
     List<UnreadPart> unread = new ArrayList<>(load.unread());
     List<RunningTask> tasks =
         ClusterAnswers.tolerate(
@@ -110,12 +114,12 @@ public final class LoadReader {
 
   /** Reads the last hour of several nodes, with one call for each. */
   public List<NodeLoad> nodes(Collection<String> names) {
-    return ParallelReads.mapSlow(List.copyOf(names), this::pressure);
+    return ParallelReads.mapSlow(List.copyOf(names), name -> pressure(name, "hour"));
   }
 
-  private NodeLoad pressure(String name) {
+  private NodeLoad pressure(String name, String timeframe) {
     List<UnreadPart> unread = new ArrayList<>();
-    List<Json.Obj> rows = rows("/nodes/" + name, "hour", "load of " + name, unread);
+    List<Json.Obj> rows = rows("/nodes/" + name, timeframe, "load of " + name, unread);
     return new NodeLoad(name, rows == null ? null : series(rows), List.of(), unread);
   }
 

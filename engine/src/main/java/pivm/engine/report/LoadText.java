@@ -9,6 +9,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.FileSystemUse;
 import pivm.engine.model.inventory.NodeConditions.RunningTask;
+import pivm.engine.model.inventory.UnreadPart;
 import pivm.engine.model.load.GuestLoad;
 import pivm.engine.model.load.LoadFigure;
 import pivm.engine.model.load.LoadSeries;
@@ -42,7 +43,7 @@ public record LoadText(DateText dates, UnaryOperator<String> path) {
     LoadSeries series = load.series();
     List<Shortage> now = load.shortages();
     if (series == null) {
-      sentences.add(unread(load));
+      sentences.add(unread(load.unread()));
     } else if (!now.isEmpty()) {
       boolean allCores = now.stream().anyMatch(one -> one.figure() == LoadFigure.CPU);
       List<String> parts =
@@ -52,9 +53,22 @@ public record LoadText(DateText dates, UnaryOperator<String> path) {
               .toList();
       sentences.add(sentence(String.join("; ", parts)) + tasks(now.getFirst(), load.node()));
     } else if (sentences.isEmpty()) {
-      sentences.add(quiet(series));
+      sentences.add(quiet(series, "its disk"));
     }
     return String.join(" ", sentences);
+  }
+
+  /** Returns a node's current shortages with the tasks that may cause them, or the latest one. */
+  public String summary(NodeLoad load) {
+    LoadSeries series = load.series();
+    if (series == null) {
+      return unread(load.unread());
+    }
+    List<Shortage> now = series.shortages().stream().filter(one -> one.until() == null).toList();
+    return now.isEmpty()
+        ? quiet(series, "disks")
+        : sentence(String.join("; ", now.stream().map(one -> ongoing(one, "disks")).toList()))
+            + tasks(now.getFirst(), load);
   }
 
   /**
@@ -147,7 +161,7 @@ public record LoadText(DateText dates, UnaryOperator<String> path) {
         + ".";
   }
 
-  private String quiet(LoadSeries series) {
+  private String quiet(LoadSeries series, String disks) {
     Instant from = series.start(LoadFigure.DISK_WAIT);
     if (series.start(LoadFigure.CPU) == null) {
       return "Proxmox has recorded no load in the last 24 hours.";
@@ -156,7 +170,7 @@ public record LoadText(DateText dates, UnaryOperator<String> path) {
     if (last != null && last.until() != null) {
       return "Nothing unusual now. "
           + sentence(
-              past(last)
+              past(last, disks)
                   + " from "
                   + dates.since(last.since())
                   + " to "
@@ -167,9 +181,9 @@ public record LoadText(DateText dates, UnaryOperator<String> path) {
         : "Nothing unusual since " + dates.since(from) + ".";
   }
 
-  private static String past(Shortage one) {
+  private static String past(Shortage one, String disks) {
     return switch (one.figure()) {
-      case DISK_WAIT -> "waited for its disk " + time(one.share());
+      case DISK_WAIT -> "waited for " + disks + " " + time(one.share());
       case MEMORY_WAIT -> "waited for memory " + time(one.share());
       case CPU_WAIT -> "waited for a CPU " + time(one.share());
       default -> "used " + percent(one.share()) + " of its cores";
@@ -210,9 +224,9 @@ public record LoadText(DateText dates, UnaryOperator<String> path) {
     }
   }
 
-  private static String unread(GuestLoad load) {
+  private static String unread(List<UnreadPart> unread) {
     return "Its load could not be read"
-        + (load.unread().isEmpty() ? "." : ": " + load.unread().getFirst().reason());
+        + (unread.isEmpty() ? "." : ": " + unread.getFirst().reason());
   }
 
   private static String sentence(String words) {

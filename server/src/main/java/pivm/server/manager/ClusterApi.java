@@ -25,6 +25,7 @@ import pivm.server.service.ImagesView;
 import pivm.server.service.LoggedInUser;
 import pivm.server.service.LoginResult;
 import pivm.server.service.NetworksView;
+import pivm.server.service.NodeService;
 import pivm.server.service.Overview;
 import pivm.server.service.PageHeader;
 import pivm.server.service.PlanService;
@@ -269,6 +270,11 @@ public final class ClusterApi implements ClusterService, AutoCloseable {
   @Override
   public GuestService guests() {
     return guests;
+  }
+
+  @Override
+  public NodeService nodes() {
+    return new NodeApi(visitors, latest, index);
   }
 
   @Override

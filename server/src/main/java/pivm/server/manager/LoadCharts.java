@@ -2,7 +2,9 @@ package pivm.server.manager;
 
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.ToDoubleFunction;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.AccessRights;
@@ -11,6 +13,7 @@ import pivm.engine.model.load.GuestLoad;
 import pivm.engine.model.load.LoadFigure;
 import pivm.engine.model.load.LoadSeries;
 import pivm.engine.model.load.LoadSeries.Point;
+import pivm.engine.model.load.NodeLoad;
 import pivm.engine.model.load.Shortage;
 import pivm.engine.rails.SpelledNumbers;
 import pivm.engine.report.DateText;
@@ -21,7 +24,7 @@ import pivm.server.service.LoadView;
 import pivm.server.service.LoadView.Chart;
 import pivm.server.service.LoadView.Span;
 
-/** Prepares the load of a guest for its page. */
+/** Prepares the load of a guest or node for its page. */
 final class LoadCharts {
   private static final int HOUR = 3600;
   private static final int MINUTE = 60;
@@ -66,39 +69,76 @@ final class LoadCharts {
         String.join(" ", DiskGrowth.all(guest, load, "pivm guest set " + guest.vmid())),
         series == null || series.start(LoadFigure.CPU) == null
             ? List.of()
-            : new LoadCharts(series).all(load));
+            : new LoadCharts(series).ofGuest(load.maxMemory()));
   }
 
-  private List<Chart> all(GuestLoad load) {
-    List<Chart> charts = new ArrayList<>();
-    LoadFigure waits =
-        load.shortages().stream()
-            .map(Shortage::figure)
-            .filter(figure -> figure != LoadFigure.CPU)
-            .findFirst()
-            .orElse(LoadFigure.DISK_WAIT);
-    if (series.start(waits) != null) {
-      String title =
-          switch (waits) {
-            case MEMORY_WAIT -> "Waits for memory";
-            case CPU_WAIT -> "Waits for a CPU";
-            default -> "Waits for its disk";
-          };
-      charts.add(share(title, "of the time", waits));
-    }
+  /**
+   * Returns the load of a node.
+   *
+   * @param memory its size in bytes
+   */
+  static LoadView of(NodeLoad load, long memory, DateText dates) {
+    LoadSeries series = load.series();
+    return new LoadView(
+        new LoadText(dates).summary(load),
+        "",
+        series == null || series.start(LoadFigure.CPU) == null
+            ? List.of()
+            : new LoadCharts(series).ofNode(memory));
+  }
+
+  private List<Chart> ofGuest(long memory) {
+    List<Chart> charts = waits("Waits for its disk");
     charts.add(share("CPU", "of its cores", LoadFigure.CPU));
-    Double memory = series.now(LoadFigure.MEMORY);
-    charts.add(
-        chart(
-            "Memory",
-            memory == null ? "?" : SpelledNumbers.size(memory.longValue()),
-            "of " + SpelledNumbers.size(load.maxMemory()),
-            null,
-            (double) load.maxMemory(),
-            point -> value(point, LoadFigure.MEMORY)));
+    charts.add(size("Memory", LoadFigure.MEMORY, memory));
     charts.add(rate("Disk", "read and written", LoadFigure.DISK_READ, LoadFigure.DISK_WRITE));
     charts.add(rate("Network", "in and out", LoadFigure.NETWORK_IN, LoadFigure.NETWORK_OUT));
     return charts;
+  }
+
+  /** Proxmox records no disk traffic of nodes. */
+  private List<Chart> ofNode(long memory) {
+    List<Chart> charts = waits("Waits for disks");
+    charts.add(share("CPU", "of its cores", LoadFigure.CPU));
+    charts.add(size("Memory", LoadFigure.NODE_MEMORY, memory));
+    Double root = series.now(LoadFigure.ROOT_SIZE);
+    if (root != null) {
+      charts.add(size("System disk", LoadFigure.ROOT_USED, root.longValue()));
+    }
+    charts.add(rate("Network", "in and out", LoadFigure.NETWORK_IN, LoadFigure.NETWORK_OUT));
+    return charts;
+  }
+
+  /** I/O pressure is always shown; that of memory and CPU if it was high during the day. */
+  private List<Chart> waits(String disks) {
+    Set<LoadFigure> figures = new LinkedHashSet<>();
+    series.shortages().forEach(one -> figures.add(one.figure()));
+    figures.remove(LoadFigure.CPU);
+    if (series.start(LoadFigure.DISK_WAIT) != null) {
+      figures.add(LoadFigure.DISK_WAIT);
+    }
+    List<Chart> charts = new ArrayList<>();
+    for (LoadFigure figure : figures) {
+      String title =
+          switch (figure) {
+            case MEMORY_WAIT -> "Waits for memory";
+            case CPU_WAIT -> "Waits for a CPU";
+            default -> disks;
+          };
+      charts.add(share(title, "of the time", figure));
+    }
+    return charts;
+  }
+
+  private Chart size(String title, LoadFigure figure, long total) {
+    Double used = series.now(figure);
+    return chart(
+        title,
+        used == null ? "?" : SpelledNumbers.roughly(used.longValue()),
+        "of " + SpelledNumbers.roughly(total),
+        null,
+        (double) Math.max(1, total),
+        point -> value(point, figure));
   }
 
   private Chart share(String title, String note, LoadFigure figure) {

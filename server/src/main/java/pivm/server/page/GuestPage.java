@@ -40,7 +40,7 @@ public final class GuestPage {
   private Html whole() {
     return Html.of(
         """
-        <header class="lead side"><div><h1>{}</h1><p>{} {} on <a href="/guests?q=node:{}">{}</a>, {}</p></div>{}</header>
+        <header class="lead side"><div><h1>{}</h1><p>{} {} on <a href="/nodes/{}">{}</a>, {}</p></div>{}</header>
         <div class="split"><div class="stack">
         {}{}{}{}
         <section><h2>History</h2>{}</section>

@@ -77,7 +77,7 @@ public final class GuestsPage {
             CountedNouns.of(nodes.size(), "node"),
             Html.all(
                 nodes.stream()
-                    .map(node -> Html.of("<a href=\"/guests?q=node:{}\">{}</a>", node, node))
+                    .map(node -> Html.of("<a href=\"/nodes/{}\">{}</a>", node, node))
                     .toList()));
   }
 
@@ -93,7 +93,7 @@ public final class GuestsPage {
             .toList());
   }
 
-  private static Html table(List<GuestLine> guests) {
+  static Html table(List<GuestLine> guests) {
     return Html.of(
         """
         <table class="dense"><thead><tr><th scope="col">VMID</th><th scope="col">Name</th><th scope="col">Type</th><th scope="col">Node</th><th scope="col">Power</th><th scope="col" class="num">Memory</th><th scope="col">Tags</th><th scope="col">State</th><th scope="col">To do</th></tr></thead><tbody>{}</tbody></table>

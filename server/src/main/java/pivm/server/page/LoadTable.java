@@ -6,7 +6,10 @@ import pivm.server.service.LoadView;
 import pivm.server.service.LoadView.Chart;
 import pivm.server.service.LoadView.Span;
 
-/** The load of a guest: a row for each figure, with a chart of the last hour and the last day. */
+/**
+ * The load of a guest or node: a row for each figure, with a chart of the last hour and the last
+ * day.
+ */
 final class LoadTable {
   private static final int WIDTH = 300;
   private static final int HEIGHT = 46;

@@ -119,8 +119,16 @@ final class NodeMap {
 
   /** The node of a guest, with its other guests in the background. */
   static Html around(NodeView node, List<GuestLine> guests, int vmid) {
+    return alone(
+        node, guests, new Paint(guest -> guest.vmid() == vmid ? fill(guest) : "q", Map.of()));
+  }
+
+  static Html alone(NodeView node, List<GuestLine> guests) {
+    return alone(node, guests, STATES);
+  }
+
+  private static Html alone(NodeView node, List<GuestLine> guests, Paint paint) {
     double row = GuestPacking.row(Math.max(largest(List.of(node)), 16));
-    var paint = new Paint(guest -> guest.vmid() == vmid ? fill(guest) : "q", Map.of());
     return figure(node, guests.stream().sorted(LARGEST_FIRST).toList(), row, paint);
   }
 
@@ -244,7 +252,7 @@ final class NodeMap {
     GuestLine lost = guests.stream().filter(one -> one.unseen() != null).findFirst().orElse(null);
     if (lost != null && lost.unseen() != null) {
       return Html.of(
-          "<a href=\"/guests?q=node:{}\">{}</a>{}<small>{}, unknown since {}</small>",
+          "<a href=\"/nodes/{}\">{}</a>{}<small>{}, unknown since {}</small>",
           node.name(),
           node.name(),
           node.online() ? Html.NONE : free(node),
@@ -254,7 +262,7 @@ final class NodeMap {
     long running = guests.stream().filter(GuestLine::running).count();
     long stopped = guests.size() - running;
     return Html.of(
-        "<a href=\"/guests?q=node:{}\">{}</a>{}<small>{}<span class=\"wide\">; {}"
+        "<a href=\"/nodes/{}\">{}</a>{}<small>{}<span class=\"wide\">; {}"
             + " running{}</span></small>",
         node.name(),
         node.name(),

@@ -34,7 +34,7 @@ final class NodeTexture {
         row,
         tallest,
         Html.of("{}{}", NodeMap.free(node), trouble(node)),
-        GuestsPage.query("node:" + node.name()));
+        "/nodes/" + node.name());
   }
 
   /** The map of a search, with matching guests highlighted and counted. */
@@ -45,10 +45,10 @@ final class NodeTexture {
         row,
         tallest,
         Html.of("<span>{}</span>", NumberText.of(hits)),
-        GuestsPage.query(words + " node:" + node.name()));
+        "/guests?q=" + GuestsPage.query(words + " node:" + node.name()));
   }
 
-  private static Html of(NodeView node, double row, double tallest, Html caption, String query) {
+  private static Html of(NodeView node, double row, double tallest, Html caption, String address) {
     List<Double> sizes = new ArrayList<>();
     List<String> styles = new ArrayList<>();
     for (Pile pile : node.piles()) {
@@ -79,9 +79,9 @@ final class NodeTexture {
     double own = node.total() == 0 ? tall : MemoryText.gib(node.total()) / row * LINE;
     return Html.of(
         """
-        <a class="cell" href="/guests?q={}"><svg viewBox="0 {} 384 {}" aria-hidden="true"><path class="wall" fill="none" d="M1 0V{}H383V0"/><path class="limit" d="M0 {}H384"/>{}<path class="floor" d="M0 1H384"/></svg><span><b>{}</b>{}</span></a>
+        <a class="cell" href="{}"><svg viewBox="0 {} 384 {}" aria-hidden="true"><path class="wall" fill="none" d="M1 0V{}H383V0"/><path class="limit" d="M0 {}H384"/>{}<path class="floor" d="M0 1H384"/></svg><span><b>{}</b>{}</span></a>
         """,
-        query,
+        address,
         NodeMap.f(-tall - 1),
         NodeMap.f(tall + 4),
         NodeMap.f(-own),

@@ -75,6 +75,8 @@ public interface ClusterService {
 
   GuestService guests();
 
+  NodeService nodes();
+
   ProposalService proposals();
 
   ImagesView images(LoggedInUser visitor);

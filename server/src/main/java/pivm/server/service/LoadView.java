@@ -3,7 +3,7 @@ package pivm.server.service;
 import java.util.List;
 
 /**
- * The load of a guest, as far as the user may see it.
+ * The load of a guest or node, as far as the user may see it.
  *
  * @param summary the cause if the guest is slow
  * @param growth the way to grow a full disk; empty if none is known to be full

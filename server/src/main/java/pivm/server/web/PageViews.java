@@ -14,6 +14,7 @@ import pivm.server.page.Html;
 import pivm.server.page.ImagesPage;
 import pivm.server.page.MapPage;
 import pivm.server.page.NetworksPage;
+import pivm.server.page.NodePage;
 import pivm.server.page.PageFrame;
 import pivm.server.page.PageRequestForm;
 import pivm.server.page.PlanPage;
@@ -36,6 +37,7 @@ import pivm.server.web.LoginSessions.Session;
 /** Renders the pages. */
 record PageViews(ClusterService service) {
   private static final String GUESTS = "/guests";
+  private static final String NODES = "/nodes/";
   private static final String NETWORKS = "/networks";
 
   /** Prefix of the address of an assistant's plan. */
@@ -87,6 +89,10 @@ record PageViews(ClusterService service) {
         }
         if (path.startsWith(NETWORKS + "/")) {
           yield confirm(path.substring(NETWORKS.length() + 1), visitor, frame);
+        }
+        if (path.startsWith(NODES)) {
+          String node = path.substring(NODES.length());
+          yield frame.page("/", node, NodePage.of(service.nodes().node(visitor, node)));
         }
         if (path.startsWith("/run/")) {
           RunView run = service.runs().run(visitor, path.substring(5));

@@ -12,6 +12,11 @@ public enum LoadFigure {
   CPU("cpu", 0.9),
   /** In bytes. */
   MEMORY("mem", Double.MAX_VALUE),
+  /** The same of a node. */
+  NODE_MEMORY("memused", Double.MAX_VALUE),
+  /** The used bytes of a node's root file system. */
+  ROOT_USED("rootused", Double.MAX_VALUE),
+  ROOT_SIZE("roottotal", Double.MAX_VALUE),
   /** In bytes per second, as all following figures. */
   DISK_READ("diskread", Double.MAX_VALUE),
   DISK_WRITE("diskwrite", Double.MAX_VALUE),

@@ -1,0 +1,66 @@
+package pivm.server.manager;
+
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.model.inventory.AccessRights;
+import pivm.engine.model.inventory.NodeConditions.RunningTask;
+import pivm.engine.model.load.NodeLoad;
+import pivm.engine.observe.LoadReader;
+import pivm.engine.report.DateText;
+import pivm.engine.report.LoadText;
+import pivm.proxmox.ProxmoxException;
+import pivm.server.service.AccessRefused;
+import pivm.server.service.GuestLine;
+import pivm.server.service.LoggedInUser;
+import pivm.server.service.NodeService;
+import pivm.server.service.NodeSheet;
+import pivm.server.service.Overview.NodeView;
+import pivm.server.service.ServiceUnavailable;
+
+/** The page of a node. */
+record NodeApi(UserLookup visitors, ClusterCache latest, ClusterIndex index)
+    implements NodeService {
+
+  @Override
+  public NodeSheet node(LoggedInUser visitor, String name) {
+    AccessRights rights = visitors.rights(visitor);
+    GuestOverview all = index.guests();
+    NodeView node = all.node(name, rights);
+    if (node == null) {
+      throw new AccessRefused(false, "There is no node " + name + ".");
+    }
+    List<GuestLine> guests =
+        all.seenBy(rights).stream().filter(one -> one.node().equals(name)).toList();
+    NodeLoad load = node.online() && rights.has("/nodes/" + name, "Sys.Audit") ? load(name) : null;
+    if (load == null) {
+      return new NodeSheet(node, guests, "", null);
+    }
+    DateText dates = all.view().dates();
+    // Tasks name their guests.
+    List<RunningTask> tasks =
+        load.tasks().stream()
+            .filter(task -> GuestOverview.sees(rights, RunBoard.vmid(task.id())))
+            .toList();
+    return new NodeSheet(
+        node,
+        guests,
+        Objects.requireNonNullElse(new LoadText(dates).shortage(load), ""),
+        LoadCharts.of(
+            new NodeLoad(name, load.series(), tasks, load.unread()), node.total(), dates));
+  }
+
+  private @Nullable NodeLoad load(String name) {
+    try {
+      return latest.look(
+          "load of " + name,
+          ClusterCache.FRESH,
+          manager -> new LoadReader(manager.connection().proxmox()).node(name));
+    } catch (ServiceUnavailable
+        | ProxmoxException.Unreachable
+        | ProxmoxException.NodeUnreachable away) {
+      // The page shows the guests as they were last seen.
+      return null;
+    }
+  }
+}

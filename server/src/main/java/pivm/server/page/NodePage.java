@@ -1,0 +1,64 @@
+package pivm.server.page;
+
+import java.util.List;
+import pivm.server.service.GuestLine;
+import pivm.server.service.NodeSheet;
+import pivm.server.service.Overview.NodeView;
+
+/** The page of a node: its load and its guests. */
+public final class NodePage {
+  private static final int MOST_GUESTS = 15;
+
+  public static Html of(NodeSheet seen) {
+    NodeView node = seen.node();
+    return Html.of(
+        """
+        <header class="lead"><h1>{}</h1><p>{}</p></header>
+        <div class="split"><div class="stack">{}{}</div><aside class="stack facts">{}</aside></div>
+        """,
+        title(seen),
+        count(seen),
+        LoadTable.of(seen.load()),
+        guests(seen),
+        NodeMap.alone(node, seen.guests()));
+  }
+
+  private static String title(NodeSheet seen) {
+    NodeView node = seen.node();
+    return node.name()
+        + (!node.online() ? " is offline" : seen.shortage().isEmpty() ? "" : " " + seen.shortage());
+  }
+
+  private static String count(NodeSheet seen) {
+    String all = NumberText.of(seen.guests().size(), "guest");
+    if (seen.guests().stream().anyMatch(guest -> guest.unseen() != null)) {
+      return all + " when it was last seen";
+    }
+    NodeView node = seen.node();
+    return all
+        + ", "
+        + NumberText.of(seen.guests().stream().filter(GuestLine::running).count())
+        + " running"
+        + (node.total() == 0
+            ? ""
+            : "; "
+                + MemoryText.of(node.allocated())
+                + " of "
+                + MemoryText.of(node.total())
+                + " allocated");
+  }
+
+  /** Those that need a person come first. */
+  private static Html guests(NodeSheet seen) {
+    List<GuestLine> guests = seen.guests();
+    return Html.when(
+        !guests.isEmpty(),
+        Html.of(
+            "<section><h2>Guests</h2>{}<p class=\"after\"><a href=\"/guests?q=node:{}\">List all {}</a></p></section>",
+            GuestsPage.table(guests.stream().limit(MOST_GUESTS).toList()),
+            seen.node().name(),
+            NumberText.of(guests.size())));
+  }
+
+  private NodePage() {}
+}

@@ -1,0 +1,7 @@
+package pivm.server.service;
+
+/** Shows a node. */
+public interface NodeService {
+
+  NodeSheet node(LoggedInUser visitor, String name);
+}
