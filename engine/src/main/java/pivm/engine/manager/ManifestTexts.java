@@ -185,7 +185,8 @@ public final class ManifestTexts {
       Path file = declaring.get(vmid);
       if (file == null) {
         throw refused(
-            ExitCode.FAILED,
+            // A selection that includes such a guest is a wrong argument.
+            vmids.size() > 1 ? ExitCode.WRONG_USAGE : ExitCode.FAILED,
             "Guest " + vmid + " is in no manifest.",
             "Adopt it first: pivm import "
                 + vmid
