@@ -183,7 +183,8 @@
         <configuration>
           <!-- Tests that wait for a real timer or process leave the other processor to the rest. -->
           <forkCount>2</forkCount>
-          <argLine>-Xmx1g -XX:+UseSerialGC -Xshare:auto</argLine>
+          <!-- Few tests run long enough to repay the optimizing compiler: a fifth less processor time without it. -->
+          <argLine>-Xmx1g -XX:+UseSerialGC -Xshare:auto -XX:TieredStopAtLevel=1</argLine>
           <trimStackTrace>true</trimStackTrace>
           <redirectTestOutputToFile>false</redirectTestOutputToFile>
         </configuration>
