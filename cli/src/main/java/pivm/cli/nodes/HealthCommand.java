@@ -5,6 +5,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import pivm.cli.terminal.Command;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
@@ -19,31 +21,58 @@ import pivm.engine.model.inventory.UnreadPart;
 import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.observe.ConditionReader;
 import pivm.engine.observe.ObservationRequest;
+import pivm.engine.observe.OutageReader;
 import pivm.engine.report.TextTable;
 import pivm.proxmox.json.Json;
 
-/** {@code pivm health}: shows risks, as a table on a terminal and as Markdown otherwise. */
+/**
+ * {@code pivm health}: shows risks and predicted outages, as a table on a terminal and as Markdown
+ * otherwise.
+ */
 public final class HealthCommand implements Command {
 
   @Override
   public void declare(CommandOptions options) {
-    options.connection();
+    options
+        .value("--if-down", "NODE", "predict where each guest starts if this node fails now")
+        .flag("--power-cut", "predict which guests start after a power cut")
+        .flag("--no-outages", "skip the predictions, which read every guest's configuration")
+        .connection();
   }
 
   @Override
   public ExitCode run(CommandCall call) {
+    if (Stream.of("--if-down", "--power-cut", "--no-outages").filter(call.parsed()::has).count()
+        > 1) {
+      throw call.parsed().usage("--if-down, --power-cut and --no-outages exclude each other");
+    }
     ClusterHealth health;
     Inventory seen;
+    OutageOutput outages = null;
     try (ClusterConnection connection = ClusterConnection.open(call.workspace())) {
       seen = connection.observer().observe(ObservationRequest.of(new TreeSet<>()));
+      if (!call.parsed().has("--no-outages")) {
+        outages =
+            new OutageOutput(
+                call, OutageReader.forecast(connection.proxmox(), connection.observer(), seen));
+        if (call.parsed().has("--if-down")) {
+          return outages.show(call.parsed().text("--if-down", ""), seen);
+        }
+        if (call.parsed().has("--power-cut")) {
+          return outages.show(null, seen);
+        }
+      }
       health = of(call, seen, new ConditionReader(connection.proxmox()).read(seen));
     }
-    show(call, health);
-    seen.guests().values().stream()
-        .filter(ObservedGuest::diskFull)
-        .findFirst()
-        .ifPresent(guest ->
-            call.say("\nNext: pivm guest show " + guest.vmid() + "     how to grow its disk"));
+    show(call, health, outages);
+    ObservedGuest full =
+        seen.guests().values().stream().filter(ObservedGuest::diskFull).findFirst().orElse(null);
+    String details = outages == null || call.output().json() ? null : outages.next();
+    if (full != null) {
+      call.say("\nNext: pivm guest show " + full.vmid() + "     how to grow its disk");
+    } else if (details != null) {
+      call.say("\nNext: " + details + "     which guests, and why");
+    }
     if (health.atRisk()) {
       return ExitCode.DIFFERENCES;
     }
@@ -55,10 +84,11 @@ public final class HealthCommand implements Command {
     return ClusterHealth.of(seen, call.settings().healthLimits(), conditions, Instant.now());
   }
 
-  private static void show(CommandCall call, ClusterHealth health) {
+  private static void show(CommandCall call, ClusterHealth health, @Nullable OutageOutput outages) {
     CommandOutput output = call.output();
     if (output.json()) {
-      output.json(form(health));
+      Json.Builder form = form(health);
+      output.json((outages == null ? form : form.put("outages", outages.json())).build());
       return;
     }
     TextTable.Builder table = TextTable.of("Subject", "Risk");
@@ -71,17 +101,37 @@ public final class HealthCommand implements Command {
               + " of "
               + CountedNouns.of(health.nodesTotal(), "node")
               + " online.");
-    } else if (call.parsed().has("--output") ? !output.markdown() : output.terminal()) {
-      output.table(table.build());
     } else {
-      output.text(table.build().markdown());
+      show(call, table.build());
+    }
+    if (outages != null) {
+      output.line("");
+      show(call, outages.summary());
     }
     for (UnreadPart unseen : health.unknown()) {
       call.say("Not known: " + unseen.subject() + ": " + unseen.reason());
     }
   }
 
-  private static Json form(ClusterHealth health) {
+  private static void show(CommandCall call, TextTable table) {
+    CommandOutput output = call.output();
+    if (call.parsed().has("--output") ? !output.markdown() : output.terminal()) {
+      output.table(table);
+    } else {
+      output.text(table.markdown());
+    }
+  }
+
+  static Json form(List<UnreadPart> unread) {
+    List<Json> unknown = new ArrayList<>();
+    for (UnreadPart unseen : unread) {
+      unknown.add(
+          Json.object().put("subject", unseen.subject()).put("reason", unseen.reason()).build());
+    }
+    return Json.array(unknown);
+  }
+
+  private static Json.Builder form(ClusterHealth health) {
     List<Json> risks = new ArrayList<>();
     for (ClusterHealth.Risk risk : health.risks()) {
       risks.add(
@@ -97,11 +147,6 @@ public final class HealthCommand implements Command {
               .put("message", risk.message())
               .build());
     }
-    List<Json> unknown = new ArrayList<>();
-    for (UnreadPart unseen : health.unknown()) {
-      unknown.add(
-          Json.object().put("subject", unseen.subject()).put("reason", unseen.reason()).build());
-    }
     return Json.object()
         .put("format", 1)
         .put("cluster", health.cluster())
@@ -109,7 +154,6 @@ public final class HealthCommand implements Command {
         .put("nodes", health.nodesTotal())
         .put("online", health.nodesOnline())
         .put("risks", Json.array(risks))
-        .put("unknown", Json.array(unknown))
-        .build();
+        .put("unknown", form(health.unknown()));
   }
 }

@@ -102,16 +102,20 @@ public final class LookCommands {
             "for a timer"),
         CommandEntry.of(
             "health",
-            "problems with nodes and storages, as a Markdown table",
+            "problems with nodes and storages, and what an outage would do",
             "A node is at risk if it is offline, uses more than 80 % of its CPU or at least 90 %"
                 + " of its memory, has more than 80 % of it allocated, has failed services or"
                 + " needs a reboot; also at risk are a storage that is 90 % full, a task running"
                 + " for over 12 hours, and a cluster without quorum. The limits are in"
                 + " variables.json under health. Exits with 2 if anything is at risk, with 5 if"
-                + " something could not be checked.",
+                + " something could not be checked. Predicted outages only count for the exit code with --if-down or --power-cut: 2 if a guest stays down or doesn't fit, or quorum is lost.",
             HealthCommand::new,
             "pivm health",
             "everything that needs attention",
+            "pivm health --if-down pve-2",
+            "where its guests start if it fails now",
+            "pivm health --power-cut",
+            "the guests that would not come back",
             "pivm health --json",
             "for a monitoring system"));
   }

@@ -2,7 +2,9 @@ package pivm.simulator.fault;
 
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.List;
 import java.util.stream.Collectors;
+import pivm.simulator.api.guest.PowerLoss;
 import pivm.simulator.state.ApiError;
 import pivm.simulator.state.Cluster;
 import pivm.simulator.state.Guest;
@@ -16,6 +18,14 @@ public enum FaultKind {
       var node = cluster.node(on);
       node.online(false);
       return () -> node.online(true);
+    }
+  },
+  NODE_CRASH("node-crash", "NODE", "the node and its guests are off; HA recovers after 2 minutes") {
+    @Override
+    Runnable begin(Cluster cluster, String on) {
+      var node = cluster.node(on);
+      PowerLoss.crash(cluster, node);
+      return () -> PowerLoss.boot(cluster, List.of(node));
     }
   },
   API_DOWN("api-down", "NODE", "other nodes can't reach the node's API: 595") {

@@ -62,7 +62,9 @@ public final class Rehearsal {
   private boolean isEntryOff() {
     String entry = simulated.with(cluster -> cluster.nodes().iterator().next().name());
     return standing.values().stream()
-        .anyMatch(one -> one.kind() == FaultKind.NODE_OFF && one.on().equals(entry));
+        .anyMatch(one ->
+            (one.kind() == FaultKind.NODE_OFF || one.kind() == FaultKind.NODE_CRASH)
+                && one.on().equals(entry));
   }
 
   private long strongest(FaultKind kind) {

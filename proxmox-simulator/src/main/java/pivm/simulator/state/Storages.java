@@ -176,6 +176,13 @@ public final class Storages {
     space.add(volume);
   }
 
+  /** Makes a volume of a local storage available on another node too. */
+  public void replicate(Storage storage, Volume volume, String to) {
+    if (storage.space(to).find(volume.name()) == null) {
+      storage.space(to).add(volume);
+    }
+  }
+
   /** Moves a volume of a local storage to another node. */
   public void carry(Storage storage, Volume volume, String from, String to) {
     storage.space(from).remove(volume);

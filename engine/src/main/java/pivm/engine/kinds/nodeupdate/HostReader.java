@@ -6,8 +6,10 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.inventory.ClusterVotes;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.observe.VoteReader;
 import pivm.engine.rails.Preflight.Reading;
 import pivm.engine.rails.review.HostPreflight;
 import pivm.proxmox.ApiCall;
@@ -83,7 +85,7 @@ public final class HostReader {
    */
   public HostPreflight read(String node, Inventory inventory, Instant now)
       throws InterruptedException {
-    return preflight(node, asked(node, "look", LIMIT), ClusterVotes.read(proxmox), inventory, now);
+    return preflight(node, asked(node, "look", LIMIT), VoteReader.read(proxmox), inventory, now);
   }
 
   static HostPreflight preflight(

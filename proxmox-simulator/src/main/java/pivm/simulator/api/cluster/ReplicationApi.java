@@ -14,18 +14,20 @@ import pivm.simulator.state.Cluster;
 import pivm.simulator.state.Guest;
 
 /**
- * Replication jobs. They are only stored, and nothing is copied (pve-manager,
+ * Replication jobs. They only run on request, not by their schedule (pve-manager,
  * PVE/API2/ReplicationConfig.pm and Replication.pm).
  */
 public final class ReplicationApi {
   private static final String JOBS = "/cluster/replication";
+
+  private static final String STATES = "replication states";
 
   private ReplicationApi() {}
 
   public static void register(Router router) {
     router.post(JOBS, ReplicationApi::create);
     router.get("/nodes/{node}/replication", ReplicationApi::onNode);
-    router.get("/nodes/{node}/replication/{id}/status", c -> status(c.need("id"), job(c)));
+    router.get("/nodes/{node}/replication/{id}/status", c -> status(c, c.need("id"), job(c)));
     router.get(
         "/nodes/{node}/replication/{id}/log",
         c -> {
@@ -35,9 +37,27 @@ public final class ReplicationApi {
     router.post(
         "/nodes/{node}/replication/{id}/schedule_now",
         c -> {
-          job(c);
+          replicate(c.cluster(), c.need("id"), job(c));
           return null;
         });
+  }
+
+  private static void replicate(Cluster cluster, String id, Doc job) {
+    var guest = cluster.findGuest(Integer.parseInt(id.substring(0, id.indexOf('-'))));
+    if (guest == null) {
+      return;
+    }
+    for (String value : guest.config().values().values()) {
+      var volume = cluster.storages().find(guest.node(), Drive.parse(value).volume());
+      var storage = volume == null ? null : cluster.storages().find(volume.id().split(":", 2)[0]);
+      if (volume != null
+          && storage != null
+          && storage.type().equals("zfspool")
+          && !value.contains("replicate=0")) {
+        cluster.storages().replicate(storage, volume, String.valueOf(job.text("target")));
+      }
+    }
+    cluster.settings().table(STATES).put(id, new Doc().put("last_sync", cluster.time().seconds()));
   }
 
   private static Map<String, Doc> jobs(Call call) {
@@ -113,13 +133,13 @@ public final class ReplicationApi {
         .forEach((id, job) -> {
           if (call.node().equals(job.text("source"))
               && call.get("guest", String.valueOf(job.text("guest"))).equals(job.text("guest"))) {
-            found.add(status(id, job));
+            found.add(status(call, id, job));
           }
         });
     return found;
   }
 
-  private static Doc status(String id, Doc job) {
+  private static Doc status(Call call, String id, Doc job) {
     return new Doc()
         .putAll(job)
         .put("id", id)
@@ -128,6 +148,7 @@ public final class ReplicationApi {
         .put("last_try", 0)
         .put("fail_count", 0)
         .put("next_sync", 0)
-        .put("duration", 0);
+        .put("duration", 0)
+        .putAll(call.cluster().settings().rows(STATES).getOrDefault(id, new Doc()));
   }
 }

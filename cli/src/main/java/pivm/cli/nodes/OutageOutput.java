@@ -1,0 +1,101 @@
+package pivm.cli.nodes;
+
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import pivm.cli.terminal.CommandCall;
+import pivm.cli.terminal.CommandOutput;
+import pivm.engine.ExitCode;
+import pivm.engine.PivmException;
+import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.inventory.UnreadPart;
+import pivm.engine.model.outage.Outage;
+import pivm.engine.model.outage.OutageForecast;
+import pivm.engine.report.OutageJson;
+import pivm.engine.report.OutageText;
+import pivm.engine.report.TextTable;
+import pivm.proxmox.json.Json;
+
+/** Shows the predicted outages in {@code pivm health}. */
+record OutageOutput(CommandCall call, OutageForecast forecast) {
+  /** Returns the failure of each node, and then the power cut. */
+  private List<Outage> all() {
+    List<Outage> all = new ArrayList<>(forecast.nodes());
+    all.add(forecast.powerCut());
+    return all;
+  }
+
+  TextTable summary() {
+    TextTable.Builder table = TextTable.of("Outage", "Result");
+    all().forEach(outage -> table.row(OutageText.event(outage), OutageText.result(outage)));
+    return table.build();
+  }
+
+  /** Returns the command that explains the first outage that does harm; null if none does. */
+  @Nullable String next() {
+    return all().stream()
+        .filter(outage -> outage.harmful() || outage.uncertain())
+        .findFirst()
+        .map(outage -> outage.node() == null ? "--power-cut" : "--if-down " + outage.node())
+        .map(option -> call.workspace().command("health " + option))
+        .orElse(null);
+  }
+
+  Json json() {
+    return Json.object()
+        .put("nodes", Json.array(forecast.nodes().stream().map(OutageJson::of).toList()))
+        .put("power_cut", OutageJson.of(forecast.powerCut()))
+        .put("unknown", HealthCommand.form(forecast.unread()))
+        .build();
+  }
+
+  /**
+   * Shows one outage, guest by guest.
+   *
+   * @param node null for the power cut
+   */
+  ExitCode show(@Nullable String node, Inventory seen) {
+    Outage outage = node == null ? forecast.powerCut() : failure(node, seen);
+    CommandOutput output = call.output();
+    if (output.json()) {
+      output.json(
+          Json.object()
+              .put("format", 1)
+              .put("outage", OutageJson.of(outage))
+              .put("unknown", HealthCommand.form(forecast.unread()))
+              .build());
+    } else {
+      output.line(OutageText.headline(outage));
+      OutageText.remarks(outage).forEach(output::line);
+      if (!outage.guests().isEmpty()) {
+        output.line("");
+        output.table(new OutageText(output.dates()).table(outage));
+      }
+      for (UnreadPart unseen : forecast.unread()) {
+        call.say("Not known: " + unseen.subject() + ": " + unseen.reason());
+      }
+    }
+    if (outage.harmful()) {
+      return ExitCode.DIFFERENCES;
+    }
+    return outage.uncertain() || !forecast.unread().isEmpty()
+        ? ExitCode.PARTLY_DONE
+        : ExitCode.DONE;
+  }
+
+  private Outage failure(String node, Inventory seen) {
+    Outage outage = forecast.failure(node);
+    if (outage != null) {
+      return outage;
+    }
+    if (seen.nodes().keySet().stream().anyMatch(node::equalsIgnoreCase)) {
+      throw new PivmException(ExitCode.FAILED, "Node " + node + " is offline already.");
+    }
+    throw call.parsed()
+        .usage(
+            "there is no node "
+                + node
+                + "; the nodes are "
+                + String.join(", ", seen.nodes().keySet()));
+  }
+}

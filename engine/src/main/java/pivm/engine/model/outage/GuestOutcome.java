@@ -1,0 +1,68 @@
+package pivm.engine.model.outage;
+
+import java.time.Instant;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.model.inventory.ObservedGuest;
+
+/**
+ * The predicted state of a guest after an outage.
+ *
+ * @param node the node on which Proxmox starts it, or tries to; null if it doesn't try
+ * @param reason the cause in words; empty if it just starts
+ * @param dataFrom for a guest that starts from a replica, the time of its last replication
+ */
+public record GuestOutcome(
+    ObservedGuest guest,
+    Fate fate,
+    @Nullable String node,
+    Cause cause,
+    String reason,
+    @Nullable Instant dataFrom) {
+
+  /** The possible outcomes, worst first. */
+  public enum Fate {
+    STAYS_DOWN,
+    /** Proxmox starts it without checking, on a node that lacks the memory. */
+    NO_ROOM,
+    UNKNOWN,
+    STARTS
+  }
+
+  /** The causes of an outcome. */
+  public enum Cause {
+    NONE,
+    NO_HA,
+    NO_ONBOOT,
+    NO_QUORUM,
+    /** Its node resets itself, because it runs HA and has lost quorum. */
+    SELF_FENCED,
+    HA_STATE,
+    HA_RULES,
+    LOCK,
+    LOCAL_DISK,
+    STORAGE,
+    ISO,
+    BRIDGE,
+    DEVICE,
+    CPUS,
+    MEMORY,
+    UNREAD,
+    /** It starts with pending changes. */
+    PENDING,
+    /** It starts although it is stopped now. */
+    STOPPED_NOW
+  }
+
+  static GuestOutcome down(ObservedGuest guest, Cause cause, String reason) {
+    return new GuestOutcome(guest, Fate.STAYS_DOWN, null, cause, reason, null);
+  }
+
+  static GuestOutcome unknown(ObservedGuest guest, String reason) {
+    return new GuestOutcome(guest, Fate.UNKNOWN, null, Cause.UNREAD, reason, null);
+  }
+
+  /** Returns true if the guest takes memory on {@link #node}, or may do so. */
+  boolean takesMemory() {
+    return node != null && fate != Fate.STAYS_DOWN;
+  }
+}

@@ -1,0 +1,81 @@
+package pivm.engine.model.outage;
+
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import pivm.engine.model.inventory.HaRule;
+
+/**
+ * The HA rules as they apply to each service. Services that must stay together share all their
+ * rules (pve-ha-manager, src/PVE/HA/Rules.pm and Rules/ResourceAffinity.pm).
+ */
+final class HaAffinity {
+  /** The priority of nodes that a rule which is not strict doesn't name. */
+  private static final int UNNAMED = -1;
+
+  private final Map<String, Set<String>> together = new HashMap<>();
+  private final Map<String, Set<String>> apart = new HashMap<>();
+  private final Map<String, HaRule> nodeRules = new HashMap<>();
+
+  HaAffinity(Collection<HaRule> all) {
+    List<HaRule> rules = all.stream().filter(HaRule::enabled).toList();
+    for (HaRule rule : rules) {
+      if (rule.type().equals(HaRule.RESOURCE_AFFINITY) && !rule.apart()) {
+        Set<String> group = withCompanions(rule.services());
+        group.forEach(service -> together.put(service, group));
+      }
+    }
+    for (HaRule rule : rules) {
+      if (rule.type().equals(HaRule.NODE_AFFINITY)) {
+        withCompanions(rule.services()).forEach(service -> nodeRules.put(service, rule));
+      } else if (rule.apart()) {
+        rule.services().forEach(service -> separate(service, rule));
+      }
+    }
+  }
+
+  private void separate(String service, HaRule rule) {
+    for (String other : rule.services()) {
+      if (!other.equals(service)) {
+        for (String member : together(service)) {
+          apart.computeIfAbsent(member, _ -> new HashSet<>()).add(other);
+          apart.computeIfAbsent(other, _ -> new HashSet<>()).add(member);
+        }
+      }
+    }
+  }
+
+  private Set<String> withCompanions(Set<String> services) {
+    Set<String> all = new HashSet<>();
+    services.forEach(service -> all.addAll(together(service)));
+    return all;
+  }
+
+  /** Returns the services that must run on the same node, including this one. */
+  Set<String> together(String service) {
+    return together.getOrDefault(service, Set.of(service));
+  }
+
+  Set<String> apart(String service) {
+    return apart.getOrDefault(service, Set.of());
+  }
+
+  /** Returns the allowed nodes with the highest priority. HA doesn't fall back to lower ones. */
+  List<String> preferred(String service, List<String> nodes) {
+    HaRule rule = nodeRules.get(service);
+    if (rule == null) {
+      return nodes;
+    }
+    List<String> allowed =
+        nodes.stream().filter(node -> !rule.strict() || rule.nodes().containsKey(node)).toList();
+    int best = allowed.stream().mapToInt(node -> priority(rule, node)).max().orElse(UNNAMED);
+    return allowed.stream().filter(node -> priority(rule, node) == best).toList();
+  }
+
+  private static int priority(HaRule rule, String node) {
+    return rule.nodes().getOrDefault(node, UNNAMED);
+  }
+}

@@ -1,0 +1,82 @@
+package pivm.engine.model.outage;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import pivm.engine.model.inventory.ConfiguredMemory;
+import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.inventory.Node;
+import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.outage.GuestOutcome.Cause;
+import pivm.engine.model.outage.GuestOutcome.Fate;
+import pivm.proxmox.GuestType;
+import pivm.proxmox.config.GuestConfig;
+
+/**
+ * Finds guests for which a node lacks the memory. A VM counts with its configured memory. A running
+ * container counts with what it uses, because its setting is only a limit. Whatever runs on a node
+ * now is known to fit there, even if it is overcommitted.
+ */
+final class MemoryFit {
+  private final Inventory inventory;
+  private final Map<String, Long> taken = new HashMap<>();
+
+  MemoryFit(Inventory inventory) {
+    this.inventory = inventory;
+    for (ObservedGuest guest : inventory.guests().values()) {
+      if (guest.running()) {
+        taken.merge(guest.node(), now(guest), Long::sum);
+      }
+    }
+  }
+
+  private static long now(ObservedGuest guest) {
+    return guest.type() == GuestType.LXC && guest.usedMemory() > 0
+        ? guest.usedMemory()
+        : guest.maxMemory();
+  }
+
+  private static long next(ObservedGuest guest) {
+    GuestConfig config = guest.config();
+    boolean pending =
+        guest.type() == GuestType.QEMU && config != null && config.pending().containsKey("memory");
+    Long bytes = pending && config != null ? ConfiguredMemory.bytes(config.next("memory")) : null;
+    return bytes == null ? now(guest) : bytes;
+  }
+
+  /**
+   * Marks the guests that don't fit.
+   *
+   * @param starts in the order in which the guests start
+   * @param empty true if the nodes have just been started
+   */
+  List<GuestOutcome> check(List<GuestOutcome> starts, boolean empty) {
+    Map<String, Long> sum = empty ? new HashMap<>() : new HashMap<>(taken);
+    List<GuestOutcome> checked = new ArrayList<>();
+    for (GuestOutcome one : starts) {
+      String node = one.node();
+      Node host = node == null ? null : inventory.node(node);
+      if (host == null || !one.takesMemory()) {
+        checked.add(one);
+        continue;
+      }
+      Long total = host.memoryTotal();
+      long after = sum.getOrDefault(host.name(), 0L) + next(one.guest());
+      if (total == null) {
+        checked.add(
+            with(one, Fate.UNKNOWN, Cause.UNREAD, "the memory of " + node + " could not be read"));
+      } else if (after > Math.max(total, taken.getOrDefault(host.name(), 0L))) {
+        checked.add(with(one, Fate.NO_ROOM, Cause.MEMORY, node + " lacks the memory for it"));
+      } else {
+        sum.put(host.name(), after);
+        checked.add(one);
+      }
+    }
+    return checked;
+  }
+
+  private static GuestOutcome with(GuestOutcome one, Fate fate, Cause cause, String reason) {
+    return new GuestOutcome(one.guest(), fate, one.node(), cause, reason, one.dataFrom());
+  }
+}

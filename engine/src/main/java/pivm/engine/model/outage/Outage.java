@@ -1,0 +1,65 @@
+package pivm.engine.model.outage;
+
+import java.util.Comparator;
+import java.util.List;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.outage.GuestOutcome.Fate;
+
+/**
+ * The predicted result of one outage.
+ *
+ * @param node the node that fails; null for a power cut, after which all nodes that are online now
+ *     come back
+ * @param quorate true if the cluster has quorum afterwards; null if unknown
+ * @param votes the votes in a sentence; empty for a power cut and for a single node
+ * @param fenced other nodes that reset themselves because quorum is lost
+ * @param estimated true if HA may choose other nodes than predicted
+ * @param guests the guests that go down, and those that start although they are stopped now; worst
+ *     first
+ */
+public record Outage(
+    @Nullable String node,
+    @Nullable Boolean quorate,
+    String votes,
+    List<String> fenced,
+    boolean estimated,
+    List<GuestOutcome> guests) {
+
+  public Outage {
+    fenced = List.copyOf(fenced);
+    guests =
+        guests.stream()
+            .sorted(
+                Comparator.comparing(GuestOutcome::fate)
+                    .thenComparingInt(one -> one.guest().vmid()))
+            .toList();
+  }
+
+  public List<GuestOutcome> with(Fate fate) {
+    return guests.stream().filter(one -> one.fate() == fate).toList();
+  }
+
+  /** Returns true if quorum is lost, or a guest stays down or doesn't fit. */
+  public boolean harmful() {
+    return Boolean.FALSE.equals(quorate)
+        || !with(Fate.STAYS_DOWN).isEmpty()
+        || !with(Fate.NO_ROOM).isEmpty();
+  }
+
+  public boolean uncertain() {
+    return quorate == null || !with(Fate.UNKNOWN).isEmpty();
+  }
+
+  /** Leaves out guests, such as those that a user may not see. */
+  public Outage only(Predicate<ObservedGuest> shown) {
+    return new Outage(
+        node,
+        quorate,
+        votes,
+        fenced,
+        estimated,
+        guests.stream().filter(one -> shown.test(one.guest())).toList());
+  }
+}

@@ -1,0 +1,35 @@
+package pivm.engine.model.outage;
+
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.model.inventory.Node;
+import pivm.engine.model.inventory.UnreadPart;
+
+/**
+ * The predicted results of all single outages.
+ *
+ * @param nodes the failure of each node that is online, by name
+ * @param unread information that could change the prediction
+ */
+public record OutageForecast(List<Outage> nodes, Outage powerCut, List<UnreadPart> unread) {
+  public OutageForecast {
+    nodes = List.copyOf(nodes);
+    unread = List.copyOf(unread);
+  }
+
+  public static OutageForecast of(OutageFacts facts) {
+    var prediction = new OutagePrediction(facts);
+    return new OutageForecast(
+        facts.inventory().nodes().values().stream()
+            .filter(Node::online)
+            .map(node -> prediction.failure(node.name()))
+            .toList(),
+        prediction.powerCut(),
+        facts.unread());
+  }
+
+  /** Returns the failure of a node, in any letter case; null if it is not an online node. */
+  public @Nullable Outage failure(String node) {
+    return nodes.stream().filter(one -> node.equalsIgnoreCase(one.node())).findFirst().orElse(null);
+  }
+}

@@ -1,0 +1,316 @@
+package pivm.engine.model.outage;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.model.inventory.HaResource;
+import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.inventory.Node;
+import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.outage.GuestOutcome.Cause;
+import pivm.engine.model.outage.GuestOutcome.Fate;
+import pivm.engine.model.outage.OutageFacts.HaManager;
+import pivm.proxmox.config.BooleanText;
+import pivm.proxmox.config.GuestConfig;
+
+/**
+ * Follows what Proxmox does after an outage: HA's recovery (pve-ha-manager, src/PVE/HA/Manager.pm)
+ * and the start of guests at boot (pve-manager, PVE/API2/Nodes.pm {@code startall}).
+ */
+final class OutagePrediction {
+  /** The locks that HA removes when it recovers a guest. */
+  private static final Set<String> RECOVERED_LOCKS =
+      Set.of(
+          "backup",
+          "mounted",
+          "migrate",
+          "clone",
+          "rollback",
+          "snapshot",
+          "snapshot-delete",
+          "suspending",
+          "suspended");
+
+  /** The first of these locks is removed at boot, and the others allow a start. */
+  private static final Set<String> BOOT_LOCKS = Set.of("backup", "mounted", "suspended");
+
+  /** Failures after which HA can try another node. Migrations fail too if a volume is missing. */
+  private static final Set<Cause> RELOCATED = Set.of(Cause.BRIDGE, Cause.DEVICE, Cause.CPUS);
+
+  private static final Pattern ORDER = Pattern.compile("(?:^|,)(?:order=)?(\\d{1,9})(?:,|$)");
+
+  private final OutageFacts facts;
+  private final Inventory inventory;
+  private final HaManager manager;
+  private final HaAffinity affinity;
+  private final MemoryFit memory;
+
+  /** Without templates, in the order in which HA goes over them. */
+  private final List<ObservedGuest> guests;
+
+  OutagePrediction(OutageFacts facts) {
+    this.facts = facts;
+    this.inventory = facts.inventory();
+    this.manager = Objects.requireNonNullElse(facts.ha(), HaManager.IDLE);
+    var rules = new TreeMap<>(inventory.cluster().haRules());
+    rules.keySet().removeAll(manager.droppedRules());
+    this.affinity = new HaAffinity(rules.values());
+    this.memory = new MemoryFit(inventory);
+    this.guests =
+        inventory.guests().values().stream()
+            .filter(guest -> !guest.template())
+            .sorted(Comparator.comparing(HaPlacement::service))
+            .toList();
+  }
+
+  Outage failure(String node) {
+    List<ObservedGuest> there = guests.stream().filter(one -> one.node().equals(node)).toList();
+    List<ObservedGuest> lost = there.stream().filter(ObservedGuest::running).toList();
+    if (inventory.nodes().size() < 2) {
+      return new Outage(
+          node, true, "", List.of(), false, down(lost, Cause.NO_HA, "there is no other node"));
+    }
+    String votes = facts.votes().words(node, inventory);
+    Boolean quorate = facts.votes().known() ? facts.votes().without(node, inventory) : null;
+    if (Boolean.FALSE.equals(quorate)) {
+      return withoutQuorum(node, lost, votes);
+    }
+    List<GuestOutcome> outcomes = new ArrayList<>();
+    List<ObservedGuest> recovered = new ArrayList<>();
+    for (ObservedGuest guest : there) {
+      GuestOutcome left = guest.byHa() ? notStartedByHa(guest) : withoutHa(guest);
+      if (left == null && quorate == null) {
+        outcomes.add(GuestOutcome.unknown(guest, votes));
+      } else if (left == null || isMovedStopped(guest)) {
+        recovered.add(guest);
+      }
+      if (left != null && guest.running()) {
+        outcomes.add(left);
+      }
+    }
+    outcomes.addAll(memory.check(recover(recovered, placement(node)), false));
+    return new Outage(
+        node, quorate, votes, List.of(), !recovered.isEmpty() && !isExact(), outcomes);
+  }
+
+  /** A node whose HA services are active resets itself a minute after it has lost quorum. */
+  private Outage withoutQuorum(String node, List<ObservedGuest> lost, String votes) {
+    var fenced = new TreeSet<String>();
+    if (!manager.disarmed()) {
+      guests.stream().filter(this::isKeptRunning).forEach(guest -> fenced.add(guest.node()));
+      if (manager.master() != null && guests.stream().anyMatch(ObservedGuest::byHa)) {
+        fenced.add(manager.master());
+      }
+      fenced.removeIf(other -> other.equals(node) || !inventory.online(other));
+    }
+    List<GuestOutcome> outcomes =
+        new ArrayList<>(down(lost, Cause.NO_QUORUM, "nothing starts without quorum"));
+    for (ObservedGuest guest : guests) {
+      if (guest.running() && fenced.contains(guest.node())) {
+        String reason = guest.node() + " uses HA, so it resets itself without quorum";
+        outcomes.add(GuestOutcome.down(guest, Cause.SELF_FENCED, reason));
+      }
+    }
+    return new Outage(node, false, votes, List.copyOf(fenced), false, outcomes);
+  }
+
+  private GuestOutcome withoutHa(ObservedGuest guest) {
+    return inventory.cluster().haSeen()
+        ? GuestOutcome.down(guest, Cause.NO_HA, "not managed by HA")
+        : GuestOutcome.unknown(guest, "the HA resources could not be read");
+  }
+
+  /** Returns the reason why HA doesn't start one of its guests; null if it does. */
+  private @Nullable GuestOutcome notStartedByHa(ObservedGuest guest) {
+    HaResource resource = Objects.requireNonNull(guest.ha());
+    if (!resource.keepsRunning()) {
+      return GuestOutcome.down(guest, Cause.HA_STATE, "its HA state is " + resource.state());
+    }
+    if (facts.ha() == null) {
+      return GuestOutcome.unknown(guest, "the state of HA could not be read");
+    }
+    if (manager.disarmed()) {
+      return GuestOutcome.down(guest, Cause.HA_STATE, "HA is disarmed");
+    }
+    return hasFailed(guest)
+        ? GuestOutcome.down(guest, Cause.HA_STATE, "its HA state is error")
+        : null;
+  }
+
+  private boolean hasFailed(ObservedGuest guest) {
+    return manager.failed().contains(HaPlacement.service(guest));
+  }
+
+  private boolean isKeptRunning(ObservedGuest guest) {
+    HaResource resource = guest.ha();
+    return resource != null && resource.keepsRunning() && !hasFailed(guest);
+  }
+
+  /** HA also recovers stopped guests, which count for the choice of the following ones. */
+  private boolean isMovedStopped(ObservedGuest guest) {
+    HaResource resource = guest.ha();
+    return resource != null && resource.state().equals("stopped") && !hasFailed(guest);
+  }
+
+  private List<GuestOutcome> recover(List<ObservedGuest> recovered, HaPlacement placement) {
+    List<GuestOutcome> outcomes = new ArrayList<>();
+    Map<ObservedGuest, String> targets = new LinkedHashMap<>();
+    for (ObservedGuest guest : recovered) {
+      String target = placement.choose(guest, List.of());
+      if (target != null) {
+        placement.put(guest, target);
+        targets.put(guest, target);
+      } else if (isKeptRunning(guest)) {
+        outcomes.add(GuestOutcome.down(guest, Cause.HA_RULES, placement.obstacle(guest)));
+      }
+    }
+    recovered.stream().filter(this::isMovedStopped).forEach(placement::remove);
+    targets.forEach((guest, target) -> {
+      if (isKeptRunning(guest)) {
+        outcomes.add(startByHa(guest, target, placement));
+      }
+    });
+    return outcomes;
+  }
+
+  /** After a failed start, HA tries up to {@code max_relocate} other nodes. */
+  private static boolean isRelocated(GuestOutcome outcome, List<String> tried) {
+    Integer most = Objects.requireNonNull(outcome.guest().ha()).maxRelocate();
+    return outcome.fate() == Fate.STAYS_DOWN
+        && RELOCATED.contains(outcome.cause())
+        && tried.size() <= Objects.requireNonNullElse(most, 1);
+  }
+
+  private GuestOutcome startByHa(ObservedGuest guest, String first, HaPlacement placement) {
+    List<String> tried = new ArrayList<>(List.of(first));
+    GuestOutcome outcome = StartAttempt.on(facts, guest, first, RECOVERED_LOCKS);
+    while (isRelocated(outcome, tried)) {
+      String next = placement.choose(guest, tried);
+      if (next == null) {
+        break;
+      }
+      tried.add(next);
+      placement.put(guest, next);
+      outcome = StartAttempt.on(facts, guest, next, RECOVERED_LOCKS);
+    }
+    return outcome;
+  }
+
+  /**
+   * @param lost the node that has failed; null for none
+   */
+  private HaPlacement placement(@Nullable String lost) {
+    List<String> nodes =
+        inventory.nodes().values().stream()
+            .filter(Node::online)
+            .map(Node::name)
+            .filter(node -> !node.equals(lost) && !manager.maintenance().contains(node))
+            .toList();
+    var placement = new HaPlacement(affinity, nodes, this::weight);
+    // Proxmox VE 9.0 only counts HA's own guests.
+    boolean all = !inventory.cluster().version().startsWith("9.0.");
+    for (ObservedGuest guest : guests) {
+      if (guest.byHa() ? isKeptRunning(guest) || hasFailed(guest) : all && guest.running()) {
+        placement.put(guest, guest.node());
+      }
+    }
+    return placement;
+  }
+
+  private double weight(ObservedGuest guest, String node) {
+    Node host = inventory.node(node);
+    Long total = host == null ? null : host.memoryTotal();
+    return manager.byCount() || total == null ? 1 : (double) guest.maxMemory() / total;
+  }
+
+  /** The scheduler began to count guests without HA in an update of Proxmox VE 9.1. */
+  private boolean isExact() {
+    return manager.byCount()
+        && !inventory.cluster().version().startsWith("9.1.")
+        && inventory.rights().hasBelow("/vms", "VM.Audit");
+  }
+
+  Outage powerCut() {
+    Boolean quorate = inventory.cluster().quorate();
+    HaPlacement placement = placement(null);
+    List<GuestOutcome> outcomes = new ArrayList<>();
+    for (ObservedGuest guest : inBootOrder()) {
+      GuestOutcome outcome =
+          Boolean.FALSE.equals(quorate)
+              ? GuestOutcome.down(guest, Cause.NO_QUORUM, "nothing starts without quorum")
+              : atBoot(guest, placement);
+      if (guest.running()) {
+        outcomes.add(outcome);
+      } else if (outcome.takesMemory()) {
+        outcomes.add(stoppedNow(outcome));
+      }
+    }
+    return new Outage(null, quorate, "", List.of(), false, memory.check(outcomes, true));
+  }
+
+  /** HA starts its guests independently; they are counted last. */
+  private List<ObservedGuest> inBootOrder() {
+    return guests.stream()
+        .filter(guest -> inventory.online(guest.node()))
+        .sorted(
+            Comparator.comparing(ObservedGuest::byHa)
+                .thenComparingInt(OutagePrediction::order)
+                .thenComparingInt(ObservedGuest::vmid))
+        .toList();
+  }
+
+  private static int order(ObservedGuest guest) {
+    GuestConfig config = guest.config();
+    String startup = config == null ? null : config.value("startup");
+    Matcher order = startup == null ? null : ORDER.matcher(startup);
+    return order != null && order.find() ? Integer.parseInt(order.group(1)) : Integer.MAX_VALUE;
+  }
+
+  private GuestOutcome atBoot(ObservedGuest guest, HaPlacement placement) {
+    if (guest.byHa()) {
+      GuestOutcome left = notStartedByHa(guest);
+      return left != null ? left : bootByHa(guest, placement);
+    }
+    GuestConfig config = guest.config();
+    if (config == null) {
+      return GuestOutcome.unknown(guest, "its configuration could not be read");
+    }
+    if (BooleanText.isOn(config.value("onboot"))) {
+      return StartAttempt.on(facts, guest, guest.node(), BOOT_LOCKS);
+    }
+    return inventory.cluster().haSeen()
+        ? GuestOutcome.down(guest, Cause.NO_ONBOOT, "onboot is not set")
+        : withoutHa(guest);
+  }
+
+  /** The node that HA tries after a failure depends on which guests have started by then. */
+  private GuestOutcome bootByHa(ObservedGuest guest, HaPlacement placement) {
+    GuestOutcome home = StartAttempt.on(facts, guest, guest.node(), BOOT_LOCKS);
+    List<String> tried = List.of(guest.node());
+    if (!isRelocated(home, tried) || placement.choose(guest, tried) == null) {
+      return home;
+    }
+    String reason = home.reason() + "; HA tries another node";
+    return new GuestOutcome(guest, Fate.UNKNOWN, null, home.cause(), reason, null);
+  }
+
+  private static GuestOutcome stoppedNow(GuestOutcome one) {
+    return one.fate() == Fate.STARTS
+        ? new GuestOutcome(
+            one.guest(), Fate.STARTS, one.node(), Cause.STOPPED_NOW, "it is stopped now", null)
+        : one;
+  }
+
+  private static List<GuestOutcome> down(List<ObservedGuest> guests, Cause cause, String reason) {
+    return guests.stream().map(guest -> GuestOutcome.down(guest, cause, reason)).toList();
+  }
+}

@@ -1,0 +1,142 @@
+package pivm.engine.model.outage;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.model.manifest.DiskSetting;
+import pivm.engine.model.manifest.DiskSetting.CdRom;
+import pivm.proxmox.GuestType;
+import pivm.proxmox.config.BooleanText;
+import pivm.proxmox.config.GuestConfig;
+import pivm.proxmox.config.PropertyString;
+import pivm.proxmox.schema.GuestKey;
+import pivm.proxmox.schema.GuestKeys;
+
+/**
+ * The things that a node must have to start a guest, with the guest's pending changes applied.
+ *
+ * @param cpus the virtual CPUs of a VM; 0 for a container, which starts with fewer if it must
+ */
+public record StartNeeds(List<Item> items, int cpus) {
+  /** The kinds of things. */
+  public enum Sort {
+    /** A storage with a volume that replication copies. */
+    DISK,
+    /** A storage with a volume that replication leaves out. */
+    UNREPLICATED_DISK,
+    /** A storage for a cloud-init drive, which is created again if it is missing. */
+    STORAGE,
+    ISO,
+    BRIDGE,
+    MAPPING,
+    /** A device or path, named as on the guest's own node. */
+    HOST_DEVICE
+  }
+
+  /**
+   * @param key the key in the configuration
+   * @param name the storage, volume ID, bridge, mapping ({@code pci/gpu}) or device
+   */
+  public record Item(Sort sort, String key, String name) {
+    /** Returns the storage of a disk or ISO image. */
+    public String storage() {
+      return name.split(":", 2)[0];
+    }
+  }
+
+  public static StartNeeds of(GuestConfig config) {
+    SortedMap<String, String> values = config.nextValues();
+    List<Item> items = new ArrayList<>();
+    values.forEach((key, value) -> {
+      Item item =
+          DiskSetting.isDisk(config.type(), key)
+              ? disk(config.type(), key, value)
+              : device(config.type(), key, value);
+      if (item != null) {
+        items.add(item);
+      }
+    });
+    boolean vm = config.type() == GuestType.QEMU;
+    return new StartNeeds(
+        List.copyOf(items), vm ? count(values.get("sockets")) * count(values.get("cores")) : 0);
+  }
+
+  /** Returns the names of all things of one sort. */
+  public Set<String> names(Sort sort) {
+    var names = new TreeSet<String>();
+    items.stream().filter(item -> item.sort() == sort).forEach(item -> names.add(item.name()));
+    return names;
+  }
+
+  private static int count(@Nullable String text) {
+    return text != null && text.matches("\\d{1,4}") ? Integer.parseInt(text) : 1;
+  }
+
+  private static @Nullable Item disk(GuestType type, String key, String value) {
+    if (key.startsWith("unused")) {
+      return null;
+    }
+    DiskSetting setting;
+    try {
+      setting = DiskSetting.parse(type, key, value);
+    } catch (IllegalArgumentException unreadable) {
+      return new Item(Sort.HOST_DEVICE, key, value);
+    }
+    if (setting instanceof CdRom drive && drive.medium() instanceof CdRom.Empty) {
+      return null;
+    }
+    String storage = setting.storage();
+    if (setting instanceof CdRom drive && drive.medium() instanceof CdRom.CloudInit(String on)) {
+      return new Item(Sort.STORAGE, key, on);
+    }
+    if (setting instanceof CdRom drive
+        && drive.medium() instanceof CdRom.Image(String volume)
+        && !volume.startsWith("/")) {
+      return volume.contains(":iso/")
+          ? new Item(Sort.ISO, key, volume)
+          : new Item(Sort.STORAGE, key, volume);
+    }
+    if (storage == null) {
+      return BooleanText.isOn(setting.options().get("shared"))
+          ? null
+          : new Item(Sort.HOST_DEVICE, key, setting.volume());
+    }
+    boolean left = Boolean.FALSE.equals(BooleanText.parse(setting.options().get("replicate")));
+    return new Item(left ? Sort.UNREPLICATED_DISK : Sort.DISK, key, storage);
+  }
+
+  /** A VM starts without a USB device that is not mapped, so that is no need. */
+  private static @Nullable Item device(GuestType type, String key, String value) {
+    int end = key.length();
+    while (end > 0 && Character.isDigit(key.charAt(end - 1))) {
+      end--;
+    }
+    return switch (key.substring(0, end)) {
+      case "net" -> item(Sort.BRIDGE, key, "", part(type, key, value, "bridge"));
+      case "usb" -> item(Sort.MAPPING, key, "usb/", part(type, key, value, "mapping"));
+      case "virtiofs" -> item(Sort.MAPPING, key, "dir/", part(type, key, value, "dirid"));
+      case "hostpci" -> {
+        Item mapped = item(Sort.MAPPING, key, "pci/", part(type, key, value, "mapping"));
+        yield mapped != null
+            ? mapped
+            : item(Sort.HOST_DEVICE, key, "", part(type, key, value, "host"));
+      }
+      case "dev" -> item(Sort.HOST_DEVICE, key, "", part(type, key, value, "path"));
+      case "serial", "parallel" ->
+          value.startsWith("/") ? new Item(Sort.HOST_DEVICE, key, value) : null;
+      default -> null;
+    };
+  }
+
+  private static @Nullable Item item(Sort sort, String key, String prefix, @Nullable String name) {
+    return name == null ? null : new Item(sort, key, prefix + name);
+  }
+
+  private static @Nullable String part(GuestType type, String name, String value, String part) {
+    GuestKey key = GuestKeys.of(type).find(name);
+    return key == null ? null : PropertyString.parseLeniently(key, value).get(part);
+  }
+}

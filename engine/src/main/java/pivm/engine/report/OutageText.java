@@ -1,0 +1,149 @@
+package pivm.engine.report;
+
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.outage.GuestOutcome;
+import pivm.engine.model.outage.GuestOutcome.Fate;
+import pivm.engine.model.outage.Outage;
+import pivm.engine.model.outage.OutageForecast;
+import pivm.engine.model.plan.CountedNouns;
+
+/** Describes predicted outages. */
+public record OutageText(DateText dates) {
+  /**
+   * Guests with the same outcome.
+   *
+   * @param outcome {@code starts on pve-2}, {@code stays down}
+   * @param reason empty if there is nothing to add
+   */
+  public record SameOutcome(Fate fate, String outcome, String reason, List<ObservedGuest> guests) {}
+
+  /** {@code If pve-2 fails}, {@code After a power cut}. */
+  public static String event(Outage outage) {
+    return outage.node() == null ? "After a power cut" : "If " + outage.node() + " fails";
+  }
+
+  /** {@code 3 guests stay down, 2 start on other nodes}. */
+  public static String result(Outage outage) {
+    List<String> parts = new ArrayList<>();
+    for (Fate fate : Fate.values()) {
+      int count = outage.with(fate).size();
+      if (count > 0) {
+        String subject = parts.isEmpty() ? CountedNouns.of(count, "guest") : String.valueOf(count);
+        parts.add(subject + " " + verb(fate, count == 1, outage.node() == null));
+      }
+    }
+    if (parts.isEmpty()) {
+      parts.add("no guest is affected");
+    }
+    if (!Boolean.TRUE.equals(outage.quorate())) {
+      parts.addFirst(outage.quorate() == null ? "quorum is not known" : "no quorum");
+    }
+    return String.join(", ", parts);
+  }
+
+  private static String verb(Fate fate, boolean one, boolean powerCut) {
+    return switch (fate) {
+      case STAYS_DOWN -> one ? "stays down" : "stay down";
+      case NO_ROOM -> one ? "doesn't fit" : "don't fit";
+      case UNKNOWN -> one ? "is uncertain" : "are uncertain";
+      case STARTS -> (one ? "starts" : "start") + (powerCut ? "" : " elsewhere");
+    };
+  }
+
+  /** Returns a line for each outage: {@code If pve-2 fails: 3 guests stay down.} */
+  public static List<String> summary(OutageForecast forecast) {
+    List<String> lines = new ArrayList<>();
+    forecast.nodes().forEach(outage -> lines.add(headline(outage)));
+    lines.add(headline(forecast.powerCut()));
+    return lines;
+  }
+
+  public static String headline(Outage outage) {
+    return event(outage) + ": " + result(outage) + ".";
+  }
+
+  /** Returns sentences about quorum and about the accuracy of the prediction. */
+  public static List<String> remarks(Outage outage) {
+    List<String> lines = new ArrayList<>();
+    if (!outage.votes().isEmpty()) {
+      lines.add("Quorum: " + outage.votes() + ".");
+    }
+    if (!outage.fenced().isEmpty()) {
+      lines.add("HA then resets " + String.join(", ", outage.fenced()) + " as well.");
+    }
+    if (outage.estimated()) {
+      lines.add("The new nodes are estimated: HA may choose others that its rules allow.");
+    }
+    return lines;
+  }
+
+  /** Groups the guests by their outcome, worst first. */
+  public List<SameOutcome> groups(Outage outage) {
+    Map<List<String>, SameOutcome> groups = new LinkedHashMap<>();
+    for (GuestOutcome one : outage.guests()) {
+      String outcome = outcome(one, outage);
+      String reason = reason(one);
+      groups
+          .computeIfAbsent(
+              List.of(outcome, reason),
+              _ -> new SameOutcome(one.fate(), outcome, reason, new ArrayList<>()))
+          .guests()
+          .add(one.guest());
+    }
+    return List.copyOf(groups.values());
+  }
+
+  /**
+   * Describes an outage completely: headline, remarks, and a line for each group of guests.
+   *
+   * @param most the number of names in a line
+   */
+  public List<String> lines(Outage outage, int most) {
+    List<String> lines = new ArrayList<>(List.of(headline(outage)));
+    lines.addAll(remarks(outage));
+    for (SameOutcome group : groups(outage)) {
+      List<String> names = group.guests().stream().map(OutageText::name).toList();
+      String reason = group.reason().isEmpty() ? "" : " (" + group.reason() + ")";
+      lines.add("  " + group.outcome() + ": " + NameList.some(names, most) + reason);
+    }
+    return lines;
+  }
+
+  /** Returns a row for each guest. */
+  public TextTable table(Outage outage) {
+    TextTable.Builder table = TextTable.of("VMID", "Guest", "Outcome", "Why").right("VMID");
+    for (GuestOutcome one : outage.guests()) {
+      ObservedGuest guest = one.guest();
+      table.row(String.valueOf(guest.vmid()), guest.name(), outcome(one, outage), reason(one));
+    }
+    return table.build();
+  }
+
+  private static String name(ObservedGuest guest) {
+    return guest.name().isEmpty() ? String.valueOf(guest.vmid()) : guest.name();
+  }
+
+  private static String outcome(GuestOutcome one, Outage outage) {
+    boolean moves = outage.node() != null || !one.guest().node().equals(one.node());
+    return switch (one.fate()) {
+      case STAYS_DOWN -> "stays down";
+      case NO_ROOM -> "doesn't fit";
+      case UNKNOWN -> "uncertain";
+      case STARTS -> moves ? "starts on " + one.node() : "starts";
+    };
+  }
+
+  private String reason(GuestOutcome one) {
+    Instant from = one.dataFrom();
+    if (from == null) {
+      return one.reason();
+    }
+    String loss = "loses what it wrote after its replication of " + dates.moment(from);
+    return one.reason().isEmpty() ? loss : one.reason() + "; " + loss;
+  }
+}
