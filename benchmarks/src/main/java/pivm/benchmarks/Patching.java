@@ -16,6 +16,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicReference;
 import pivm.engine.kinds.containerupdate.ContainerPatching;
+import pivm.engine.kinds.containerupdate.PatchScope;
 import pivm.engine.manager.pipeline.Pipeline;
 import pivm.engine.manager.pipeline.PipelineContext;
 import pivm.engine.manager.pipeline.PlanApplier;
@@ -27,6 +28,7 @@ import pivm.engine.model.plan.PatchOperation;
 import pivm.engine.model.plan.StepStatus;
 import pivm.engine.model.settings.RailPolicy;
 import pivm.engine.observe.Observer;
+import pivm.engine.observe.preflight.AgentShell;
 import pivm.engine.observe.preflight.ContainerShell;
 import pivm.engine.observe.preflight.PreflightReader;
 import pivm.engine.rails.Actor;
@@ -38,6 +40,7 @@ import pivm.engine.run.progress.RunResult;
 import pivm.engine.run.settle.GuestUnlocker;
 import pivm.engine.run.work.OperationWorkers;
 import pivm.engine.store.FileStore;
+import pivm.proxmox.GuestType;
 import pivm.simulator.SimulatedCluster;
 import pivm.simulator.config.Kind;
 import pivm.simulator.state.ContainerSystem;
@@ -154,13 +157,17 @@ final class Patching {
 
   private Result patch(int containers) throws InterruptedException {
     ContainerPatching.Prepared prepared =
-        patching.prepare(around.observer(), manifest, new TreeSet<>(), false);
+        patching.prepare(
+            around.observer(),
+            new AgentShell(around.proxmox(), around.time()),
+            manifest,
+            PatchScope.of(GuestType.LXC, new TreeSet<>(), false));
     PlanningResult planned =
         new Pipeline(around)
             .planDirectly(
                 new DesiredState(List.of()),
                 prepared.guests(),
-                (inventory, _) -> prepared.plan(inventory),
+                prepared::plan,
                 Pipeline.Consents.about(prepared.guests()));
     long began = around.time().now().getEpochSecond();
     var took = new AtomicReference<Double>();

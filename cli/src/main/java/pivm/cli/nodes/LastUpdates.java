@@ -8,6 +8,7 @@ import pivm.cli.terminal.DisplayUnits;
 import pivm.engine.manager.UpdateParts;
 import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.store.Store;
+import pivm.proxmox.GuestType;
 import pivm.proxmox.command.NodeShell;
 import pivm.proxmox.json.Json;
 
@@ -24,7 +25,11 @@ final class LastUpdates {
   record Line(String word, int things, String bad, Duration age) {
     /** The label in the status, which has to fit into its column. */
     String label() {
-      return word.equals("containers") ? "patching" : word;
+      return switch (word) {
+        case "containers" -> "patching";
+        case "vms" -> "VM patches";
+        default -> word;
+      };
     }
 
     String text() {
@@ -50,7 +55,14 @@ final class LastUpdates {
     Json.Arr containers =
         UpdateParts.containers(call.workspace(), store, NodeShell.none()).last(null, now);
     Json.Arr hosts = UpdateParts.hosts(store, NodeShell.none(), null).last(null, now);
-    return List.of(line("containers", "subject", containers), line("hosts", "node", hosts)).stream()
+    Json.Arr vms =
+        UpdateParts.containers(call.workspace(), store, NodeShell.none())
+            .last(GuestType.QEMU, null, now);
+    return List.of(
+            line("containers", "subject", containers),
+            line("vms", "subject", vms),
+            line("hosts", "node", hosts))
+        .stream()
         .filter(line -> line.things() > 0)
         .toList();
   }

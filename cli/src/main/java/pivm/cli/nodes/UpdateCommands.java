@@ -2,8 +2,9 @@ package pivm.cli.nodes;
 
 import java.util.List;
 import pivm.cli.terminal.CommandEntry;
+import pivm.proxmox.GuestType;
 
-/** The commands to update containers and nodes. */
+/** The commands to update guests and nodes. */
 public final class UpdateCommands {
 
   public static List<CommandEntry> entries() {
@@ -13,7 +14,7 @@ public final class UpdateCommands {
             "update the packages in containers, each after a snapshot",
             "Run as root on a node: Proxmox's API can't run commands inside a container. Logs"
                 + " go to update-logs in the manifests' folder.",
-            UpdateContainersCommand::new,
+            () -> new UpdateGuestsCommand(GuestType.LXC),
             "pivm update containers",
             "all containers that proxmox_lxc_autoupdate.json selects",
             "pivm update containers 210 211",
@@ -21,6 +22,17 @@ public final class UpdateCommands {
             "pivm update containers --dry-run",
             "show what would be done",
             "pivm update containers --last",
+            "result and time of the last run"),
+        CommandEntry.of(
+            "update vms",
+            "update the packages in Linux VMs, each after a snapshot",
+            "Runs through the guest agent, so an API token is enough. VMs of a group are updated one at a time. Windows isn't covered. The settings are those for containers.",
+            () -> new UpdateGuestsCommand(GuestType.QEMU),
+            "pivm update vms",
+            "the VMs that \"vms\" in proxmox_lxc_autoupdate.json selects",
+            "pivm update vms tag:web",
+            "only those with this tag",
+            "pivm update vms --last",
             "result and time of the last run"),
         CommandEntry.of(
             "update hosts",

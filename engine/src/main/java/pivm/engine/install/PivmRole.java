@@ -55,7 +55,7 @@ public final class PivmRole {
     uses.put("Sys.AccessNetwork", "images that the node downloads");
     uses.put("Datastore.Allocate", "seeing leftover volumes of other users, deleting images");
     uses.put("Mapping.Use", "mapped PCI and USB devices");
-    uses.put("VM.GuestAgent.Unrestricted", "services inside VMs");
+    uses.put("VM.GuestAgent.Unrestricted", "services and updates inside VMs");
     uses.put("VM.Console", "commands in containers that git declares: health, setup, updates");
     return Collections.unmodifiableSequencedMap(uses);
   }

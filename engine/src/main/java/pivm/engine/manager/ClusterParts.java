@@ -98,6 +98,8 @@ final class ClusterParts {
                 new HealthWorker(shell),
                 PatchOperation.KIND,
                 patching.worker(TimeSource.system().now()),
+                PatchOperation.VM_KIND,
+                patching.worker(TimeSource.system().now()),
                 HostOperation.KIND,
                 hostUpdate.worker(UpdateParts.continuation(site), policy)));
     kinds.forEach(kind -> workers.put(kind.kind().object(), kind.worker()));
@@ -163,7 +165,8 @@ final class ClusterParts {
     int perNode =
         switch (request) {
           case Request.UpdateHosts _ -> 1;
-          case Request.UpdateContainers _ when site.option("--parallel") == null ->
+          case Request.UpdateContainers _, Request.UpdateVms _
+              when site.option("--parallel") == null ->
               declared.of(ResourceKinds.CONTAINER_UPDATES).parallel();
           default -> around.limits().perNode();
         };

@@ -31,6 +31,7 @@ public sealed interface Request {
           Recreate _,
           Restore _,
           UpdateContainers _,
+          UpdateVms _,
           UpdateHosts _,
           RevertNetwork _ ->
           false;
@@ -41,7 +42,14 @@ public sealed interface Request {
   default boolean atomic() {
     return switch (this) {
       case Recreate _, Restore _, RevertNetwork _ -> true;
-      case Reconcile _, Act _, BackUp _, ChangeOnce _, Undo _, UpdateContainers _, UpdateHosts _ ->
+      case Reconcile _,
+          Act _,
+          BackUp _,
+          ChangeOnce _,
+          Undo _,
+          UpdateContainers _,
+          UpdateVms _,
+          UpdateHosts _ ->
           false;
     };
   }
@@ -163,6 +171,17 @@ public sealed interface Request {
    */
   record UpdateContainers(SortedSet<Integer> vmids) implements Request {
     public UpdateContainers {
+      vmids = Collections.unmodifiableSortedSet(new TreeSet<>(vmids));
+    }
+  }
+
+  /**
+   * Installs updates in VMs.
+   *
+   * @param vmids selected VMs; empty for all that the manifest selects
+   */
+  record UpdateVms(SortedSet<Integer> vmids) implements Request {
+    public UpdateVms {
       vmids = Collections.unmodifiableSortedSet(new TreeSet<>(vmids));
     }
   }

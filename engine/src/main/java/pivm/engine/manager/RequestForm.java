@@ -75,6 +75,7 @@ final class RequestForm {
               Map.entry("back-up", Request.BackUp.class),
               Map.entry("undo", Request.Undo.class),
               Map.entry("update-containers", Request.UpdateContainers.class),
+              Map.entry("update-vms", Request.UpdateVms.class),
               Map.entry("update-hosts", Request.UpdateHosts.class),
               Map.entry("revert-network", Request.RevertNetwork.class)));
 

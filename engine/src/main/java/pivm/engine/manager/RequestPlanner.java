@@ -15,6 +15,7 @@ import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.containerupdate.ContainerPatching;
+import pivm.engine.kinds.containerupdate.PatchScope;
 import pivm.engine.kinds.guest.GuestActionPlanner;
 import pivm.engine.kinds.guest.restore.BackupPlanner;
 import pivm.engine.kinds.guest.restore.CopyPlanner;
@@ -44,11 +45,13 @@ import pivm.engine.model.plan.UndoRemainder;
 import pivm.engine.model.settings.SettingKeys;
 import pivm.engine.observe.ObservationRequest;
 import pivm.engine.observe.SavedConfig;
+import pivm.engine.observe.preflight.AgentShell;
 import pivm.engine.rails.Actor;
 import pivm.engine.rails.Answer;
 import pivm.engine.run.history.RunChanges;
 import pivm.engine.workspace.GuestManifests;
 import pivm.engine.workspace.Workspace;
+import pivm.proxmox.GuestType;
 
 /** Plans all kinds of requests. */
 final class RequestPlanner {
@@ -88,7 +91,10 @@ final class RequestPlanner {
       case Request.Restore restore -> Proposal.of(restore, restore(restore, answers));
       case Request.BackUp backUp -> Proposal.of(backUp, backUp(backUp, answers));
       case Request.Undo undo -> undo(undo, answers);
-      case Request.UpdateContainers update -> updateContainers(update, answers);
+      case Request.UpdateContainers update ->
+          updateGuests(update, GuestType.LXC, update.vmids(), answers);
+      case Request.UpdateVms update ->
+          updateGuests(update, GuestType.QEMU, update.vmids(), answers);
       case Request.UpdateHosts update -> updateHosts(update, answers);
       case Request.RevertNetwork revert -> Proposal.of(revert, revert(revert, answers));
     };
@@ -314,16 +320,17 @@ final class RequestPlanner {
     }
   }
 
-  private Proposal updateContainers(Request.UpdateContainers request, EarlierAnswers answers)
+  private Proposal updateGuests(
+      Request request, GuestType type, SortedSet<Integer> named, EarlierAnswers answers)
       throws InterruptedException {
     ContainerPatching patching = parts.patching();
     boolean byTimer = parts.around().actor() instanceof Actor.Timer;
     ContainerPatching.Prepared prepared =
         patching.prepare(
             parts.around().observer(),
+            new AgentShell(parts.around().proxmox(), parts.around().time()),
             declared.of(ResourceKinds.CONTAINER_UPDATES),
-            request.vmids(),
-            byTimer);
+            PatchScope.of(type, named, byTimer));
     PlanningResult planned = containers(prepared, answers);
     PlanRenewal renewal =
         new PatchRenewal(
@@ -331,18 +338,18 @@ final class RequestPlanner {
             parts.around().observer(),
             prepared,
             (now, agreed) -> pipeline.again(containers(now, answers), agreed.request().given()),
-            overtaken -> site.remark(overtaken(overtaken)));
+            overtaken -> site.remark(overtaken(type, overtaken)));
     SortedMap<Integer, String> left = prepared.left();
     return new Proposal(request, planned, List.of(), left, null, renewal);
   }
 
   private PlanningResult containers(ContainerPatching.Prepared prepared, EarlierAnswers answers)
       throws InterruptedException {
-    return directly(prepared.guests(), answers, (inventory, _) -> prepared.plan(inventory));
+    return directly(prepared.guests(), answers, prepared::plan);
   }
 
-  private static String overtaken(SortedSet<Integer> vmids) {
-    List<String> names = vmids.stream().map(vmid -> "lxc " + vmid).toList();
+  private static String overtaken(GuestType type, SortedSet<Integer> vmids) {
+    List<String> names = vmids.stream().map(vmid -> type.manifestName() + " " + vmid).toList();
     return "Another run has worked on "
         + String.join(", ", names)
         + " since this one was planned: planned again.";

@@ -5,6 +5,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -15,6 +16,7 @@ import pivm.engine.model.plan.Step;
 /**
  * Selects the next step to start. Pure, used by one thread. If several are ready, the plan's order
  * decides. Steps of one guest never run at the same time, and neither do steps that share a lane.
+ * Earlier stages go first.
  */
 final class StepSchedule {
 
@@ -25,6 +27,10 @@ final class StepSchedule {
   private final Map<String, Integer> missing = new HashMap<>();
   private final Map<String, Integer> busyLanes = new HashMap<>();
   private final Map<String, Integer> busyNodes = new HashMap<>();
+
+  /** The number of steps that are ready or running, by stage. */
+  private final NavigableMap<Integer, Integer> stages = new TreeMap<>();
+
   private final int perNode;
   private final int total;
   private int running;
@@ -52,8 +58,13 @@ final class StepSchedule {
     missing.put(step.id(), count);
     waiting.put(place, step);
     if (count == 0) {
-      ready.put(place, step);
+      makeReady(step);
     }
+  }
+
+  private void makeReady(Step step) {
+    ready.put(place(step), step);
+    stages.merge(step.stage(), 1, Integer::sum);
   }
 
   private int place(Step step) {
@@ -70,7 +81,7 @@ final class StepSchedule {
       return null;
     }
     for (Step step : ready.values()) {
-      if (wanted.test(step) && hasRoom(step)) {
+      if (wanted.test(step) && hasRoom(step) && stages.lowerKey(step.stage()) == null) {
         start(step);
         return step;
       }
@@ -104,6 +115,7 @@ final class StepSchedule {
 
   private static Set<String> lanes(Step step) {
     var lanes = new HashSet<>(step.lanes());
+    lanes.removeIf(Step::isStage);
     if (step.onGuest()) {
       lanes.add("guest/" + step.vmid());
     }
@@ -118,6 +130,7 @@ final class StepSchedule {
    */
   List<Step> ended(Step step, boolean success) {
     running--;
+    stages.computeIfPresent(step.stage(), (_, count) -> count == 1 ? null : count - 1);
     lanes(step).forEach(lane -> busyLanes.merge(lane, -1, Integer::sum));
     busyNodes.merge(step.node(), -1, Integer::sum);
     if (!success) {
@@ -126,7 +139,7 @@ final class StepSchedule {
     for (Step dependent : dependents.getOrDefault(step.id(), List.of())) {
       if (missing.merge(dependent.id(), -1, Integer::sum) == 0
           && waiting.containsKey(place(dependent))) {
-        ready.put(place(dependent), dependent);
+        makeReady(dependent);
       }
     }
     return List.of();

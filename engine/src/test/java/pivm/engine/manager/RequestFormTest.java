@@ -46,6 +46,7 @@ class RequestFormTest {
           new Request.Restore(210, RestoreOptions.LATEST),
           new Request.Undo("run-1", GUESTS),
           new Request.UpdateContainers(GUESTS),
+          new Request.UpdateVms(GUESTS),
           new Request.UpdateHosts(List.of("pve-1"), true),
           new Request.RevertNetwork("pve-1", NETWORK),
           new Request.Restore(

@@ -11,8 +11,8 @@ import pivm.simulator.json.Doc;
 import pivm.simulator.json.JsonOut;
 import pivm.simulator.state.Cluster;
 import pivm.simulator.state.ContainerSystem;
-import pivm.simulator.state.ContainerSystem.Trouble;
 import pivm.simulator.state.Guest;
+import pivm.simulator.state.UpgradeScript;
 
 /**
  * {@code pct exec} and {@code qm guest exec}. Simulated guests have no shell: PIVM's scripts are
@@ -21,7 +21,6 @@ import pivm.simulator.state.Guest;
  */
 final class ContainerScripts {
   private static final String PATCH = "pivm-patch";
-  private static final long LATELY_MILLIS = 3 * 3600 * 1000L;
   private static final int FAILED = 255;
   private static final int NOT_FOUND = 127;
   private static final int NO_FILE = 2;
@@ -136,7 +135,7 @@ final class ContainerScripts {
   }
 
   private static boolean isBusy(Machine machine) {
-    return running(machine) || new SetupScript(machine).running();
+    return upgrade(machine).running() || new SetupScript(machine).running();
   }
 
   private static boolean isOurs(String name) {
@@ -172,9 +171,7 @@ final class ContainerScripts {
           : new SetupScript(machine).run(verb, terminal);
     }
     if (script && command.get(2).contains("== systemd")) {
-      terminal.out("== systemd\n");
-      guest.system().services().forEach(name -> terminal.out(name + ".service loaded active\n"));
-      terminal.out("== tcp\n== udp\n== end\n");
+      terminal.out(guest.system().listing());
       return 0;
     }
     terminal.err(
@@ -190,159 +187,10 @@ final class ContainerScripts {
   record Machine(Cluster cluster, ContainerSystem system, long startedMillis) {}
 
   static int patch(Machine machine, List<String> words, Terminal terminal) {
-    ContainerSystem system = machine.system();
-    settle(machine);
-    switch (words.getFirst()) {
-      case "probe" ->
-          terminal.out(
-              "os "
-                  + system.id()
-                  + "\nversion 1\nname "
-                  + system.name()
-                  + "\nmanager "
-                  + system.manager()
-                  + "\n"
-                  + lately(machine)
-                  + (system.restart() == null ? "" : "restart " + system.restart() + "\n")
-                  + (words.contains("pending") ? "pending " + system.newer().size() + "\n" : ""));
-      case "begin" -> begin(machine, words.get(1), terminal);
-      case "poll" -> poll(machine, words.get(1), terminal);
-      case "restart" -> terminal.out(system.restart() == null ? "" : system.restart() + "\n");
-      case "services" -> system.services().forEach(name -> terminal.out(name + "\n"));
-      case "health" -> {
-        terminal.out(system.isHealthy() ? "health 0 \n" : "health 1 not well\n");
-        return system.isHealthy() ? 0 : 1;
-      }
-      default -> {
-        return 64;
-      }
-    }
-    return 0;
+    return upgrade(machine).run(words, terminal::out);
   }
 
-  private static String lately(Machine machine) {
-    var upgrade = machine.system().upgrade();
-    boolean lately =
-        upgrade != null
-            && !running(machine)
-            && !died(machine)
-            && failure(machine.system()) == null
-            && machine.cluster().time().millis() - upgrade.beganMillis() < LATELY_MILLIS;
-    return lately && upgrade != null ? "lately " + upgrade.name() + "\n" : "";
-  }
-
-  private static void begin(Machine machine, String id, Terminal terminal) {
-    var system = machine.system();
-    var upgrade = system.upgrade();
-    if (upgrade != null && !upgrade.name().equals(id) && running(machine)) {
-      terminal.out("busy " + upgrade.name() + "\n");
-      return;
-    }
-    if (upgrade == null || !upgrade.name().equals(id)) {
-      system.begin(id, machine.cluster().time().millis());
-      machine.cluster().time().after(Duration.ofSeconds(system.seconds()), () -> {});
-    }
-    terminal.out("begun " + id + "\n");
-  }
-
-  private static boolean running(Machine machine) {
-    var upgrade = machine.system().upgrade();
-    return upgrade != null
-        && machine.startedMillis() <= upgrade.beganMillis()
-        && (machine.system().trouble() == Trouble.HANGS
-            || machine.cluster().time().millis() - upgrade.beganMillis()
-                < machine.system().seconds() * 1000);
-  }
-
-  /** Updates the state of the upgrade after the elapsed time. */
-  private static void settle(Machine machine) {
-    var system = machine.system();
-    boolean installs =
-        switch (system.trouble()) {
-          case NONE, LOSES_SERVICE -> system.isHealthy();
-          default -> false;
-        };
-    var upgrade = system.upgrade();
-    if (upgrade != null && installs && !died(machine) && !running(machine)) {
-      String before = system.packages().get("libc6");
-      system.install();
-      if (!Objects.equals(before, system.packages().get("libc6"))
-          && machine.startedMillis() <= upgrade.beganMillis()) {
-        system.restart("libc6");
-      }
-    }
-  }
-
-  /** Returns true if the container was restarted during the upgrade. */
-  private static boolean died(Machine machine) {
-    var upgrade = machine.system().upgrade();
-    return upgrade != null
-        && machine.startedMillis() > upgrade.beganMillis()
-        && machine.startedMillis() - upgrade.beganMillis() < machine.system().seconds() * 1000;
-  }
-
-  private static void poll(Machine machine, String id, Terminal terminal) {
-    var upgrade = machine.system().upgrade();
-    if (upgrade == null || !upgrade.name().equals(id)) {
-      terminal.out("state absent\n");
-    } else if (died(machine)) {
-      terminal.out("state died\n");
-    } else if (running(machine)) {
-      terminal.out("state running\n");
-    } else {
-      terminal.out("state ended\n" + result(machine.system(), upgrade));
-    }
-  }
-
-  private static String result(ContainerSystem system, ContainerSystem.Upgrade upgrade) {
-    var text =
-        new StringBuilder("= manager " + system.manager() + "\n= name " + system.name() + "\n");
-    String failure = failure(system);
-    text.append("= before ").append(upgrade.before().size()).append('\n');
-    if (failure != null) {
-      return text.append(failure).toString();
-    }
-    text.append("= security-known yes\n");
-    text.append("= after ").append(system.packages().size()).append('\n');
-    boolean any = false;
-    for (Map.Entry<String, String> one : system.packages().entrySet()) {
-      String before = upgrade.before().get(one.getKey());
-      if (!one.getValue().equals(before)) {
-        any = true;
-        text.append("= package ").append(one.getKey()).append(' ');
-        text.append(before).append(' ').append(one.getValue()).append('\n');
-        if (system.fixes().contains(one.getKey())) {
-          text.append("= security ").append(one.getKey()).append('\n');
-        }
-      }
-    }
-    if (system.restart() != null) {
-      text.append("= reboot ").append(system.restart()).append('\n');
-    }
-    if (system.trouble() == Trouble.LOSES_SERVICE) {
-      text.append("= down ssh\n");
-    }
-    text.append("= service cron\n= service dbus\n= service ssh\n");
-    return text.append(any ? "= outcome upgraded\n" : "= outcome current\n")
-        .append("= message done\n")
-        .toString();
-  }
-
-  private static @Nullable String failure(ContainerSystem system) {
-    if (system.manager().equals("none")) {
-      return "= outcome unsupported\n= message its system is not supported\n";
-    }
-    if (!system.isHealthy()) {
-      return "= outcome unhealthy\n= message its health check fails already: not well\n";
-    }
-    return switch (system.trouble()) {
-      case NONE, LOSES_SERVICE, REMOVES, HANGS -> null;
-      case NO_NETWORK -> "= outcome no-network\n= message it has no default route, so no network\n";
-      case NO_DNS -> "= outcome no-dns\n= message names can't be resolved in it\n";
-      case NO_SPACE -> "= outcome no-space\n= message its disk is full\n";
-      case LOCKED -> "= outcome locked\n= message another process has held the lock for 300 s\n";
-      case BROKEN -> "= outcome broken\n= message dpkg was left unfinished in it\n";
-      case FAILS -> "= outcome failed\n= message the upgrade failed: E: a script failed\n";
-    };
+  private static UpgradeScript upgrade(Machine machine) {
+    return new UpgradeScript(machine.cluster(), machine.system(), machine.startedMillis());
   }
 }

@@ -6,7 +6,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import pivm.simulator.json.Doc;
 
 /** The operating system in a container: packages, services and a possibly running upgrade. */
 public final class ContainerSystem {
@@ -70,6 +72,24 @@ public final class ContainerSystem {
   public record Setup(String name, long beganMillis, List<String> packages, String script) {}
 
   private final List<Setup> setups = new ArrayList<>();
+
+  private final Map<Long, Supplier<@Nullable Doc>> processes = new HashMap<>();
+  private long pid = 999;
+
+  /**
+   * Adds a process of the guest agent, and returns its id.
+   *
+   * @param status returns null while the process runs
+   */
+  public long spawn(Supplier<@Nullable Doc> status) {
+    processes.put(++pid, status);
+    return pid;
+  }
+
+  /** The processes of the guest agent whose end hasn't been reported. */
+  public Map<Long, Supplier<@Nullable Doc>> processes() {
+    return processes;
+  }
 
   /** All set-ups that were started. */
   public List<Setup> setups() {
@@ -168,6 +188,13 @@ public final class ContainerSystem {
     return services;
   }
 
+  /** Returns the output of PIVM's script that lists services and ports. */
+  public String listing() {
+    var text = new StringBuilder("== systemd\n");
+    services.forEach(one -> text.append(one).append(".service loaded active\n"));
+    return text + "== tcp\n== udp\n== end\n";
+  }
+
   /** Installs a package and starts its service of the same name. */
   public void install(String one) {
     if (packages.putIfAbsent(one, "1") == null) {
@@ -223,6 +250,7 @@ public final class ContainerSystem {
 
   void started() {
     restart = null;
+    processes.clear();
     if (trouble != Trouble.LOSES_SERVICE) {
       services.clear();
       services.addAll(ALWAYS);

@@ -122,6 +122,11 @@ final class PageRequests {
           need(
               request.object().matches("[A-Za-z0-9-]*") && rights.has(node, "Sys.Modify"),
               "Sys.Modify");
+      case Request.UpdateVms _ ->
+          need(
+              (request.object().isEmpty() || seesGuest(request, rights))
+                  && rights.has(guest, "VM.GuestAgent.Unrestricted"),
+              "VM.GuestAgent.Unrestricted");
       case Request.UpdateContainers _ ->
           need(
               (request.object().isEmpty() || seesGuest(request, rights))

@@ -18,20 +18,26 @@ import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.PowerState;
 import pivm.engine.model.inventory.Snapshot;
 import pivm.engine.model.manifest.ContainerUpdates;
+import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.plan.PatchOperation;
 import pivm.engine.model.plan.Plan;
 import pivm.engine.model.plan.Step;
 import pivm.engine.observe.ObservationRequest;
 import pivm.engine.observe.Observer;
+import pivm.engine.observe.preflight.AgentShell;
 import pivm.engine.rails.OwnSnapshot;
 import pivm.engine.report.TextTable;
 import pivm.engine.run.work.OperationWorker;
 import pivm.engine.store.Store;
+import pivm.proxmox.GuestType;
 import pivm.proxmox.command.NodeShell;
 import pivm.proxmox.json.Json;
 
-/** The entry point to container patching for commands. */
+/** The entry point to the patching of containers and VMs, for commands. */
 public final class ContainerPatching {
+  /** The stage of the restarts that wait until the nodes are updated. */
+  public static final int LAST_RESTARTS = 2;
+
   private final NodeShell shell;
   private final PatchRecords records;
 
@@ -53,37 +59,37 @@ public final class ContainerPatching {
   }
 
   /**
-   * Reads the cluster and queries the running containers.
+   * Reads the cluster and queries the running guests.
    *
-   * @param named containers named on the command line; empty for all that the manifest selects
-   * @param byTimer true to skip recently patched containers, since every node may have a timer
+   * @param agent the way into VMs
    * @throws InterruptedException if the thread is interrupted
    */
   public Prepared prepare(
-      Observer observer, ContainerUpdates manifest, SortedSet<Integer> named, boolean byTimer)
+      Observer observer, AgentShell agent, ContainerUpdates manifest, PatchScope scope)
       throws InterruptedException {
     Inventory first = observer.observe(ObservationRequest.of(new TreeSet<>()));
     List<ObservedGuest> meant =
-        PatchPlan.meant(manifest, named, first).stream()
+        scope.meant(manifest, first).stream()
             .filter(guest -> !guest.template())
             .filter(guest -> !GuestChoice.any(manifest.exclude(), guest))
             .toList();
     SortedMap<Integer, Long> took = records.took();
     var found =
-        new ContainerProbe(shell)
+        new ContainerProbe(shell, agent)
             .ask(
                 meant.stream().filter(ObservedGuest::running).toList(),
+                first.rights(),
                 guest -> !took.containsKey(guest.vmid()));
     var guests = new TreeSet<Integer>();
     meant.stream()
         .filter(guest -> guest.power() != PowerState.STOPPED || manifest.startStopped())
         .forEach(guest -> guests.add(guest.vmid()));
-    return new Prepared(manifest, named, guests, found, byTimer, took, new TreeMap<>());
+    return new Prepared(manifest, scope, agent, guests, found, took, new TreeMap<>());
   }
 
   /**
-   * Returns the containers of a plan that another run has patched since. Each run replaces the
-   * snapshot of the previous one.
+   * Returns the guests of a plan that another run has patched since. Each run replaces the snapshot
+   * of the previous one.
    *
    * @param seen the inventory that the plan is based on
    * @param now the inventory with current snapshots
@@ -115,13 +121,13 @@ public final class ContainerPatching {
   /**
    * Prepares part of a plan again.
    *
-   * @param planned the containers in the previous plan
-   * @param overtaken the containers that another run has patched since
+   * @param planned the guests in the previous plan
+   * @param overtaken the guests that another run has patched since
    */
   public Prepared again(
       Observer observer, Prepared before, SortedSet<Integer> planned, SortedSet<Integer> overtaken)
       throws InterruptedException {
-    Prepared now = prepare(observer, before.manifest, before.named, before.byTimer);
+    Prepared now = prepare(observer, before.agent, before.manifest, before.scope);
     var reasons = new TreeMap<>(before.left);
     now.guests.stream()
         .filter(vmid -> !planned.contains(vmid))
@@ -134,7 +140,7 @@ public final class ContainerPatching {
       }
     }
     return new Prepared(
-        now.manifest, now.named, now.guests, now.found, now.byTimer, now.took, reasons);
+        now.manifest, now.scope, now.agent, now.guests, now.found, now.took, reasons);
   }
 
   private static boolean patched(
@@ -148,31 +154,30 @@ public final class ContainerPatching {
   /** The input of a plan besides the cluster's inventory, which is read later. */
   public static final class Prepared {
     private final ContainerUpdates manifest;
-    private final SortedSet<Integer> named;
+    private final PatchScope scope;
+    private final AgentShell agent;
     private final SortedSet<Integer> guests;
     private final SortedMap<Integer, ContainerProbe.Found> found;
-    private final boolean byTimer;
     private final SortedMap<Integer, Long> took;
     private final SortedMap<Integer, String> settled;
     private SortedMap<Integer, String> left = new TreeMap<>();
 
     /**
-     * @param settled containers that are skipped regardless of their current state: the reason by
-     *     VMID
+     * @param settled guests that are skipped regardless of their current state: the reason by VMID
      */
     private Prepared(
         ContainerUpdates manifest,
-        SortedSet<Integer> named,
+        PatchScope scope,
+        AgentShell agent,
         SortedSet<Integer> guests,
         SortedMap<Integer, ContainerProbe.Found> found,
-        boolean byTimer,
         SortedMap<Integer, Long> took,
         SortedMap<Integer, String> settled) {
       this.manifest = manifest;
-      this.named = named;
+      this.scope = scope;
+      this.agent = agent;
       this.guests = guests;
       this.found = found;
-      this.byTimer = byTimer;
       this.took = took;
       this.settled = settled;
     }
@@ -182,13 +187,14 @@ public final class ContainerPatching {
       return new TreeSet<>(guests);
     }
 
-    public Plan plan(Inventory inventory) {
-      PatchPlan.Made made = PatchPlan.of(manifest, named, inventory, found, byTimer, took, settled);
+    public Plan plan(Inventory inventory, DesiredState entries) {
+      PatchPlan.Made made =
+          new PatchPlan(manifest, scope, inventory, entries, found, took).make(settled);
       left = made.left();
       return made.plan();
     }
 
-    /** The containers skipped by the last plan: the reason by VMID. */
+    /** The guests skipped by the last plan: the reason by VMID. */
     public SortedMap<Integer, String> left() {
       return new TreeMap<>(left);
     }
@@ -199,14 +205,19 @@ public final class ContainerPatching {
     records.expire(manifest.keepLogsDays(), now);
   }
 
+  /** Returns the latest results of containers. */
+  public Json.Arr last(@Nullable Instant since, Instant now) {
+    return last(GuestType.LXC, since, now);
+  }
+
   /**
    * Returns the latest results with their age.
    *
    * @param since only results from this time on; null for all
    */
-  public Json.Arr last(@Nullable Instant since, Instant now) {
+  public Json.Arr last(GuestType type, @Nullable Instant since, Instant now) {
     return Json.array(
-        records.last().entrySet().stream()
+        records.last(type).entrySet().stream()
             .filter(entry -> since == null || !at(entry.getValue()).isBefore(since))
             .map(entry -> withAge(entry.getKey(), entry.getValue(), now))
             .toList());
@@ -226,10 +237,10 @@ public final class ContainerPatching {
    * Formats results as a table: packages before and after, security fixes, restart, failed
    * services.
    */
-  public static TextTable table(Json.Arr results) {
+  public static TextTable table(GuestType type, Json.Arr results) {
     var table =
         TextTable.of(
-            "Container",
+            heading(type),
             "Node",
             "System",
             "Before",
@@ -254,6 +265,11 @@ public final class ContainerPatching {
           entry.flag("good") ? result.text("outcome", "") : entry.text("summary", ""));
     }
     return table.build();
+  }
+
+  /** Returns the heading of a table's column with guests of a type. */
+  public static String heading(GuestType type) {
+    return type == GuestType.LXC ? "Container" : "VM";
   }
 
   private static String number(Json.Obj result, String name) {

@@ -9,17 +9,25 @@ import java.util.concurrent.Semaphore;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.script.GuestScript;
+import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.observe.GuestLocation;
+import pivm.engine.observe.preflight.AgentShell;
+import pivm.proxmox.GuestType;
+import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.command.NodeShell;
 
-/** Queries running containers in parallel, with a limit per node. */
+/** Queries running guests in parallel, with a limit per node. */
 final class ContainerProbe {
   private static final int PER_NODE = 4;
 
   private final GuestScript script;
   private final NodeShell shell;
 
-  ContainerProbe(NodeShell shell) {
+  private final AgentShell agent;
+
+  ContainerProbe(NodeShell shell, AgentShell agent) {
+    this.agent = agent;
     this.shell = shell;
     this.script = new GuestScript(shell);
   }
@@ -38,6 +46,8 @@ final class ContainerProbe {
         String name, String manager, int newer, @Nullable String lately, @Nullable String restart)
         implements Found {}
 
+    record Windows() implements Found {}
+
     record Unknown(String reason) implements Found {}
   }
 
@@ -46,17 +56,20 @@ final class ContainerProbe {
    *
    * @param unknown selects containers whose package lists are checked too, to estimate the duration
    *     of their first upgrade
-   * @return results by VMID, without containers on nodes that have no shell access
+   * @return results by VMID, only for guests that PIVM may run commands in
    * @throws InterruptedException if the thread is interrupted
    */
-  SortedMap<Integer, Found> ask(Iterable<ObservedGuest> running, Predicate<ObservedGuest> unknown)
+  SortedMap<Integer, Found> ask(
+      Iterable<ObservedGuest> running, AccessRights rights, Predicate<ObservedGuest> unknown)
       throws InterruptedException {
     var found = new ConcurrentSkipListMap<Integer, Found>();
     Map<String, Semaphore> room = new TreeMap<>();
     var asking = new TreeMap<Integer, Thread>();
     try {
       for (ObservedGuest guest : running) {
-        if (shell.reaches(guest.node())) {
+        if (guest.type() == GuestType.LXC
+            ? shell.reaches(guest.node())
+            : rights.has("/vms/" + guest.vmid(), "VM.GuestAgent.Unrestricted")) {
           Semaphore place = room.computeIfAbsent(guest.node(), _ -> new Semaphore(PER_NODE));
           asking.put(
               guest.vmid(),
@@ -78,11 +91,18 @@ final class ContainerProbe {
       place.acquire();
       try {
         String[] words = lists ? new String[] {"probe", "pending"} : new String[] {"probe"};
-        return parse(script.run(guest.node(), guest.vmid(), null, words));
+        boolean vm = guest.type() == GuestType.QEMU;
+        if (vm
+            && agent.isWindows(
+                new GuestLocation(guest.type(), guest.vmid(), guest.node()).path())) {
+          return new Found.Windows();
+        }
+        GuestScript inside = vm ? GuestScript.throughAgent(agent) : script;
+        return parse(inside.run(guest.node(), guest.vmid(), null, words));
       } finally {
         place.release();
       }
-    } catch (IOException cannot) {
+    } catch (IOException | ProxmoxException cannot) {
       return new Found.Unknown(String.valueOf(cannot.getMessage()));
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();

@@ -2,27 +2,36 @@ package pivm.engine.kinds.containerupdate;
 
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
+import java.util.Objects;
+import java.util.SequencedMap;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.kinds.containerupdate.ContainerProbe.Found;
 import pivm.engine.kinds.guest.GuestBasis;
 import pivm.engine.kinds.guest.GuestChoice;
+import pivm.engine.model.inventory.GuestAgent;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.PowerState;
 import pivm.engine.model.inventory.Storage;
 import pivm.engine.model.inventory.UnreadPart;
 import pivm.engine.model.manifest.ContainerUpdates;
+import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.GuestSelector;
+import pivm.engine.model.manifest.StartOrder;
 import pivm.engine.model.plan.Change;
 import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.Coverage;
 import pivm.engine.model.plan.FieldChange;
+import pivm.engine.model.plan.ObjectKind;
 import pivm.engine.model.plan.Obstacle;
 import pivm.engine.model.plan.PatchOperation;
 import pivm.engine.model.plan.Plan;
@@ -35,14 +44,17 @@ import pivm.proxmox.config.GuestConfig;
 /** Plans a patching run. Free of side effects. */
 final class PatchPlan {
   private static final String LATELY = "it was already patched within the last three hours";
+  private static final String WINDOWS = "Windows isn't covered: leave it to Windows Update";
   private static final long SECONDS_AT_LEAST = 10;
   private static final long SECONDS_A_PACKAGE = 2;
 
   private final ContainerUpdates manifest;
-  private final SortedSet<Integer> named;
+  private final PatchScope scope;
   private final Inventory inventory;
-  private final SortedMap<Integer, ContainerProbe.Found> found;
-  private final boolean spare;
+  private final SortedMap<Integer, Found> found;
+  private final SortedMap<Integer, Long> took;
+  private final PatchGroups groups;
+  private final StartOrder order;
   private final List<Change> changes = new ArrayList<>();
   private final List<Step> steps = new ArrayList<>();
   private final List<Obstacle> obstacles = new ArrayList<>();
@@ -50,190 +62,171 @@ final class PatchPlan {
   private final SortedMap<Integer, String> left = new TreeMap<>();
   private final List<UnreadPart> unseen = new ArrayList<>();
 
+  /** The last step of each guest that is planned so far, in their order. */
+  private final SequencedMap<Integer, String> ends = new LinkedHashMap<>();
+
   /**
    * The plan of a run.
    *
-   * @param left skipped containers: the reason by VMID
+   * @param left skipped guests: the reason by VMID
    */
   record Made(Plan plan, SortedMap<Integer, String> left) {}
 
-  private PatchPlan(
+  /**
+   * @param found the results of the queries
+   * @param took duration of each guest's last upgrade in seconds, if known
+   */
+  PatchPlan(
       ContainerUpdates manifest,
-      SortedSet<Integer> named,
+      PatchScope scope,
       Inventory inventory,
-      SortedMap<Integer, ContainerProbe.Found> found,
-      boolean spare) {
+      DesiredState entries,
+      SortedMap<Integer, Found> found,
+      SortedMap<Integer, Long> took) {
     this.manifest = manifest;
-    this.named = named;
+    this.scope = scope;
     this.inventory = inventory;
     this.found = found;
-    this.spare = spare;
-  }
-
-  /**
-   * Returns the containers selected by a manifest or on the command line, including those to be
-   * skipped.
-   */
-  static List<ObservedGuest> meant(
-      ContainerUpdates manifest, SortedSet<Integer> named, Inventory inventory) {
-    return inventory.guests().values().stream()
-        .filter(guest -> guest.type() == GuestType.LXC)
-        .filter(guest ->
-            named.isEmpty()
-                ? manifest.include().isEmpty() || GuestChoice.any(manifest.include(), guest)
-                : named.contains(guest.vmid()))
-        .toList();
+    this.took = took;
+    this.groups = new PatchGroups(manifest, entries, inventory);
+    this.order = StartOrder.of(entries);
   }
 
   /**
    * Creates the plan.
    *
-   * @param named containers named on the command line; empty for all that the manifest selects
-   * @param found the results of the queries
-   * @param spare true to skip recently patched containers. If another node's timer or an
-   *     interrupted run has patched them already, their earlier snapshot must not be replaced
-   * @param took duration of each container's last upgrade in seconds, if known
-   * @param settled containers that are skipped regardless of their current state: the reason by
-   *     VMID
+   * @param settled guests that are skipped regardless of their current state: the reason by VMID
    */
-  static Made of(
-      ContainerUpdates manifest,
-      SortedSet<Integer> named,
-      Inventory inventory,
-      SortedMap<Integer, ContainerProbe.Found> found,
-      boolean spare,
-      SortedMap<Integer, Long> took,
-      SortedMap<Integer, String> settled) {
-    var plan = new PatchPlan(manifest, named, inventory, found, spare);
-    plan.left.putAll(settled);
-    plan.unknownNames();
+  Made make(SortedMap<Integer, String> settled) {
+    left.putAll(settled);
+    obstacles.addAll(scope.misnamed(inventory));
+    List<ObservedGuest> meant = scope.meant(manifest, inventory);
     List<UnreadPart> unknown = new ArrayList<>(inventory.unknown());
-    if (named.isEmpty()) {
-      unknown.addAll(plan.unmatched("include", manifest.include()));
-      unknown.addAll(plan.unmatched("exclude", manifest.exclude()));
-      plan.unknownExclusions().forEach(plan::blockAll);
+    if (scope.named().isEmpty()) {
+      unknown.addAll(scope.unmatched(manifest, inventory));
+      PatchScope.unknownExclusions(manifest, inventory).forEach(one -> blockAll(one, meant));
     }
-    meant(manifest, named, inventory).forEach(plan::container);
-    plan.steps.sort(plan.longestFirst(took));
+    // A guest needs more than those that it needs, so these are its predecessors in a group.
+    meant.stream()
+        .sorted(Comparator.comparingInt(guest -> order.needs(guest.vmid()).size()))
+        .forEach(this::guest);
+    changes.sort(Comparator.comparing(change -> Objects.requireNonNull(change.vmid())));
+    longestFirst();
+    var counts = new TreeMap<ObjectKind, Integer>();
+    scope.types().forEach(type -> counts.put(PatchOperation.kind(type), 0));
+    meant.forEach(guest -> counts.merge(PatchOperation.kind(guest.type()), 1, Integer::sum));
     return new Made(
-        Planner.assemble(
-                plan.changes,
-                plan.steps,
-                plan.obstacles,
-                unknown,
-                plan.basis,
-                List.of("patch " + manifest))
-            .covering(
-                new Coverage(
-                    false,
-                    Map.of(PatchOperation.KIND, meant(manifest, named, inventory).size()),
-                    plan.unseen)),
-        plan.left);
+        Planner.assemble(changes, steps, obstacles, unknown, basis, List.of("patch " + manifest))
+            .covering(new Coverage(false, counts, unseen)),
+        left);
   }
 
   /**
    * Starts long upgrades first, so that the run doesn't have to wait for a single one at the end.
-   * Unknown durations count as long.
+   * The guests of a group count together, and unknown durations count as long.
    */
-  private Comparator<Step> longestFirst(SortedMap<Integer, Long> took) {
-    return Comparator.comparing(
-        (Step step) -> {
-          Long before = took.get(step.vmid());
-          return before == null ? estimateByPackages(step.vmid()) : before;
-        },
-        Comparator.reverseOrder());
+  private void longestFirst() {
+    var seconds = new HashMap<Integer, Long>();
+    for (int vmid : ends.keySet()) {
+      long others =
+          groups.others(vmid).stream().filter(ends::containsKey).mapToLong(this::seconds).sum();
+      seconds.put(vmid, seconds(vmid) + others);
+    }
+    steps.sort(Comparator.comparingLong(step -> -seconds.getOrDefault(step.vmid(), 0L)));
   }
 
-  /** Estimates the seconds for a first upgrade by the number of packages. */
-  private long estimateByPackages(int vmid) {
-    return found.get(vmid) instanceof ContainerProbe.Found.Runs(_, _, int newer, _, _) && newer > 0
-        ? SECONDS_AT_LEAST + SECONDS_A_PACKAGE * newer
-        : Long.MAX_VALUE;
-  }
-
-  private List<UnreadPart> unmatched(String field, List<GuestSelector> selectors) {
-    return selectors.stream()
-        .filter(one ->
-            isUnmatched(one) && !(field.equals("exclude") && unknownExclusions().contains(one)))
-        .map(one -> new UnreadPart(field + " " + one.word(), "no guest matches it"))
-        .toList();
-  }
-
-  private boolean isUnmatched(GuestSelector selector) {
-    return inventory.guests().values().stream()
-        .noneMatch(guest -> GuestChoice.any(List.of(selector), guest));
-  }
-
-  /**
-   * Excluded names that match no guest, which may have been renamed. Tags, pools and patterns may
-   * match nothing yet, and VMIDs don't change.
-   */
-  private List<GuestSelector> unknownExclusions() {
-    boolean allNamed =
-        inventory.guests().values().stream().noneMatch(guest -> guest.name().isEmpty());
-    return manifest.exclude().stream()
-        .filter(one -> one instanceof GuestSelector.Name name && name.exact() && allNamed)
-        .filter(this::isUnmatched)
-        .toList();
+  /** A first upgrade is estimated by the number of its packages. */
+  private long seconds(int vmid) {
+    Long before = took.get(vmid);
+    if (before != null) {
+      return before;
+    }
+    return found.get(vmid) instanceof Found.Runs runs && runs.newer() > 0
+        ? SECONDS_AT_LEAST + SECONDS_A_PACKAGE * runs.newer()
+        : Integer.MAX_VALUE;
   }
 
   /** Blocks the whole run, since any guest could be the excluded one. */
-  private void blockAll(GuestSelector excluded) {
+  private void blockAll(GuestSelector excluded, List<ObservedGuest> meant) {
     String why = "the manifest excludes " + excluded.word() + ", and no guest has that name";
     obstacles.add(
         new Obstacle(
             null,
             "exclude " + excluded.word(),
             "no guest has that name, so it could mean any guest; correct it or remove it"));
-    meant(manifest, named, inventory).forEach(guest -> left.putIfAbsent(guest.vmid(), why));
+    meant.forEach(guest -> left.putIfAbsent(guest.vmid(), why));
   }
 
-  private void unknownNames() {
-    for (int vmid : named) {
-      ObservedGuest guest = inventory.guest(vmid);
-      if (guest == null) {
-        obstacles.add(
-            new Obstacle(vmid, "guest " + vmid, "it doesn't exist, or PIVM can't see it"));
-      } else if (guest.type() != GuestType.LXC) {
-        obstacles.add(
-            new Obstacle(
-                vmid,
-                guest.subject(),
-                "only containers are patched from outside; a VM updates itself"));
-      }
-    }
-  }
-
-  private void container(ObservedGuest guest) {
-    if (left.containsKey(guest.vmid())) {
+  private void guest(ObservedGuest guest) {
+    int vmid = guest.vmid();
+    if (left.containsKey(vmid)) {
       return;
     }
     String reason = leftOut(guest);
     if (reason != null) {
-      skip(guest, reason);
-      return;
+      left.put(vmid, reason);
+    } else if (scope.earlier().containsKey(vmid)) {
+      patchedAlready(guest, null);
+    } else if (scope.stage() == PatchScope.Stage.AFTER_NODES) {
+      left.put(vmid, "it wasn't patched before the nodes; to do it now: " + again(guest));
+    } else if (scope.spare()
+        && found.get(vmid) instanceof Found.Runs runs
+        && runs.lately() != null) {
+      patchedAlready(guest, LATELY);
+    } else {
+      upgrade(guest);
     }
+  }
+
+  private static String again(ObservedGuest guest) {
+    return "pivm update " + PatchOperation.kind(guest.type()).word() + " " + guest.vmid();
+  }
+
+  private void upgrade(ObservedGuest guest) {
+    int vmid = guest.vmid();
     boolean starts = guest.power() == PowerState.STOPPED;
-    String manager =
-        found.get(guest.vmid()) instanceof ContainerProbe.Found.Runs(_, String own, _, _, _)
-            ? own
-            : "";
+    Found.Runs runs = found.get(vmid) instanceof Found.Runs known ? known : null;
     PatchOperation.Terms terms = terms(manifest.rollback());
-    Step upgrade =
+    ChangeEffect effect = starts ? ChangeEffect.NONE : ChangeEffect.LIVE;
+    add(
         new Step(
-            guest.vmid() + "/upgrade",
-            new TreeSet<>(),
-            new PatchOperation.Upgrade(guest.vmid(), manager, starts, terms),
+            vmid + "/upgrade",
+            turn(guest),
+            PatchOperation.upgrade(
+                guest.type(), vmid, runs == null ? "" : runs.manager(), starts, terms),
             guest.node(),
-            starts ? ChangeEffect.NONE : ChangeEffect.LIVE,
+            effect,
             starts ? guest.maxMemory() : 0,
-            lanes(guest));
-    steps.add(upgrade);
+            lanes(guest)));
     if (!starts && manifest.reboot()) {
-      steps.add(restart(guest, terms, new TreeSet<>(List.of(upgrade.id()))));
+      restart(guest, terms, new TreeSet<>(List.of(vmid + "/upgrade")));
     }
-    basis.put(guest.vmid(), GuestBasis.of(guest.vmid(), guest));
-    changes.add(change(guest, starts));
+    List<String> notes = new ArrayList<>();
+    if (starts) {
+      notes.add("it is stopped; it is started for the update and shut down again afterwards");
+    }
+    if (!groups.others(vmid).isEmpty()) {
+      notes.add("one of its group at a time; after a failure, the rest of the group is left alone");
+    }
+    String system =
+        runs == null
+            ? "its system is detected once it has started"
+            : runs.name() + ", by " + runs.manager();
+    change(guest, new FieldChange("packages", "as installed", "upgraded", effect, system), notes);
+  }
+
+  /** Returns the steps that end the work on the guests before this one in its groups. */
+  private SortedSet<String> turn(ObservedGuest guest) {
+    var after = new TreeSet<String>();
+    groups
+        .before(guest.vmid(), ends.sequencedKeySet())
+        .forEach(one -> after.add(Objects.requireNonNull(ends.get(one))));
+    return after;
+  }
+
+  private void add(Step step) {
+    steps.add(step);
+    ends.put(step.vmid(), step.id());
   }
 
   private PatchOperation.Terms terms(boolean rollback) {
@@ -245,95 +238,69 @@ final class PatchPlan {
         manifest.timeout());
   }
 
-  private static Step restart(
-      ObservedGuest guest, PatchOperation.Terms terms, SortedSet<String> after) {
-    return new Step(
-        guest.vmid() + "/reboot-if-required",
-        after,
-        new PatchOperation.RebootIfRequired(guest.vmid(), terms),
-        guest.node(),
-        ChangeEffect.RESTART,
-        0,
-        new TreeSet<>());
+  private void restart(ObservedGuest guest, PatchOperation.Terms terms, SortedSet<String> after) {
+    Step step =
+        new Step(
+            guest.vmid() + "/reboot-if-required",
+            after,
+            PatchOperation.restart(guest.type(), guest.vmid(), terms),
+            guest.node(),
+            ChangeEffect.RESTART,
+            0,
+            new TreeSet<>());
+    add(waitsForNodes(guest) ? step.inStage(ContainerPatching.LAST_RESTARTS) : step);
   }
 
   /**
-   * Skips a container. If an earlier run upgraded it but didn't restart it, only the restart is
-   * planned.
+   * A container restarts when it moves off its node, which saves a restart of its own. That isn't
+   * waited for if a rollback or the next guest of a group depends on the result.
    */
-  private void skip(ObservedGuest guest, String reason) {
-    boolean due = reason.equals(LATELY) && !restartReason(guest).isEmpty();
-    if (!due) {
-      left.put(guest.vmid(), reason);
-    } else if (manifest.reboot()) {
-      restartOnly(guest);
-    } else {
+  private boolean waitsForNodes(ObservedGuest guest) {
+    return scope.stage() != PatchScope.Stage.ALONE
+        && guest.type() == GuestType.LXC
+        && !manifest.rollback()
+        && groups.others(guest.vmid()).isEmpty();
+  }
+
+  /**
+   * Plans only the restart of a guest that an earlier run has upgraded, if it needs one.
+   *
+   * @param reason null if that run belongs to the same update, which reports the guest
+   */
+  private void patchedAlready(ObservedGuest guest, @Nullable String reason) {
+    String due = found.get(guest.vmid()) instanceof Found.Runs runs ? runs.restart() : null;
+    if (due != null && !due.isEmpty() && manifest.reboot()) {
+      // There is no snapshot of this run to roll back to.
+      restart(guest, terms(false), turn(guest));
+      change(
+          guest,
+          new FieldChange(
+              "running since", "before its upgrade", "after it", ChangeEffect.RESTART, due),
+          List.of("it was patched already, and not restarted since"));
+    } else if (reason != null) {
       left.put(
           guest.vmid(),
-          reason
-              + "; it still needs a restart ("
-              + restartReason(guest)
-              + "), which is left to you (reboot: never)");
+          due == null || due.isEmpty()
+              ? reason
+              : reason
+                  + "; it still needs a restart ("
+                  + due
+                  + "), which is left to you (reboot: never)");
     }
   }
 
-  private void restartOnly(ObservedGuest guest) {
-    // There is no snapshot of this run to roll back to.
-    steps.add(restart(guest, terms(false), new TreeSet<>()));
+  private void change(ObservedGuest guest, FieldChange field, List<String> notes) {
     basis.put(guest.vmid(), GuestBasis.of(guest.vmid(), guest));
-    var field =
-        new FieldChange(
-            "running since",
-            "before its upgrade",
-            "after it",
-            ChangeEffect.RESTART,
-            restartReason(guest));
     changes.add(
         new Change(
-            PatchOperation.KIND,
+            PatchOperation.kind(guest.type()),
             guest.subject(),
             guest.vmid(),
             guest.node(),
             ChangeAction.CHANGE,
             "asked",
             List.of(field),
-            List.of("it was patched already, and not restarted since")));
-  }
-
-  /** The reason why the container needs a restart; empty if it doesn't, or if not known. */
-  private String restartReason(ObservedGuest guest) {
-    return found.get(guest.vmid()) instanceof ContainerProbe.Found.Runs(_, _, _, _, String needed)
-            && needed != null
-        ? needed
-        : "";
-  }
-
-  private Change change(ObservedGuest guest, boolean starts) {
-    List<String> notes = new ArrayList<>();
-    if (starts) {
-      notes.add("it is stopped; it is started for the update and shut down again afterwards");
-    }
-    String system =
-        found.get(guest.vmid())
-                instanceof ContainerProbe.Found.Runs(String name, String manager, _, _, _)
-            ? name + ", by " + manager
-            : "its system is detected once it has started";
-    var field =
-        new FieldChange(
-            "packages",
-            "as installed",
-            "upgraded",
-            starts ? ChangeEffect.NONE : ChangeEffect.LIVE,
-            system);
-    return new Change(
-        PatchOperation.KIND,
-        guest.subject(),
-        guest.vmid(),
-        guest.node(),
-        ChangeAction.CHANGE,
-        "asked",
-        List.of(field),
-        notes);
+            notes));
   }
 
   private @Nullable String leftOut(ObservedGuest guest) {
@@ -343,16 +310,44 @@ final class PatchPlan {
     if (guest.template()) {
       return "it is a template";
     }
+    if (hasFailed(guest.vmid())) {
+      return "its update has failed; to try it again: " + again(guest);
+    }
+    for (int other : groups.others(guest.vmid())) {
+      if (hasFailed(other) && !scope.earlier().containsKey(guest.vmid())) {
+        return "the update of " + other + ", which is in its group, has failed";
+      }
+    }
+    if (isWindows(guest)) {
+      return WINDOWS;
+    }
     String reason = unable(guest);
     if (reason != null && isUnknown(guest)) {
-      unseen.add(new UnreadPart(guest.subject(), reason, !inventory.online(guest.node())));
+      unseen.add(new UnreadPart(guest.subject(), reason));
     }
     return reason;
+  }
+
+  private boolean hasFailed(int vmid) {
+    return !scope.earlier().getOrDefault(vmid, true);
+  }
+
+  /** All of Proxmox's types of Windows start with a w: wxp, w2k8, wvista, win11. */
+  private boolean isWindows(ObservedGuest guest) {
+    Found said = found.get(guest.vmid());
+    String declared = guest.config() == null ? null : guest.config().value("ostype");
+    return said instanceof Found.Windows
+        || (!(said instanceof Found.Runs) && declared != null && declared.startsWith("w"));
   }
 
   private @Nullable String unable(ObservedGuest guest) {
     if (!inventory.online(guest.node())) {
       return "its node " + guest.node() + " is offline";
+    }
+    GuestConfig config = guest.config();
+    if (guest.type() == GuestType.QEMU && config != null && !GuestAgent.on(config)) {
+      return "its guest agent is disabled; add \"options\": {\"agent\": 1}, and install"
+          + " qemu-guest-agent in it";
     }
     return switch (guest.power()) {
       case RUNNING -> unsupported(found.get(guest.vmid()));
@@ -362,11 +357,11 @@ final class PatchPlan {
     };
   }
 
-  /** True if it is not known whether the container needs patching. */
+  /** True if it is not known whether the guest needs patching. */
   private boolean isUnknown(ObservedGuest guest) {
     return !inventory.online(guest.node())
         || guest.power() == PowerState.UNKNOWN
-        || found.get(guest.vmid()) instanceof ContainerProbe.Found.Unknown;
+        || found.get(guest.vmid()) instanceof Found.Unknown;
   }
 
   private @Nullable String atRest(ObservedGuest guest) {
@@ -376,25 +371,20 @@ final class PatchPlan {
     return guest.ha() == null ? null : "it is stopped, and HA controls its power";
   }
 
-  private @Nullable String unsupported(ContainerProbe.@Nullable Found found) {
+  private static @Nullable String unsupported(@Nullable Found found) {
     return switch (found) {
-      case ContainerProbe.Found.Runs(String name, String manager, _, _, _)
-          when manager.equals("none") ->
-          "unsupported system: " + name;
-      case ContainerProbe.Found.Unknown(String reason) -> "it can't be queried: " + reason;
-      case ContainerProbe.Found.Runs(_, _, _, String lately, _) when lately != null && spare ->
-          LATELY;
-      case ContainerProbe.Found.Runs _ -> null;
-      // Without shell access to the node, the safety rail for permissions reports it and explains
-      // the solution.
+      case Found.Runs runs ->
+          runs.manager().equals("none") ? "unsupported system: " + runs.name() : null;
+      case Found.Windows _ -> WINDOWS;
+      case Found.Unknown(String reason) -> "it can't be queried: " + reason;
+      // Without access to the guest, the safety rail for permissions explains the solution.
       case null -> null;
     };
   }
 
   /** Limits parallel upgrades per storage. A local storage counts separately on each node. */
   private SortedSet<String> lanes(ObservedGuest guest) {
-    GuestConfig config = guest.config();
-    String root = config == null ? null : config.value("rootfs");
+    String root = rootVolume(guest);
     int colon = root == null ? -1 : root.indexOf(':');
     if (root == null || colon < 0) {
       return new TreeSet<>();
@@ -404,5 +394,15 @@ final class PatchPlan {
     boolean shared = storage != null && storage.shared();
     String where = shared ? id : id + "@" + guest.node();
     return new TreeSet<>(List.of("patch:" + where + "#" + manifest.parallelPerStorage()));
+  }
+
+  /** The system of a VM is taken to be on its first disk. */
+  private static @Nullable String rootVolume(ObservedGuest guest) {
+    GuestConfig config = guest.config();
+    return Stream.of("rootfs", "scsi0", "virtio0", "sata0", "ide0")
+        .map(key -> config == null ? null : config.value(key))
+        .filter(Objects::nonNull)
+        .findFirst()
+        .orElse(null);
   }
 }

@@ -18,17 +18,16 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.report.PrintableText;
 import pivm.engine.store.Store;
+import pivm.proxmox.GuestType;
 import pivm.proxmox.json.Json;
 
 /**
- * Stores patching results outside the run's journal: the latest result of each container, and a
- * daily log next to the manifests. Both are written as soon as a container is finished, so that an
+ * Stores patching results outside the run's journal: the latest result of each guest, and a daily
+ * log next to the manifests. Both are written as soon as a guest is finished, so that an
  * interrupted run loses nothing.
  */
 final class PatchRecords {
   private static final DateTimeFormatter CLOCK = DateTimeFormatter.ofPattern("HH:mm:ss");
-
-  private static final String DOCUMENT = "updates/containers";
 
   private final Store store;
   private final @Nullable Path logs;
@@ -44,18 +43,26 @@ final class PatchRecords {
   }
 
   /**
-   * The result of a container.
+   * The result of a guest.
    *
    * @param at time of completion
    */
   record Entry(
-      int vmid, String subject, String node, Instant at, Duration took, PatchResult result) {}
+      GuestType type, int vmid, String node, Instant at, Duration took, PatchResult result) {
+    String subject() {
+      return type.manifestName() + " " + vmid;
+    }
+  }
 
-  /** The latest result of every container. */
-  SortedMap<Integer, Json.Obj> last() {
+  private static String document(GuestType type) {
+    return type == GuestType.LXC ? "updates/containers" : "updates/vms";
+  }
+
+  /** The latest result of every guest of a type. */
+  SortedMap<Integer, Json.Obj> last(GuestType type) {
     var last = new TreeMap<Integer, Json.Obj>();
     store
-        .read(DOCUMENT)
+        .read(document(type))
         .asObject()
         .members()
         .forEach((vmid, form) -> last.put(Integer.parseInt(vmid), form.asObject()));
@@ -78,10 +85,12 @@ final class PatchRecords {
     }
   }
 
-  /** The duration of each container's last upgrade in seconds. */
+  /** The duration of each guest's last upgrade in seconds. */
   SortedMap<Integer, Long> took() {
     var took = new TreeMap<Integer, Long>();
-    last().forEach((vmid, form) -> took.put(vmid, form.integer("seconds", 0)));
+    for (GuestType type : GuestType.values()) {
+      last(type).forEach((vmid, form) -> took.put(vmid, form.integer("seconds", 0)));
+    }
     return took;
   }
 
@@ -96,7 +105,8 @@ final class PatchRecords {
             .put("summary", entry.result().summary())
             .put("result", entry.result().form())
             .build();
-    store.change(DOCUMENT, all -> all.asObject().with(Integer.toString(entry.vmid()), form));
+    store.change(
+        document(entry.type()), all -> all.asObject().with(Integer.toString(entry.vmid()), form));
   }
 
   private void log(Entry entry, List<String> lines) throws IOException {
@@ -136,8 +146,7 @@ final class PatchRecords {
   }
 
   /**
-   * Removes control characters from a container's output, which could affect the terminal of a
-   * reader.
+   * Removes control characters from a guest's output, which could affect the terminal of a reader.
    */
   private static String plain(String line) {
     return PrintableText.line(line.replace('\t', ' '));

@@ -13,29 +13,31 @@ import pivm.engine.run.follow.TaskEnd;
 import pivm.engine.run.work.WorkContext;
 import pivm.engine.run.work.WorkEnd;
 
-/** Restarts one container. */
+/** Restarts one guest. */
 final class PatchRestart {
   private static final Duration HEALTH_PAUSE = Duration.ofSeconds(5);
   private static final int HEALTH_TRIES = 12;
 
   private final PatchRun run;
-  private final PatchOperation.RebootIfRequired reboot;
+  private final PatchOperation.Restarting reboot;
   private final WorkContext context;
-  private final GuestSession container;
+  private final GuestSession guest;
   private final Instant since;
 
-  PatchRestart(
-      PatchRun run, Step step, PatchOperation.RebootIfRequired reboot, WorkContext context) {
+  PatchRestart(PatchRun run, Step step, PatchOperation.Restarting reboot, WorkContext context) {
     this.run = run;
     this.reboot = reboot;
     this.context = context;
-    this.container = run.container(context, reboot.vmid(), step.node());
+    this.guest = run.guest(context, reboot, step.node());
     this.since = context.now();
   }
 
   WorkEnd run() throws InterruptedException {
     PatchResult result = run.result(reboot.vmid());
+    boolean due;
     try {
+      // It may have restarted since its upgrade, for example to move to another node.
+      due = result == null || (result.reboot() != null && !guest.ask("restart").isBlank());
       result = result == null ? earlierUpgrade() : result;
     } catch (GuestSession.Silent silent) {
       return WorkEnd.failed("it is unknown whether it needs a restart: " + silent.getMessage());
@@ -43,10 +45,12 @@ final class PatchRestart {
     if (result == null || result.reboot() == null) {
       return WorkEnd.done("no restart is needed");
     }
-    context.mark("restarting it");
-    TaskEnd restarted = container.reboot();
-    if (!restarted.ok()) {
-      return WorkEnd.failed("it could not be restarted: " + restarted.exitStatus());
+    if (due) {
+      context.mark("restarting it");
+      TaskEnd restarted = guest.reboot();
+      if (!restarted.ok()) {
+        return WorkEnd.failed("it could not be restarted: " + restarted.exitStatus());
+      }
     }
     PatchResult after = result.withDown(List.of(), null);
     String sick = null;
@@ -60,24 +64,22 @@ final class PatchRestart {
       after = after.with(Outcome.UNHEALTHY, sick);
     }
     if (!after.good() && reboot.terms().rollback()) {
-      String said = new PatchUndo(context, container, run.start(), since).run(true);
+      String said = new PatchUndo(context, guest, run.start(), since).run(true);
       after = after.with(Outcome.UNHEALTHY, after.message() + "; " + said);
     }
-    run.keep(after, container, since, context);
-    return after.good()
-        ? WorkEnd.done("restarted for " + result.reboot())
-        : WorkEnd.failed("restarted for " + result.reboot() + "; " + after.summary());
+    run.keep(after, guest, since, context);
+    String done = due ? "restarted for " + result.reboot() : "it has restarted in the meantime";
+    return after.good() ? WorkEnd.done(done) : WorkEnd.failed(done + "; " + after.summary());
   }
 
   /**
-   * Returns a result if the container needs a restart because of an earlier run; null if it
-   * doesn't.
+   * Returns a result if the guest needs a restart because of an earlier run; null if it doesn't.
    */
   private @Nullable PatchResult earlierUpgrade() throws GuestSession.Silent, InterruptedException {
-    String reason = container.ask("restart").strip();
+    String reason = guest.ask("restart").strip();
     return reason.isEmpty()
         ? null
-        : PatchResult.restarting(reason, List.of(container.ask("services").split("\\s+")));
+        : PatchResult.restarting(reason, List.of(guest.ask("services").split("\\s+")));
   }
 
   /** The services that are not running again, after some time to start. */
@@ -87,7 +89,7 @@ final class PatchRestart {
     for (int tries = 0; tries < HEALTH_TRIES; tries++) {
       missing.clear();
       missing.addAll(before);
-      List.of(container.ask("services").split("\\s+")).forEach(missing::remove);
+      List.of(guest.ask("services").split("\\s+")).forEach(missing::remove);
       if (missing.isEmpty()) {
         break;
       }
@@ -101,7 +103,7 @@ final class PatchRestart {
     String check = reboot.terms().healthCheck();
     String said = "";
     for (int tries = 0; check != null && tries < HEALTH_TRIES; tries++) {
-      said = container.ask("health", check).strip();
+      said = guest.ask("health", check).strip();
       if (said.startsWith("health 0")) {
         return null;
       }

@@ -8,8 +8,11 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.containerupdate.PatchRecords.Entry;
 import pivm.engine.kinds.script.GuestScript;
 import pivm.engine.kinds.script.GuestSession;
+import pivm.engine.model.plan.PatchOperation;
+import pivm.engine.observe.preflight.AgentShell;
 import pivm.engine.run.work.WorkContext;
 import pivm.engine.run.work.WorkEnd;
+import pivm.proxmox.GuestType;
 import pivm.proxmox.command.NodeShell;
 
 /** The state shared by all steps of a run. Thread-safe. */
@@ -36,28 +39,33 @@ final class PatchRun {
     return start;
   }
 
-  GuestSession container(WorkContext context, int vmid, String node) {
-    return new GuestSession(script, context, vmid, node);
+  GuestSession guest(WorkContext context, PatchOperation work, String node) {
+    return new GuestSession(
+        work.type() == GuestType.LXC
+            ? script
+            : GuestScript.throughAgent(new AgentShell(context.proxmox(), context.time())),
+        context,
+        work.vmid(),
+        node);
   }
 
-  /** The container's result so far in this run; null if not patched yet. */
+  /** The guest's result so far in this run; null if not patched yet. */
   @Nullable PatchResult result(int vmid) {
     return results.get(vmid);
   }
 
   /**
-   * Stores a container's result and replaces an earlier one of the same run.
+   * Stores a guest's result and replaces an earlier one of the same run.
    *
    * @param since start time of the work. For a restart, this is the start of the upgrade before it
    */
-  void keep(PatchResult result, GuestSession container, Instant since, WorkContext context) {
-    int vmid = container.vmid();
+  void keep(PatchResult result, GuestSession guest, Instant since, WorkContext context) {
+    int vmid = guest.vmid();
     results.put(vmid, result);
     Instant now = context.now();
     Duration took = Duration.between(begins.computeIfAbsent(vmid, _ -> since), now);
     String failed =
-        records.add(
-            new Entry(vmid, "lxc " + vmid, container.node(), now, took, result), container.log());
+        records.add(new Entry(guest.type(), vmid, guest.node(), now, took, result), guest.log());
     if (failed != null) {
       context.remark(failed);
     }

@@ -17,17 +17,17 @@ final class PatchSettlement {
 
   private final PatchRun run;
   private final CutOff cutOff;
-  private final PatchOperation.Upgrade upgrade;
+  private final PatchOperation.Upgrading upgrade;
   private final WorkContext context;
-  private final GuestSession container;
+  private final GuestSession guest;
 
   PatchSettlement(
-      PatchRun run, CutOff cutOff, PatchOperation.Upgrade upgrade, WorkContext context) {
+      PatchRun run, CutOff cutOff, PatchOperation.Upgrading upgrade, WorkContext context) {
     this.run = run;
     this.cutOff = cutOff;
     this.upgrade = upgrade;
     this.context = context;
-    this.container = run.container(context, upgrade.vmid(), cutOff.node());
+    this.guest = run.guest(context, upgrade, cutOff.node());
   }
 
   CallSettlement settle() throws InterruptedException {
@@ -42,14 +42,14 @@ final class PatchSettlement {
       stopIfStarted();
       return new CallSettlement.NotDone("its upgrade was not started");
     }
-    if (!container.running()) {
+    if (!guest.running()) {
       return failed(
           PatchResult.failed(
               "it is no longer running, so its upgrade was interrupted if it had started"));
     }
     try {
       Instant deadline = context.now().plus(Duration.ofMinutes(upgrade.terms().timeout()));
-      return settled(container.follow(id, deadline));
+      return settled(guest.follow(id, deadline));
     } catch (GuestSession.Silent silent) {
       return new CallSettlement.OutOfReach(String.valueOf(silent.getMessage()));
     }
@@ -72,11 +72,11 @@ final class PatchSettlement {
       return failed(result);
     }
     keep(result);
-    return new CallSettlement.Done(result.summary(), container.log());
+    return new CallSettlement.Done(result.summary(), guest.log());
   }
 
   private void keep(PatchResult result) {
-    run.keep(result, container, cutOff.begun(), context);
+    run.keep(result, guest, cutOff.begun(), context);
     stopIfStarted();
   }
 
@@ -87,7 +87,7 @@ final class PatchSettlement {
 
   private CallSettlement told(PatchResult result) {
     keep(result);
-    return new CallSettlement.Failed(result.summary(), result.outcome().word(), container.log());
+    return new CallSettlement.Failed(result.summary(), result.outcome().word(), guest.log());
   }
 
   /** After a long time, a rollback would also discard changes unrelated to the upgrade. */
@@ -101,27 +101,27 @@ final class PatchSettlement {
               + upgrade.vmid()
               + " does it anyway");
     }
-    boolean start = !upgrade.starts() && container.running();
+    boolean start = !upgrade.starts() && guest.running();
     return PatchUndo.told(
-        result, new PatchUndo(context, container, cutOff.runBegan(), cutOff.begun()).run(start));
+        result, new PatchUndo(context, guest, cutOff.runBegan(), cutOff.begun()).run(start));
   }
 
   /** Checks a rollback that was started before the interruption, so that it isn't repeated. */
   private CallSettlement rolledBack() {
     var result = PatchResult.failed("its upgrade failed");
-    Upid begun = PatchUndo.begun(cutOff, container, context);
+    Upid begun = PatchUndo.begun(cutOff, guest, context);
     return begun == null
         ? failed(result)
         : told(PatchUndo.told(result, PatchUndo.words(context.follow(begun))));
   }
 
-  /** Shuts down a container that was only started for the upgrade. */
+  /** Shuts down a guest that was only started for the upgrade. */
   private void stopIfStarted() {
     if (upgrade.starts()
         && cutOff.marks().contains(PatchUpgrade.STARTING)
-        && container.running()
-        && !container.shutdown().ok()) {
-      context.remark("lxc " + upgrade.vmid() + " could not be shut down again");
+        && guest.running()
+        && !guest.shutdown().ok()) {
+      context.remark(upgrade.subject() + " could not be shut down again");
     }
   }
 }

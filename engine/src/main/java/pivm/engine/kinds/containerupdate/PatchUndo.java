@@ -12,25 +12,23 @@ import pivm.engine.run.follow.TaskEnd;
 import pivm.engine.run.work.CutOff;
 import pivm.engine.run.work.WorkContext;
 import pivm.proxmox.ApiCall;
+import pivm.proxmox.GuestType;
 import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.Upid;
 import pivm.proxmox.json.Json;
 
 /**
- * Rolls a container back to the snapshot that this run took before the upgrade. Older snapshots are
+ * Rolls a guest back to the snapshot that this run took before the upgrade. Older snapshots are
  * never used, as that would discard changes made since.
  */
 final class PatchUndo {
   /** Tolerance for clock differences between nodes. */
   private static final Duration SKEW = Duration.ofMinutes(1);
 
-  /** The task type in Proxmox (pve-container, src/PVE/API2/LXC/Snapshot.pm). */
-  private static final String TASK = "vzrollback";
-
   static final String MARK = "going back to the snapshot";
 
   private final WorkContext context;
-  private final GuestSession container;
+  private final GuestSession guest;
   private final Instant from;
   private final Instant until;
 
@@ -38,14 +36,14 @@ final class PatchUndo {
    * @param runBegan start time of the run
    * @param upgradeBegan start time of the upgrade; a later snapshot belongs to another run
    */
-  PatchUndo(WorkContext context, GuestSession container, Instant runBegan, Instant upgradeBegan) {
+  PatchUndo(WorkContext context, GuestSession guest, Instant runBegan, Instant upgradeBegan) {
     this.context = context;
-    this.container = container;
+    this.guest = guest;
     this.from = runBegan.minus(SKEW);
     this.until = upgradeBegan.plus(SKEW);
   }
 
-  /** Rolls the container back and returns a message about the result. */
+  /** Rolls the guest back and returns a message about the result. */
   String run(boolean start) {
     try {
       String missing = missing();
@@ -53,8 +51,8 @@ final class PatchUndo {
         return "not rolled back: " + missing;
       }
       context.mark(MARK);
-      String path = container.path() + "/snapshot/" + OwnSnapshot.NAME + "/rollback";
-      TaskEnd end = container.task(ApiCall.post(path).with("start", start));
+      String path = guest.path() + "/snapshot/" + OwnSnapshot.NAME + "/rollback";
+      TaskEnd end = guest.task(ApiCall.post(path).with("start", start));
       return words(end);
     } catch (ProxmoxException refused) {
       return "the rollback failed: " + refused.getMessage();
@@ -74,19 +72,21 @@ final class PatchUndo {
   }
 
   /** The rollback that was active when the run was interrupted; null if not started. */
-  static @Nullable Upid begun(CutOff cutOff, GuestSession container, WorkContext context) {
+  static @Nullable Upid begun(CutOff cutOff, GuestSession guest, WorkContext context) {
+    // pve-container, src/PVE/API2/LXC/Snapshot.pm; qemu-server, src/PVE/API2/Qemu.pm
+    String task = guest.type() == GuestType.LXC ? "vzrollback" : "qmrollback";
     Upid known = cutOff.task();
-    if (known != null && known.type().equals(TASK)) {
+    if (known != null && known.type().equals(task)) {
       return known;
     }
-    Instant since = context.clockOf(container.node(), cutOff.begun()).minus(SKEW);
+    Instant since = context.clockOf(guest.node(), cutOff.begun()).minus(SKEW);
     return context
         .proxmox()
         .call(
-            ApiCall.get("/nodes/" + container.node() + "/tasks")
+            ApiCall.get("/nodes/" + guest.node() + "/tasks")
                 .with("source", "all")
-                .with("vmid", container.vmid())
-                .with("typefilter", TASK)
+                .with("vmid", guest.vmid())
+                .with("typefilter", task)
                 .with("since", since.getEpochSecond()))
         .objects()
         .stream()
@@ -97,8 +97,7 @@ final class PatchUndo {
   }
 
   private @Nullable String missing() {
-    for (Json.Obj one :
-        context.proxmox().call(ApiCall.get(container.path() + "/snapshot")).objects()) {
+    for (Json.Obj one : context.proxmox().call(ApiCall.get(guest.path() + "/snapshot")).objects()) {
       if (OwnSnapshot.NAME.equals(one.text("name"))) {
         boolean ours = one.text("description", "").startsWith(OwnSnapshot.MARK);
         Instant taken = Instant.ofEpochSecond(one.integer("snaptime", 0));

@@ -13,7 +13,7 @@ import pivm.engine.run.follow.TaskEnd;
 import pivm.engine.run.work.WorkContext;
 import pivm.engine.run.work.WorkEnd;
 
-/** Upgrades one container. */
+/** Upgrades one guest. */
 final class PatchUpgrade {
   /**
    * Prefix of the journal entry with the upgrade's id, which is written before the upgrade starts.
@@ -25,23 +25,23 @@ final class PatchUpgrade {
       "its upgrade was interrupted; the next one repairs its package manager if possible";
 
   private final PatchRun run;
-  private final PatchOperation.Upgrade upgrade;
+  private final PatchOperation.Upgrading upgrade;
   private final WorkContext context;
-  private final GuestSession container;
+  private final GuestSession guest;
   private final Instant since;
 
-  PatchUpgrade(PatchRun run, Step step, PatchOperation.Upgrade upgrade, WorkContext context) {
+  PatchUpgrade(PatchRun run, Step step, PatchOperation.Upgrading upgrade, WorkContext context) {
     this.run = run;
     this.upgrade = upgrade;
     this.context = context;
-    this.container = run.container(context, upgrade.vmid(), step.node());
+    this.guest = run.guest(context, upgrade, step.node());
     this.since = context.now();
   }
 
   WorkEnd run() throws InterruptedException {
     if (upgrade.starts()) {
       context.mark(STARTING);
-      TaskEnd started = container.start();
+      TaskEnd started = guest.start();
       if (!started.ok()) {
         return WorkEnd.failed("it could not be started: " + started.exitStatus());
       }
@@ -50,7 +50,7 @@ final class PatchUpgrade {
     context.mark(ID + id);
     PatchResult result;
     try {
-      String busy = container.begin(id, upgrade.terms().lockWait(), upgrade.terms().healthCheck());
+      String busy = guest.begin(id, upgrade.terms().lockWait(), upgrade.terms().healthCheck());
       if (busy != null) {
         return stopIfStarted(
             WorkEnd.skipped("another upgrade (" + busy + ") runs in it; run again later"));
@@ -64,7 +64,7 @@ final class PatchUpgrade {
       }
     }
     result = rolledBack(result);
-    run.keep(result, container, since, context);
+    run.keep(result, guest, since, context);
     return stopIfStarted(PatchRun.end(result));
   }
 
@@ -74,14 +74,16 @@ final class PatchUpgrade {
 
   private PatchResult followed(String id, Instant deadline)
       throws GuestSession.Silent, InterruptedException {
-    ScriptAnswer answer = container.follow(id, deadline);
+    ScriptAnswer answer = guest.follow(id, deadline);
     return switch (answer.state()) {
       case ENDED -> PatchResult.parse(answer.result());
       case RUNNING ->
           PatchResult.failed(
               "it has not finished within "
                   + CountedNouns.of(upgrade.terms().timeout(), "minute")
-                  + " and is left running; its log in the container is"
+                  + " and is left running; its log in the "
+                  + upgrade.kind().noun()
+                  + " is"
                   + " /var/lib/pivm-patch/"
                   + id
                   + "/log");
@@ -91,11 +93,11 @@ final class PatchUpgrade {
   }
 
   /**
-   * Returns a failure if the container has stopped during the upgrade; it can't report a result any
+   * Returns a failure if the guest has stopped during the upgrade; it can't report a result any
    * more.
    */
   private @Nullable PatchResult interrupted(GuestSession.Silent silent) {
-    return container.running()
+    return guest.running()
         ? null
         : PatchResult.failed("it was interrupted: " + silent.getMessage());
   }
@@ -105,16 +107,16 @@ final class PatchUpgrade {
     if (!may) {
       return result;
     }
-    String said = new PatchUndo(context, container, run.start(), since).run(!upgrade.starts());
+    String said = new PatchUndo(context, guest, run.start(), since).run(!upgrade.starts());
     return PatchUndo.told(result, said);
   }
 
-  /** Shuts the container down if it was only started for the upgrade. */
+  /** Shuts the guest down if it was only started for the upgrade. */
   private WorkEnd stopIfStarted(WorkEnd end) {
-    if (!upgrade.starts() || !container.running()) {
+    if (!upgrade.starts() || !guest.running()) {
       return end;
     }
-    TaskEnd stopped = container.shutdown();
+    TaskEnd stopped = guest.shutdown();
     return stopped.ok()
         ? end
         : new WorkEnd(

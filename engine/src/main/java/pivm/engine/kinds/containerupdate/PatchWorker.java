@@ -13,8 +13,8 @@ import pivm.engine.run.work.WorkEnd;
 import pivm.proxmox.command.NodeShell;
 
 /**
- * Patches containers. The work inside a container continues even if this process ends. Its id is
- * recorded before the start, so that a later run can find it.
+ * Patches guests. The work inside a guest continues even if this process ends. Its id is recorded
+ * before the start, so that a later run can find it.
  */
 final class PatchWorker implements OperationWorker {
   private final PatchRun run;
@@ -30,10 +30,10 @@ final class PatchWorker implements OperationWorker {
   public WorkEnd work(Step step, WorkContext context) {
     try {
       return switch (step.operation()) {
-        case PatchOperation.Upgrade upgrade -> new PatchUpgrade(run, step, upgrade, context).run();
-        case PatchOperation.RebootIfRequired reboot ->
-            new PatchRestart(run, step, reboot, context).run();
-        default -> WorkEnd.failed("not a container update");
+        case PatchOperation.Upgrading upgrade ->
+            new PatchUpgrade(run, step, upgrade, context).run();
+        case PatchOperation.Restarting reboot -> new PatchRestart(run, step, reboot, context).run();
+        default -> WorkEnd.failed("not an update of a guest");
       };
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
@@ -45,9 +45,9 @@ final class PatchWorker implements OperationWorker {
   public CallSettlement settle(CutOff cutOff, WorkContext context) {
     try {
       return switch (cutOff.work()) {
-        case PatchOperation.Upgrade upgrade ->
+        case PatchOperation.Upgrading upgrade ->
             new PatchSettlement(run, cutOff, upgrade, context).settle();
-        case PatchOperation.RebootIfRequired _ -> restarted(cutOff, context);
+        case PatchOperation.Restarting _ -> restarted(cutOff, context);
         default -> unknown(cutOff.work());
       };
     } catch (InterruptedException interrupted) {
@@ -57,7 +57,7 @@ final class PatchWorker implements OperationWorker {
   }
 
   private static CallSettlement unknown(Work work) {
-    return new CallSettlement.Unclear("not a container update: " + work.subject());
+    return new CallSettlement.Unclear("not an update of a guest: " + work.subject());
   }
 
   private static CallSettlement restarted(CutOff cutOff, WorkContext context) {

@@ -9,7 +9,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.observe.GuestLocation;
+import pivm.engine.observe.preflight.AgentShell;
 import pivm.proxmox.GuestType;
+import pivm.proxmox.command.NodeCommand;
 import pivm.proxmox.command.NodeShell;
 import pivm.proxmox.json.Json;
 import pivm.proxmox.json.JsonText;
@@ -42,11 +45,14 @@ public final class GuestScript {
   public static final String TEXT = read(PARTS);
 
   private final NodeShell shell;
+  private final @Nullable AgentShell agent;
   private final GuestType type;
   private final String name;
   private final String text;
 
-  private GuestScript(NodeShell shell, GuestType type, String name, String text) {
+  private GuestScript(
+      NodeShell shell, @Nullable AgentShell agent, GuestType type, String name, String text) {
+    this.agent = agent;
     this.shell = shell;
     this.type = type;
     this.name = name;
@@ -54,12 +60,17 @@ public final class GuestScript {
   }
 
   public GuestScript(NodeShell shell) {
-    this(shell, GuestType.LXC, NAME, TEXT);
+    this(shell, null, GuestType.LXC, NAME, TEXT);
+  }
+
+  /** Returns the upgrade script for VMs. It runs through the API, so a token is enough. */
+  public static GuestScript throughAgent(AgentShell agent) {
+    return new GuestScript(NodeShell.none(), agent, GuestType.QEMU, NAME, TEXT);
   }
 
   /** Returns the script that sets up a new system. */
   public static GuestScript ofSetup(NodeShell shell, GuestType type) {
-    return new GuestScript(shell, type, SETUP_NAME, read(SETUP_PARTS));
+    return new GuestScript(shell, null, type, SETUP_NAME, read(SETUP_PARTS));
   }
 
   GuestType type() {
@@ -114,12 +125,32 @@ public final class GuestScript {
    */
   public String run(String node, int vmid, @Nullable String input, String... words)
       throws IOException, InterruptedException {
+    if (agent != null) {
+      AgentShell.Ran ran =
+          agent.run(new GuestLocation(type, vmid, node).path(), forAgent(words), LONGEST);
+      return output(
+          "its guest agent",
+          new NodeShell.Result((int) ran.exitCode(), ran.output(), ran.errors()));
+    }
     String way = (type == GuestType.LXC ? "pct exec " : "qm guest exec ") + vmid;
     NodeShell.Result result =
         shell.run(node, new NodeShell.Task(command(vmid, input != null, words), input, LONGEST));
-    if (type == GuestType.QEMU && result.ok()) {
-      result = inside(result.output());
+    return output(way, type == GuestType.QEMU && result.ok() ? inside(result.output()) : result);
+  }
+
+  /**
+   * Returns the input for a shell that runs a subcommand. The API takes 64 KiB, so the script's
+   * text is sent once even if it is an argument too.
+   */
+  public String forAgent(String... words) {
+    var line = new StringBuilder("exec /bin/sh -c \"$script\" " + name);
+    for (String word : words) {
+      line.append(' ').append(word.equals(text) ? "\"$script\"" : NodeCommand.quoted(word));
     }
+    return "script=" + NodeCommand.quoted(text) + "\n" + line + " </dev/null\n";
+  }
+
+  private static String output(String way, NodeShell.Result result) throws IOException {
     if (result.exitCode() == NodeShell.Result.TIMED_OUT) {
       throw new IOException(way + " did not answer within " + LONGEST.toSeconds() + " s");
     }

@@ -10,6 +10,7 @@ import pivm.engine.model.plan.PatchOperation;
 import pivm.engine.run.follow.TaskEnd;
 import pivm.engine.run.work.WorkContext;
 import pivm.proxmox.ApiCall;
+import pivm.proxmox.GuestType;
 import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.Upid;
 import pivm.proxmox.json.Json;
@@ -30,6 +31,8 @@ public final class GuestSession {
    */
   private static final int WAIT_SECONDS = 8;
 
+  private static final Duration BOOT = Duration.ofMinutes(3);
+  private static final Duration BETWEEN_PINGS = Duration.ofSeconds(2);
   private static final Duration BETWEEN_WAITS = Duration.ofSeconds(1);
 
   private final GuestScript script;
@@ -58,6 +61,10 @@ public final class GuestSession {
 
   public int vmid() {
     return vmid;
+  }
+
+  public GuestType type() {
+    return script.type();
   }
 
   public String node() {
@@ -183,8 +190,34 @@ public final class GuestSession {
   }
 
   public TaskEnd reboot() {
-    return task(
-        ApiCall.post(path() + "/status/reboot").with("timeout", PatchOperation.RESTART_SECONDS));
+    TaskEnd end =
+        task(
+            ApiCall.post(path() + "/status/reboot")
+                .with("timeout", PatchOperation.RESTART_SECONDS));
+    if (end.ok() && type() == GuestType.QEMU) {
+      awaitAgent();
+    }
+    return end;
+  }
+
+  /**
+   * Waits while a VM boots. The task of a reboot ends with the shutdown, and Proxmox starts the VM
+   * a moment later (qemu-server, src/PVE/CLI/qm.pm {@code cleanup}).
+   */
+  private void awaitAgent() {
+    Instant until = context.now().plus(BOOT);
+    while (context.now().isBefore(until)) {
+      try {
+        context.proxmox().call(ApiCall.post(path() + "/agent/ping"));
+        return;
+      } catch (ProxmoxException booting) {
+        if (booting.concernsAllCalls()) {
+          throw booting;
+        }
+        context.waiting("for its guest agent");
+        context.pause(BETWEEN_PINGS);
+      }
+    }
   }
 
   public String path() {

@@ -4,7 +4,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The settings of {@code pivm update containers}.
+ * The settings of {@code pivm update containers} and {@code pivm update vms}.
  *
  * @param schedule of its timer, a systemd calendar expression
  * @param include the containers to update; empty for all
@@ -18,6 +18,8 @@ import org.jspecify.annotations.Nullable;
  * @param unprotectedAccepted true to update containers that can't have a snapshot or backup
  * @param lockWait seconds to wait for a locked package manager
  * @param timeout time limit for an upgrade in minutes
+ * @param vms the VMs to update; empty for none
+ * @param groups each selects guests that are updated one after the other
  */
 public record ContainerUpdates(
     String schedule,
@@ -33,9 +35,13 @@ public record ContainerUpdates(
     int lockWait,
     int timeout,
     int keepLogsDays,
-    boolean dryRun) {
+    boolean dryRun,
+    List<GuestSelector> vms,
+    List<GuestSelector> groups) {
   public ContainerUpdates {
     include = List.copyOf(include);
     exclude = List.copyOf(exclude);
+    vms = List.copyOf(vms);
+    groups = List.copyOf(groups);
   }
 }

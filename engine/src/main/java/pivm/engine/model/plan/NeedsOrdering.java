@@ -54,7 +54,8 @@ public final class NeedsOrdering {
 
   private static boolean starts(Step step) {
     return step.operation() instanceof Operation.Start
-        || step.operation() instanceof Operation.Reboot;
+        || step.operation() instanceof Operation.Reboot
+        || step.operation() instanceof PatchOperation.Restarting;
   }
 
   private static boolean stops(Step step) {

@@ -9,11 +9,14 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.model.plan.WorkDescription.Trait;
 import pivm.proxmox.GuestType;
 
-/** An operation of a container's update. */
+/** An operation of the update of a container's or VM's packages. */
 public sealed interface PatchOperation extends Work {
   ObjectKind KIND =
       new ObjectKind(
           "containers", "container", "container_updates", ObjectKind.Made.CREATED, false);
+
+  /** The same manifest is for both types of guests. */
+  ObjectKind VM_KIND = new ObjectKind("vms", "VM", KIND.entry(), ObjectKind.Made.CREATED, false);
 
   /**
    * The names of the operations in journals. They must never change, because existing journals
@@ -21,7 +24,14 @@ public sealed interface PatchOperation extends Work {
    */
   Map<String, Class<? extends Record>> JOURNAL_WORDS =
       Map.of(
-          "upgrade-container", Upgrade.class, "reboot-upgraded-container", RebootIfRequired.class);
+          "upgrade-container",
+          Upgrade.class,
+          "reboot-upgraded-container",
+          RebootIfRequired.class,
+          "upgrade-vm",
+          UpgradeVm.class,
+          "reboot-upgraded-vm",
+          RebootVmIfRequired.class);
 
   /**
    * Time for a container to shut down if its upgrade requires a restart. Proxmox restarts it in one
@@ -48,13 +58,29 @@ public sealed interface PatchOperation extends Work {
   Terms terms();
 
   @Override
-  default boolean needsShell() {
-    return true;
+  default ObjectKind kind() {
+    return kind(type());
+  }
+
+  static ObjectKind kind(GuestType type) {
+    return type == GuestType.LXC ? KIND : VM_KIND;
+  }
+
+  static Upgrading upgrade(GuestType type, int vmid, String manager, boolean starts, Terms terms) {
+    return type == GuestType.LXC
+        ? new Upgrade(vmid, manager, starts, terms)
+        : new UpgradeVm(vmid, manager, starts, terms);
+  }
+
+  static Restarting restart(GuestType type, int vmid, Terms terms) {
+    return type == GuestType.LXC
+        ? new RebootIfRequired(vmid, terms)
+        : new RebootVmIfRequired(vmid, terms);
   }
 
   @Override
-  default ObjectKind kind() {
-    return KIND;
+  default boolean needsShell() {
+    return type() == GuestType.LXC;
   }
 
   @Override
@@ -62,7 +88,7 @@ public sealed interface PatchOperation extends Work {
     List<DestructiveAction> destroys = new ArrayList<>();
     Set<Trait> traits = EnumSet.of(Trait.MAINTENANCE);
     return switch (this) {
-      case Upgrade upgrade -> {
+      case Upgrading upgrade -> {
         traits.add(Trait.CHANGES_GUEST);
         if (upgrade.starts()) {
           traits.add(Trait.STARTS_GUEST);
@@ -76,19 +102,21 @@ public sealed interface PatchOperation extends Work {
             "updated",
             destroys,
             new UndoRemainder(
-                "lxc " + vmid(),
+                subject(),
                 "its packages stay updated",
                 "pivm rollback " + vmid() + " goes back to the snapshot from before"),
             traits);
       }
-      case RebootIfRequired _ -> {
+      case Restarting _ -> {
         traits.add(Trait.RESTARTS_GUEST);
         destroys.add(
             new DestructiveAction(
                 DestructiveAction.Kind.RESTART,
-                "restart if required (killed if it has not ended after "
-                    + RESTART_SECONDS
-                    + " s)"));
+                type() == GuestType.QEMU
+                    ? "restart if required"
+                    : "restart if required (killed if it has not ended after "
+                        + RESTART_SECONDS
+                        + " s)"));
         addRollback(destroys);
         yield new WorkDescription("restarting if needed", "updated", destroys, null, traits);
       }
@@ -109,9 +137,12 @@ public sealed interface PatchOperation extends Work {
     String guest = "/vms/" + vmid();
     var power = RequiredPrivileges.on(guest, "start and stop it", "VM.PowerMgmt");
     List<RequiredPrivileges> needed = new ArrayList<>();
+    if (type() == GuestType.QEMU) {
+      needed.add(RequiredPrivileges.on(guest, "run commands in it", "VM.GuestAgent.Unrestricted"));
+    }
     switch (this) {
-      case Upgrade upgrade -> {
-        if (byCommit) {
+      case Upgrading upgrade -> {
+        if (byCommit && needsShell()) {
           needed.add(RequiredPrivileges.on(guest, "run commands in it", "VM.Console"));
         }
         if (upgrade.starts()) {
@@ -122,56 +153,77 @@ public sealed interface PatchOperation extends Work {
               RequiredPrivileges.on(guest, "roll it back", "VM.Snapshot", "VM.Snapshot.Rollback"));
         }
       }
-      case RebootIfRequired _ -> needed.add(power);
+      case Restarting _ -> needed.add(power);
     }
     return needed;
   }
 
   @Override
   default String subject() {
-    return GuestType.LXC.manifestName() + " " + vmid();
+    return type().manifestName() + " " + vmid();
   }
 
-  /**
-   * Upgrades packages with the container's package manager.
-   *
-   * @param manager its name: {@code apt}
-   * @param starts true if the container is stopped: it is started for the upgrade and shut down
-   *     again
-   */
-  record Upgrade(int vmid, String manager, boolean starts, Terms terms) implements PatchOperation {
+  /** Upgrades packages with the guest's package manager. */
+  sealed interface Upgrading extends PatchOperation {
+    /** The package manager's name: {@code apt}. */
+    String manager();
+
+    /** True if the guest is stopped: it is started for the upgrade and shut down again. */
+    boolean starts();
+
     @Override
-    public @Nullable String consent() {
-      return terms.rollback() ? "the patching manifest says rollback_on_failure: true" : null;
+    default @Nullable String consent() {
+      return terms().rollback() ? "the patching manifest says rollback_on_failure: true" : null;
     }
 
     @Override
-    public List<String> commands(String node) {
-      return List.of("pct exec " + vmid + " -- sh -c '" + line(manager) + "'");
-    }
-
-    private static String line(String manager) {
-      return switch (manager) {
-        case "apk" -> "apk update && apk upgrade";
-        case "dnf", "yum" -> manager + " -y upgrade";
-        case "pacman" -> "pacman -Syu --noconfirm";
-        case "zypper" -> "zypper --non-interactive update";
-        default -> "apt-get update && apt-get -y upgrade";
-      };
+    default List<String> commands(String node) {
+      String line =
+          switch (manager()) {
+            case "apk" -> "apk update && apk upgrade";
+            case "dnf", "yum" -> manager() + " -y upgrade";
+            case "pacman" -> "pacman -Syu --noconfirm";
+            case "zypper" -> "zypper --non-interactive update";
+            default -> "apt-get update && apt-get -y upgrade";
+          };
+      String way = type() == GuestType.LXC ? "pct exec " : "qm guest exec ";
+      return List.of(way + vmid() + " -- sh -c '" + line + "'");
     }
   }
 
-  /** Restarts the container if the upgrade requires it, and repeats the health check. */
-  record RebootIfRequired(int vmid, Terms terms) implements PatchOperation {
+  /** Restarts the guest if the upgrade requires it, and repeats the health check. */
+  sealed interface Restarting extends PatchOperation {
     @Override
-    public String consent() {
+    default String consent() {
       return "the patching manifest says reboot: if-required"
-          + (terms.rollback() ? " and rollback_on_failure: true" : "");
+          + (terms().rollback() ? " and rollback_on_failure: true" : "");
     }
 
     @Override
-    public List<String> commands(String node) {
-      return List.of("pct reboot " + vmid + "   # only if required");
+    default List<String> commands(String node) {
+      return List.of(type().command() + " reboot " + vmid() + "   # only if required");
+    }
+  }
+
+  /** The upgrade of a container. */
+  record Upgrade(int vmid, String manager, boolean starts, Terms terms) implements Upgrading {}
+
+  /** The restart of a container. */
+  record RebootIfRequired(int vmid, Terms terms) implements Restarting {}
+
+  /** The upgrade of a VM, through its guest agent. */
+  record UpgradeVm(int vmid, String manager, boolean starts, Terms terms) implements Upgrading {
+    @Override
+    public GuestType type() {
+      return GuestType.QEMU;
+    }
+  }
+
+  /** The restart of a VM. */
+  record RebootVmIfRequired(int vmid, Terms terms) implements Restarting {
+    @Override
+    public GuestType type() {
+      return GuestType.QEMU;
     }
   }
 }

@@ -23,6 +23,7 @@ public record Step(
     ChangeEffect effect,
     long memory,
     SortedSet<String> lanes) {
+  private static final String STAGE = "stage:";
 
   public Step {
     after = Collections.unmodifiableSortedSet(new TreeSet<>(after));
@@ -47,6 +48,31 @@ public record Step(
   /** Returns a copy with another operation. */
   public Step with(Operation other) {
     return new Step(id, after, other, node, effect, memory, lanes);
+  }
+
+  /**
+   * Returns a copy in a later stage of its plan; all steps begin in stage 0. A step doesn't start
+   * while one of an earlier stage runs or can start. Unlike with {@link #after}, it doesn't matter
+   * if those succeed.
+   */
+  public Step inStage(int stage) {
+    var marked = new TreeSet<>(lanes);
+    marked.removeIf(Step::isStage);
+    marked.add(STAGE + stage);
+    return new Step(id, after, operation, node, effect, memory, marked);
+  }
+
+  public int stage() {
+    return lanes.stream()
+        .filter(Step::isStage)
+        .mapToInt(lane -> Integer.parseInt(lane.substring(STAGE.length())))
+        .findFirst()
+        .orElse(0);
+  }
+
+  /** True if a lane only marks the stage, and limits nothing. */
+  public static boolean isStage(String lane) {
+    return lane.startsWith(STAGE);
   }
 
   public Step withAfter(SortedSet<String> others) {

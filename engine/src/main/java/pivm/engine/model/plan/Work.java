@@ -44,7 +44,7 @@ public sealed interface Work extends Operation
     return description().traits().contains(trait);
   }
 
-  /** The required type of the guest; updates are only for containers. */
+  /** The required type of the guest. */
   default GuestType type() {
     return GuestType.LXC;
   }

@@ -10,7 +10,8 @@ import pivm.proxmox.json.Json;
 
 /** Runs a script in a VM through its guest agent. */
 public final class AgentShell {
-  private static final int TRIES = 20;
+  private static final Duration USUAL = Duration.ofSeconds(5);
+  private static final Duration LONG_PAUSE = Duration.ofSeconds(1);
   private static final Duration PAUSE = Duration.ofMillis(250);
 
   private final Proxmox proxmox;
@@ -22,7 +23,7 @@ public final class AgentShell {
   }
 
   /** The result of a script. */
-  public record Ran(long exitCode, String output) {}
+  public record Ran(long exitCode, String output, String errors) {}
 
   /**
    * Runs a script. The command is a single word and receives the script on standard input, because
@@ -32,6 +33,12 @@ public final class AgentShell {
    * @throws IOException if it could not be run; the message is from Proxmox
    */
   public Ran run(String guest, String script) throws IOException, InterruptedException {
+    return run(guest, script, USUAL);
+  }
+
+  /** Runs a script that may take longer than a few seconds. */
+  public Ran run(String guest, String script, Duration limit)
+      throws IOException, InterruptedException {
     String agent = guest + "/agent";
     Long pid =
         ask(ApiCall.post(agent + "/exec").with("command", "/bin/sh").with("input-data", script))
@@ -39,14 +46,30 @@ public final class AgentShell {
     if (pid == null) {
       throw new IOException("no process");
     }
-    for (int tries = 0; tries < TRIES; tries++) {
+    for (Duration waited = Duration.ZERO; waited.compareTo(limit) < 0; ) {
       Json.Obj status = ask(ApiCall.get(agent + "/exec-status").with("pid", pid));
       if (status.flag("exited")) {
-        return new Ran(status.integer("exitcode", 0), status.text("out-data", ""));
+        // A process that was killed has a signal instead of an exit code.
+        long code =
+            status.integer(
+                "exitcode", status.has("signal") ? 128 + status.integer("signal", 0) : 0);
+        return new Ran(code, status.text("out-data", ""), status.text("err-data", ""));
       }
-      time.sleep(PAUSE);
+      Duration pause = waited.compareTo(LONG_PAUSE) < 0 ? PAUSE : LONG_PAUSE;
+      time.sleep(pause);
+      waited = waited.plus(pause);
     }
     throw new IOException("the guest agent did not answer in time");
+  }
+
+  /**
+   * True if the agent says that it runs in Windows.
+   *
+   * @throws IOException if it can't be asked; the message is from Proxmox
+   */
+  public boolean isWindows(String guest) throws IOException {
+    Json.Obj system = ask(ApiCall.get(guest + "/agent/get-osinfo")).get("result").asObject();
+    return "mswindows".equals(system.text("id"));
   }
 
   private Json.Obj ask(ApiCall call) throws IOException {

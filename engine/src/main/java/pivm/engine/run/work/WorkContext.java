@@ -14,6 +14,7 @@ import pivm.engine.run.history.JournalRecord;
 import pivm.engine.run.progress.RunEvent;
 import pivm.engine.run.progress.RunRecorder;
 import pivm.proxmox.Proxmox;
+import pivm.proxmox.TimeSource;
 import pivm.proxmox.Upid;
 
 /**
@@ -68,6 +69,21 @@ public final class WorkContext {
    */
   public void pause(Duration pause) {
     patience.whileRunning(pause);
+  }
+
+  /** Returns the clock of the run, whose waits are those of {@link #pause}. */
+  public TimeSource time() {
+    return new TimeSource() {
+      @Override
+      public Instant now() {
+        return recorder.now();
+      }
+
+      @Override
+      public void sleep(Duration duration) {
+        pause(duration);
+      }
+    };
   }
 
   /** Returns true if the user has stopped the run. Check this before each part of the work. */

@@ -1,6 +1,6 @@
 #!/bin/sh
 # Brings the system that it runs in up to date by that system's own package manager. PIVM runs it
-# inside containers; it needs a POSIX shell and no more than a small system has. Its parts are joined
+# in guests and nodes; it needs a POSIX shell and no more than a small system has. Its parts are joined
 # to one script: this one, one for each family of package managers, and the upgrade itself.
 #
 #   probe [pending]             what the system is, whether it was brought up to date within three
@@ -8,7 +8,7 @@
 #                               lists have newer
 #   begin ID WAIT HEALTH TEXT [MODE [SPACE [HELD]]]
 #                               starts "run ID" apart from whoever asked, once; TEXT is this script;
-#                               MODE is upgrade (containers), dist-upgrade or security (nodes)
+#                               MODE is upgrade (guests), dist-upgrade or security (nodes)
 #   run ID                      the upgrade itself
 #   poll ID LINES [SECONDS]     how far it is: its state, its log from that line on, its result;
 #                               it waits so long for the end before it answers

@@ -57,7 +57,7 @@ compare() {
   cat "$dir/changes" >>"$dir/result.new"
 }
 
-# What keeps running as it was until the whole container is restarted.
+# What keeps running as it was until the whole system is restarted.
 reboot() {
   pinned=$(head -n 1 /etc/kernel/proxmox-boot-pin 2>/dev/null)
   # shellcheck disable=SC2012 # kernels have plain names
@@ -67,6 +67,9 @@ reboot() {
     return
   fi
   kept=$(awk '$3 != "-" && $4 != "-" && $2 ~ /^(libc6|glibc|musl|systemd|systemd-sysv|sysvinit-core|openrc|s6|runit)([:.].*)?$/ {print $2}' "$dir/changes" | tr '\n' ' ')
+  # A container runs on its node's kernel, whatever is installed in it.
+  grep -qa 'container=' /proc/1/environ 2>/dev/null ||
+    kept=$kept$(awk '$4 != "-" && $2 ~ /^(linux-image-.*|linux(-lts|-virt|-zen|-hardened)?|kernel(-core|-default|-uek)?)([:.].*)?$/ {print $2}' "$dir/changes" | tr '\n' ' ')
   said=$(noted)
   [ -n "$said" ] || said=$(own restart)
   [ -n "$said" ] || said=$kept

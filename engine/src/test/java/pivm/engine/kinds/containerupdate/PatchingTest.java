@@ -21,6 +21,7 @@ import pivm.engine.model.plan.StepStatus;
 import pivm.engine.rails.Verdict;
 import pivm.engine.run.progress.RunResult;
 import pivm.engine.run.progress.StepResult;
+import pivm.proxmox.GuestType;
 import pivm.proxmox.command.NodeShell;
 import pivm.simulator.state.ContainerSystem;
 
@@ -66,7 +67,9 @@ class PatchingTest {
     assertThat(Files.readString(folder.resolve("update-logs/2026-11-24.log")))
         .contains("lxc 201 on pve-01", "* openssl 3.5.1-1 -> 3.5.4-1", "-> 3 packages changed");
     assertThat(world.last()).hasSize(3);
-    assertThat(ContainerPatching.table(world.patching().last(null, world.proxmox.now())).markdown())
+    assertThat(
+            ContainerPatching.table(GuestType.LXC, world.patching().last(null, world.proxmox.now()))
+                .markdown())
         .contains("| lxc 209 | pve-01 | Alpine Linux v3.22 | 4 | 4 | 2 | 1 |");
   }
 
@@ -194,7 +197,7 @@ class PatchingTest {
             .planDirectly(
                 new pivm.engine.model.manifest.DesiredState(List.of()),
                 prepared.guests(),
-                (inventory, _) -> prepared.plan(inventory),
+                prepared::plan,
                 pivm.engine.manager.pipeline.Pipeline.Consents.none());
     assertThat(steps(planned)).contains("201/upgrade", "202/upgrade").doesNotContain("204/upgrade");
     assertThat(prepared.left())
@@ -244,7 +247,7 @@ class PatchingTest {
             .planDirectly(
                 new pivm.engine.model.manifest.DesiredState(List.of()),
                 prepared.guests(),
-                (inventory, _) -> prepared.plan(inventory),
+                prepared::plan,
                 pivm.engine.manager.pipeline.Pipeline.Consents.none());
     assertThat(planned.reviewed().notPermitted()).isTrue();
   }

@@ -20,11 +20,13 @@ import pivm.engine.manager.pipeline.PlanApplier;
 import pivm.engine.manager.pipeline.PlanningResult;
 import pivm.engine.model.manifest.ContainerUpdates;
 import pivm.engine.model.manifest.DesiredState;
+import pivm.engine.model.manifest.read.ManifestReader;
 import pivm.engine.model.manifest.read.ReadManifest;
 import pivm.engine.model.manifest.read.UpdateReader;
 import pivm.engine.model.plan.PatchOperation;
 import pivm.engine.model.settings.RailPolicy;
 import pivm.engine.observe.Observer;
+import pivm.engine.observe.preflight.AgentShell;
 import pivm.engine.observe.preflight.ContainerShell;
 import pivm.engine.observe.preflight.PreflightReader;
 import pivm.engine.rails.Actor;
@@ -39,6 +41,7 @@ import pivm.engine.run.work.OperationWorkers;
 import pivm.engine.store.FileStore;
 import pivm.engine.testing.SimulatedNodes;
 import pivm.engine.testing.SimulatedProxmox;
+import pivm.proxmox.GuestType;
 import pivm.proxmox.Proxmox;
 import pivm.proxmox.command.NodeShell;
 import pivm.proxmox.json.Json;
@@ -49,11 +52,18 @@ import pivm.simulator.state.SimulatedTime;
 
 /** A simulated cluster with containers to patch, and PIVM started by a timer. */
 final class PatchingWorld {
+  /**
+   * Guests from this VMID on are VMs. Those that end in 7 have no agent, those in 8 run Windows.
+   */
+  static final int FIRST_VM = 9000;
+
   final SimulatedCluster cluster;
   final SimulatedProxmox proxmox;
   final SimulatedNodes nodes;
   private final Path folder;
   private boolean byTimer;
+  private GuestType type = GuestType.LXC;
+  private DesiredState entries = new DesiredState(List.of());
   private ClusterLock lock = ClusterLock.none();
   private UnaryOperator<Proxmox> way = proxmox -> proxmox;
   private final List<Integer> containers = new ArrayList<>();
@@ -97,6 +107,16 @@ final class PatchingWorld {
   }
 
   private static void guest(SimulatedCluster.Builder builder, int vmid, boolean running) {
+    if (vmid >= FIRST_VM) {
+      builder.guest(
+          Kind.QEMU,
+          vmid,
+          "pve-01",
+          "agent: %d\nmemory: 512\nname: vm%d\nostype: %s\nscsi0: local-lvm:vm-%2$d-disk-0,size=8G\n"
+              .formatted(vmid % 10 == 7 ? 0 : 1, vmid, vmid % 10 == 8 ? "win11" : "l26"),
+          running);
+      return;
+    }
     builder.guest(
         Kind.LXC,
         vmid,
@@ -117,6 +137,12 @@ final class PatchingWorld {
   /** Runs as a timer, which skips recently patched containers. */
   void byTimer() {
     byTimer = true;
+  }
+
+  /** Patches VMs instead of containers, with a manifest of guests. */
+  void vms(String guests) {
+    type = GuestType.QEMU;
+    entries = ManifestReader.read("guests", guests).value();
   }
 
   void lock(ClusterLock other) {
@@ -182,7 +208,8 @@ final class PatchingWorld {
             GuestUnlocker.none(),
             proxmox)
         .with(
-            new OperationWorkers(Map.of(PatchOperation.KIND, patching().worker(proxmox.now()))),
+            new OperationWorkers(
+                Map.of(PatchOperation.kind(type), patching().worker(proxmox.now()))),
             shell);
   }
 
@@ -202,7 +229,10 @@ final class PatchingWorld {
       throws InterruptedException {
     return patching()
         .prepare(
-            around().observer(), manifest(manifest), new TreeSet<>(Arrays.asList(named)), byTimer);
+            around().observer(),
+            new AgentShell(proxmox, proxmox),
+            manifest(manifest),
+            PatchScope.of(type, new TreeSet<>(Arrays.asList(named)), byTimer));
   }
 
   private PlanningResult plan(PipelineContext around, String manifest, Integer... named)
@@ -210,14 +240,11 @@ final class PatchingWorld {
     return planned(around, prepare(manifest, named));
   }
 
-  private static PlanningResult planned(PipelineContext around, ContainerPatching.Prepared prepared)
+  private PlanningResult planned(PipelineContext around, ContainerPatching.Prepared prepared)
       throws InterruptedException {
     return new Pipeline(around)
         .planDirectly(
-            new DesiredState(List.of()),
-            prepared.guests(),
-            (inventory, _) -> prepared.plan(inventory),
-            Pipeline.Consents.about(prepared.guests()));
+            entries, prepared.guests(), prepared::plan, Pipeline.Consents.about(prepared.guests()));
   }
 
   RunResult patch(String manifest, Integer... named) throws InterruptedException {
@@ -299,6 +326,6 @@ final class PatchingWorld {
   }
 
   List<Json.Obj> last() {
-    return patching().last(null, proxmox.now()).objects();
+    return patching().last(type, null, proxmox.now()).objects();
   }
 }

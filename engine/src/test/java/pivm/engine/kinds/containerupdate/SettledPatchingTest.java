@@ -10,8 +10,10 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import pivm.engine.manager.pipeline.PlanningResult;
+import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.plan.Step;
 import pivm.engine.observe.ObservationRequest;
+import pivm.engine.rails.Answer;
 import pivm.engine.run.RunResumer;
 import pivm.engine.run.lock.ClusterLock;
 import pivm.engine.run.progress.RunResult;
@@ -110,7 +112,9 @@ class SettledPatchingTest {
     world.byTimer();
     assertThat(world.plan("{}").plan().steps()).isEmpty();
     var prepared = world.prepare("{}");
-    prepared.plan(world.around().observer().observe(ObservationRequest.of(prepared.guests())));
+    prepared.plan(
+        world.around().observer().observe(ObservationRequest.of(prepared.guests())),
+        new DesiredState(List.of()));
     assertThat(prepared.left().get(201))
         .contains("patched within the last three hours", "still needs a restart (libc6)", "never");
   }

@@ -105,6 +105,10 @@ class OperationFormTest {
         new PatchOperation.Upgrade(
             1, "apt", true, new PatchOperation.Terms("curl -f localhost", true, false, 60, 30)),
         new PatchOperation.RebootIfRequired(1, new PatchOperation.Terms(null, false, true, 60, 30)),
+        new PatchOperation.UpgradeVm(
+            1, "apt", false, new PatchOperation.Terms(null, true, false, 60, 30)),
+        new PatchOperation.RebootVmIfRequired(
+            1, new PatchOperation.Terms(null, true, false, 60, 30)),
         new SetupOperation(GuestType.LXC, 1, List.of("nginx"), "setup/web.sh", "ab12", true),
         new SetupHandOver(1, "local", List.of("nginx"), null, ""),
         new SetupTakeBack(1),

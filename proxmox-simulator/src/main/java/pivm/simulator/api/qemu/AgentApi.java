@@ -12,7 +12,7 @@ import pivm.simulator.json.Doc;
 import pivm.simulator.state.ApiError;
 import pivm.simulator.state.Guest;
 
-/** {@code …/agent}: the read-only functions of the QEMU guest agent. */
+/** {@code …/agent}: the functions of the QEMU guest agent. */
 final class AgentApi {
   private static final int BOOT_SECONDS = 15;
 
@@ -24,7 +24,7 @@ final class AgentApi {
     router.post(agent + "ping", c -> result(c, new Doc()));
     router.get(agent + "network-get-interfaces", c -> result(c, interfaces(QemuApi.guest(c))));
     router.get(agent + "get-fsinfo", c -> result(c, fileSystems(QemuApi.guest(c))));
-    router.get(agent + "get-osinfo", c -> result(c, system()));
+    router.get(agent + "get-osinfo", c -> result(c, system(QemuApi.guest(c))));
     router.get(agent + "info", c -> result(c, Doc.of("version", "9.2.0")));
     router.get(
         agent + "get-host-name", c -> result(c, Doc.of("host-name", QemuApi.guest(c).name())));
@@ -36,17 +36,11 @@ final class AgentApi {
     router.get(
         agent + "get-timezone", c -> result(c, new Doc().put("offset", 0).put("zone", "UTC")));
     router.get(agent + "file-read", AgentApi::readFile);
-    router.post(agent + "exec", AgentApi::execute);
-    router.get(agent + "exec-status", AgentApi::executed);
+    router.post(agent + "exec", AgentExec::start);
+    router.get(agent + "exec-status", AgentExec::status);
     router.post(agent + "fsfreeze-freeze", c -> result(c, 1));
     router.post(agent + "fsfreeze-thaw", c -> result(c, 1));
     router.post(agent + "fstrim", c -> result(c, Doc.of("paths", List.of())));
-  }
-
-  /** The simulated guest can't run programs, so each one ends immediately without output. */
-  private static Doc execute(Call call) {
-    reachable(call);
-    return Doc.of("pid", 1000);
   }
 
   private static Doc readFile(Call call) {
@@ -57,17 +51,12 @@ final class AgentApi {
             + "' (mode: 'rb'): No such file or directory");
   }
 
-  private static Doc executed(Call call) {
-    reachable(call);
-    return new Doc().put("exited", 1).put("exitcode", 0).put("out-data", "");
-  }
-
   private static Doc result(Call call, Object value) {
     reachable(call);
     return Doc.of("result", value);
   }
 
-  private static void reachable(Call call) {
+  static void reachable(Call call) {
     var guest = QemuApi.guest(call);
     if (!guest.config().get("agent", "0").matches("(enabled=)?1.*")) {
       throw ApiError.die("No QEMU guest agent configured");
@@ -81,7 +70,10 @@ final class AgentApi {
     }
   }
 
-  private static Doc system() {
+  private static Doc system(Guest guest) {
+    if (guest.config().get("ostype", "other").startsWith("w")) {
+      return new Doc().put("id", "mswindows").put("name", "Microsoft Windows");
+    }
     return new Doc()
         .put("id", "debian")
         .put("name", "Debian GNU/Linux")

@@ -82,7 +82,9 @@ public final class UpdateReader {
         whole("lock_wait", 300),
         whole("timeout", 60),
         whole("keep_logs_days", 90),
-        flag("dry_run"));
+        flag("dry_run"),
+        selectors("vms"),
+        selectors("groups"));
   }
 
   private HostUpdates hosts() {

@@ -21,7 +21,17 @@ public final class UpdateFields {
               "exclude",
               new FieldShape.Names(),
               false,
-              "Containers to skip, in the form of include")
+              "Containers and VMs to skip, in the form of include")
+          .plain(
+              "vms",
+              new FieldShape.Names(),
+              false,
+              "VMs for pivm update vms and pivm update all, in the form of include; default: none")
+          .plain(
+              "groups",
+              new FieldShape.Names(),
+              false,
+              "Each value, in the form of include, selects guests that are updated one at a time")
           .plain(
               "stopped",
               new FieldShape.Choice(List.of("skip", "start-patch-stop")),

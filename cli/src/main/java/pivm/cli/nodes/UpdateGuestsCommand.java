@@ -5,6 +5,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import pivm.cli.gitops.FollowedRepository;
 import pivm.cli.plan.ApplyFlow;
 import pivm.cli.plan.KeptStore;
@@ -13,6 +14,7 @@ import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
 import pivm.cli.terminal.DisplayUnits;
 import pivm.engine.ExitCode;
+import pivm.engine.PivmException;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.containerupdate.ContainerPatching;
 import pivm.engine.manager.ClusterManager;
@@ -20,15 +22,24 @@ import pivm.engine.manager.Request;
 import pivm.engine.manager.UpdateParts;
 import pivm.engine.model.manifest.ContainerUpdates;
 import pivm.engine.model.manifest.schema.KnownKeys;
+import pivm.engine.model.plan.PatchOperation;
 import pivm.engine.model.settings.SettingKeys;
 import pivm.engine.report.TextTable;
 import pivm.engine.workspace.ManifestFile;
 import pivm.engine.workspace.Workspace;
+import pivm.proxmox.GuestType;
 import pivm.proxmox.TimeSource;
 import pivm.proxmox.json.Json;
 
-/** {@code pivm update containers}: installs updates in containers, each after a snapshot. */
-public final class UpdateContainersCommand implements Command {
+/**
+ * {@code pivm update containers} and {@code vms}: install updates in guests, each after a snapshot.
+ */
+public final class UpdateGuestsCommand implements Command {
+  private final GuestType type;
+
+  UpdateGuestsCommand(GuestType type) {
+    this.type = type;
+  }
 
   @Override
   public void declare(CommandOptions options) {
@@ -39,8 +50,8 @@ public final class UpdateContainersCommand implements Command {
             Integer.MAX_VALUE,
             "VMIDs, ranges, names, tag:NAME or pool:NAME (default: all that the manifest selects)")
         .flag("--dry-run", "only show the plan and the results of the safety rails")
-        .value("--updates", "FILE", "another manifest for container updates")
-        .flag("--last", "only show each container's last result");
+        .value("--updates", "FILE", "another manifest for " + noun() + " updates")
+        .flag("--last", "only show each " + noun() + "'s last result");
     ApplyFlow.declare(options).manifest();
   }
 
@@ -51,10 +62,22 @@ public final class UpdateContainersCommand implements Command {
     }
     try (ClusterManager manager =
         ClusterManager.open(
-            new FollowedRepository().working(call, UpdateContainersCommand::inside),
-            call.caller())) {
-      var request = new Request.UpdateContainers(manager.guests(call.parsed().parameters()));
+            new FollowedRepository().working(call, UpdateGuestsCommand::inside), call.caller())) {
+      SortedSet<Integer> named = manager.guests(call.parsed().parameters());
+      Request request =
+          type == GuestType.LXC
+              ? new Request.UpdateContainers(named)
+              : new Request.UpdateVms(named);
       ContainerUpdates manifest = manager.declared().of(ResourceKinds.CONTAINER_UPDATES);
+      if (type == GuestType.QEMU && named.isEmpty() && manifest.vms().isEmpty()) {
+        throw new PivmException(
+            ExitCode.WRONG_USAGE,
+            List.of(
+                "No VM is selected for updates. Nothing was changed.",
+                "Name them (pivm update vms 101), or add \"vms\": [\"*\"] to "
+                    + ResourceKinds.CONTAINER_UPDATES.path()),
+            null);
+      }
       var flow = new ApplyFlow(call, manager, request);
       if (call.parsed().has("--dry-run")
           || manifest.dryRun()
@@ -65,13 +88,17 @@ public final class UpdateContainersCommand implements Command {
       Instant began = TimeSource.system().now();
       ExitCode exit = flow.apply();
       manager.containerUpdates().expire(manifest, TimeSource.system().now());
-      Json.Arr results = manager.containerUpdates().last(began, TimeSource.system().now());
+      Json.Arr results = manager.containerUpdates().last(type, began, TimeSource.system().now());
       report(call, results, flow.outcome().proposal().leftOut());
       return exit;
     }
   }
 
-  private static List<String> inside(Workspace site) throws IOException {
+  private String noun() {
+    return PatchOperation.kind(type).noun();
+  }
+
+  static List<String> inside(Workspace site) throws IOException {
     String check =
         ManifestFile.of(site, ResourceKinds.CONTAINER_UPDATES)
             .value(KnownKeys.builtIn())
@@ -79,26 +106,26 @@ public final class UpdateContainersCommand implements Command {
     return check == null ? List.of() : List.of(check);
   }
 
-  private static ExitCode last(CommandCall call) {
+  private ExitCode last(CommandCall call) {
     KeptStore kept = KeptStore.of(call);
     Json.Arr last =
         UpdateParts.containers(
                 call.workspace(), kept.store(), pivm.proxmox.command.NodeShell.none())
-            .last(null, Instant.now());
+            .last(type, null, Instant.now());
     if (call.output().json()) {
       call.output().json(last);
       return kept.end();
     }
     if (last.elements().isEmpty()) {
-      call.output().line("No container has been patched from here yet.");
+      call.output().line("No " + noun() + " has been patched from here yet.");
       return kept.end();
     }
     call.output().table(ages(last));
     return kept.end();
   }
 
-  private static TextTable ages(Json.Arr last) {
-    var table = TextTable.of("Container", "Node", "Age", "Result");
+  private TextTable ages(Json.Arr last) {
+    var table = TextTable.of(ContainerPatching.heading(type), "Node", "Age", "Result");
     for (Json.Obj one : last.objects()) {
       table.row(
           one.text("subject", ""),
@@ -109,13 +136,14 @@ public final class UpdateContainersCommand implements Command {
     return table.build();
   }
 
-  private static void tellLeft(CommandCall call, SortedMap<Integer, String> left) {
+  private void tellLeft(CommandCall call, SortedMap<Integer, String> left) {
     if (!call.output().json()) {
-      left.forEach((vmid, reason) -> call.say("lxc " + vmid + " is left out: " + reason));
+      left.forEach(
+          (vmid, reason) -> call.say(type.manifestName() + " " + vmid + " is left out: " + reason));
     }
   }
 
-  private static void report(CommandCall call, Json.Arr results, SortedMap<Integer, String> left) {
+  private void report(CommandCall call, Json.Arr results, SortedMap<Integer, String> left) {
     if (call.output().json()) {
       var out = new ArrayList<Json>();
       left.forEach(
@@ -123,14 +151,14 @@ public final class UpdateContainersCommand implements Command {
       call.output()
           .json(
               Json.object()
-                  .put("containers", results)
+                  .put(PatchOperation.kind(type).word(), results)
                   .put("leftOut", Json.array(List.copyOf(out)))
                   .build());
       return;
     }
     if (!results.elements().isEmpty()) {
       call.output().line("");
-      call.output().table(ContainerPatching.table(results));
+      call.output().table(ContainerPatching.table(type, results));
     }
     tellLeft(call, left);
   }

@@ -1,0 +1,118 @@
+package pivm.engine.kinds.containerupdate;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import pivm.engine.kinds.guest.GuestChoice;
+import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.inventory.UnreadPart;
+import pivm.engine.model.manifest.ContainerUpdates;
+import pivm.engine.model.manifest.GuestSelector;
+import pivm.engine.model.plan.Obstacle;
+import pivm.proxmox.GuestType;
+
+/**
+ * The guests that a run is about.
+ *
+ * @param named guests named on the command line; empty for all that the manifest selects
+ * @param spare true to skip recently patched guests. If another node's timer or an interrupted run
+ *     has patched them already, their earlier snapshot must not be replaced
+ * @param stage the part of a longer update that the run is
+ * @param earlier the guests that this update has worked on before it was interrupted: by VMID, true
+ *     if that succeeded
+ */
+public record PatchScope(
+    Set<GuestType> types,
+    SortedSet<Integer> named,
+    boolean spare,
+    Stage stage,
+    SortedMap<Integer, Boolean> earlier) {
+  /** The relation of a run to an update of the nodes. */
+  public enum Stage {
+    ALONE,
+    /** Nodes are updated next, which may restart containers anyway. */
+    BEFORE_NODES,
+    /** The update has reached the nodes, so only restarts are left. */
+    AFTER_NODES
+  }
+
+  /** The guests of one type, in a run of their own. */
+  public static PatchScope of(GuestType type, SortedSet<Integer> named, boolean spare) {
+    return new PatchScope(Set.of(type), named, spare, Stage.ALONE, new TreeMap<>());
+  }
+
+  /** Returns the selected guests, including those to be skipped. */
+  List<ObservedGuest> meant(ContainerUpdates manifest, Inventory inventory) {
+    return inventory.guests().values().stream()
+        .filter(guest -> types.contains(guest.type()))
+        .filter(guest -> named.isEmpty() ? selects(manifest, guest) : named.contains(guest.vmid()))
+        .toList();
+  }
+
+  /** Containers are selected by default, VMs never. */
+  private static boolean selects(ContainerUpdates manifest, ObservedGuest guest) {
+    return guest.type() == GuestType.QEMU
+        ? GuestChoice.any(manifest.vms(), guest)
+        : manifest.include().isEmpty() || GuestChoice.any(manifest.include(), guest);
+  }
+
+  /** Returns the manifest's selectors that match no guest, except {@link #unknownExclusions}. */
+  List<UnreadPart> unmatched(ContainerUpdates manifest, Inventory inventory) {
+    var fields = new LinkedHashMap<String, List<GuestSelector>>();
+    fields.put("include", types.contains(GuestType.LXC) ? manifest.include() : List.of());
+    fields.put("vms", types.contains(GuestType.QEMU) ? manifest.vms() : List.of());
+    var excluded = new ArrayList<>(manifest.exclude());
+    excluded.removeAll(unknownExclusions(manifest, inventory));
+    fields.put("exclude", excluded);
+    fields.put("groups", manifest.groups());
+    var unmatched = new ArrayList<UnreadPart>();
+    fields.forEach((field, selectors) ->
+        selectors.stream()
+            .filter(one -> isUnmatched(one, inventory))
+            .map(one -> new UnreadPart(field + " " + one.word(), "no guest matches it"))
+            .forEach(unmatched::add));
+    return unmatched;
+  }
+
+  private static boolean isUnmatched(GuestSelector selector, Inventory inventory) {
+    return inventory.guests().values().stream()
+        .noneMatch(guest -> GuestChoice.any(List.of(selector), guest));
+  }
+
+  /**
+   * Excluded names that match no guest, which may have been renamed. Tags, pools and patterns may
+   * match nothing yet, and VMIDs don't change.
+   */
+  static List<GuestSelector> unknownExclusions(ContainerUpdates manifest, Inventory inventory) {
+    boolean allNamed =
+        inventory.guests().values().stream().noneMatch(guest -> guest.name().isEmpty());
+    return manifest.exclude().stream()
+        .filter(one -> one instanceof GuestSelector.Name name && name.exact() && allNamed)
+        .filter(one -> isUnmatched(one, inventory))
+        .toList();
+  }
+
+  /** Reports named guests that don't exist, or are of the other type. */
+  List<Obstacle> misnamed(Inventory inventory) {
+    var obstacles = new ArrayList<Obstacle>();
+    for (int vmid : named) {
+      ObservedGuest guest = inventory.guest(vmid);
+      if (guest == null) {
+        obstacles.add(
+            new Obstacle(vmid, "guest " + vmid, "it doesn't exist, or PIVM can't see it"));
+      } else if (!types.contains(guest.type())) {
+        String other =
+            guest.type() == GuestType.QEMU
+                ? "it is a VM: pivm update vms "
+                : "it is a container: pivm update containers ";
+        obstacles.add(new Obstacle(vmid, guest.subject(), other + vmid));
+      }
+    }
+    return obstacles;
+  }
+}
