@@ -71,6 +71,11 @@ class UpdatePagesTest {
   }
 
   @Test
+  void thePageAboutMaintenanceShowsWhatItsCommandsPrint() throws IOException {
+    check("maintenance.md");
+  }
+
+  @Test
   void thePageAboutNodesShowsWhatItsCommandsPrint() throws IOException {
     check("update-hosts.md");
   }

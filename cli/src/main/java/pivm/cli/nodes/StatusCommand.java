@@ -14,6 +14,7 @@ import pivm.cli.terminal.CommandOutput;
 import pivm.cli.terminal.VisibilityNote;
 import pivm.engine.ExitCode;
 import pivm.engine.kinds.ResourceKinds;
+import pivm.engine.kinds.nodeupdate.OutOfService;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.GitSource;
 import pivm.engine.manager.Request;
@@ -70,18 +71,25 @@ public final class StatusCommand implements Command {
     Run last;
     List<String> waiting;
     String holder;
+    List<OutOfService> out;
     try (ClusterManager manager = followed.manager(call)) {
       planned = manager.plan(Request.Reconcile.of(ResourceKinds.GUESTS)).planned();
       store = manager.around().store();
       last = new History(store).runs().stream().findFirst().orElse(null);
       waiting = manager.unfinished();
+      out = manager.maintenance().outOfService(planned.inventory());
       holder = last != null && last.ended() == null ? manager.changing() : null;
     }
     VisibilityNote.warn(call, planned.inventory(), planned.request().identity());
     if (call.output().json()) {
-      call.output().json(form(call, store, planned, last, waiting));
+      call.output()
+          .json(
+              form(call, store, planned, last, waiting)
+                  .with(
+                      "outOfService",
+                      Json.array(out.stream().map(one -> (Json) one.form()).toList())));
     } else {
-      show(call, store, planned, last, holder, waiting);
+      show(call, store, planned, last, holder, waiting, out);
     }
     return ExitCode.DONE;
   }
@@ -107,7 +115,8 @@ public final class StatusCommand implements Command {
       PlanningResult planned,
       @Nullable Run last,
       @Nullable String holder,
-      List<String> waiting)
+      List<String> waiting,
+      List<OutOfService> out)
       throws IOException {
     CommandOutput output = call.output();
     Inventory seen = planned.inventory();
@@ -120,6 +129,17 @@ public final class StatusCommand implements Command {
     risks.stream()
         .filter(risk -> risk.cause() != ClusterHealth.Cause.OFFLINE)
         .forEach(risk -> rows.add("At risk", risk.subject() + ": " + risk.message()));
+    for (OutOfService one : out) {
+      String command = "pivm node maintenance " + one.node();
+      rows.add(
+          "Maintenance",
+          one.node()
+              + " is "
+              + one.words(output.dates())
+              + (one.emptied()
+                  ? ". To bring it back: " + command + " --end"
+                  : ". Its guests have not all moved: " + command + " [--end]"));
+    }
     waiting.forEach(one -> rows.add("Open", one));
     NoticeSender.refused(call.workspace()).forEach(one -> rows.add("Notices", one));
     if (last != null) {
@@ -189,7 +209,8 @@ public final class StatusCommand implements Command {
     }
     Node offline =
         planned.inventory().nodes().values().stream()
-            .filter(node -> !node.online())
+            .filter(node ->
+                !node.online() && !planned.inventory().cluster().isOutOfService(node.name()))
             .findFirst()
             .orElse(null);
     if (offline != null) {

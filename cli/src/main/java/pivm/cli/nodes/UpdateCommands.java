@@ -46,7 +46,20 @@ public final class UpdateCommands {
             "pivm update hosts",
             "all nodes, this one last",
             "pivm update hosts pve-02",
-            "only that node"));
+            "only that node"),
+        CommandEntry.of(
+            "node maintenance",
+            "empty a node and take it out of service; --end brings it back",
+            "Moves its running guests to nodes with room; containers restart. Until the end, no guest is placed or started there. After an interruption, run it again.",
+            NodeMaintenanceCommand::new,
+            "pivm node maintenance pve-2 --dry-run",
+            "who goes where, and how long it takes",
+            "pivm node maintenance pve-2 --reason \"new memory\"",
+            "empty the node",
+            "pivm node maintenance pve-2 --shutdown 102",
+            "102 can't move: it is off until the end",
+            "pivm node maintenance pve-2 --end",
+            "the same guests come back"));
   }
 
   private UpdateCommands() {}

@@ -20,6 +20,7 @@ import pivm.engine.manager.Request;
 import pivm.engine.manager.UpdateParts;
 import pivm.engine.model.manifest.schema.KnownKeys;
 import pivm.engine.model.settings.SettingKeys;
+import pivm.engine.rails.move.StayingGuests;
 import pivm.engine.report.TextTable;
 import pivm.engine.workspace.ManifestFile;
 import pivm.engine.workspace.Workspace;
@@ -38,7 +39,7 @@ public final class UpdateHostsCommand implements Command {
         .value("--updates", "FILE", "another manifest for node updates")
         .flag("--continue", "continue an update that a restart of this node interrupted")
         .flag("--last", "only show each node's last result");
-    ApplyFlow.declare(options).manifest();
+    ApplyFlow.declare(StayingOptions.declare(options)).manifest();
   }
 
   @Override
@@ -54,7 +55,12 @@ public final class UpdateHostsCommand implements Command {
         call.say("No host update was interrupted; nothing to do.");
         return ExitCode.DONE;
       }
-      var request = new Request.UpdateHosts(call.parsed().parameters(), goesOn);
+      StayingGuests staying = StayingOptions.read(call, manager);
+      var request = new Request.UpdateHosts(call.parsed().parameters(), goesOn, staying);
+      if (StayingOptions.asks(call)) {
+        staying = StayingOptions.ask(call, staying, manager.maintenance().undecided(request));
+        request = new Request.UpdateHosts(request.nodes(), goesOn, staying);
+      }
       var flow = new ApplyFlow(call, manager, request);
       if (call.parsed().has("--dry-run")
           || manager.declared().of(ResourceKinds.HOST_UPDATES).dryRun()

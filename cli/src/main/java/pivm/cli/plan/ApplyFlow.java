@@ -26,6 +26,7 @@ import pivm.engine.rails.Actor;
 import pivm.engine.rails.Answer;
 import pivm.engine.rails.review.ReviewedPlan;
 import pivm.engine.report.PlanReport;
+import pivm.engine.report.PrintableText;
 import pivm.engine.report.progress.RunProgress;
 import pivm.engine.report.progress.RunSummary;
 import pivm.engine.run.RunResumer;
@@ -105,6 +106,9 @@ public final class ApplyFlow implements ApplyClient {
     Proposal proposal = manager.plan(request, call.parsed().confirmations());
     checkAwaited(proposal);
     PlanCommand.keep(call, manager, proposal);
+    if (request instanceof Request.Maintenance) {
+      remarks(proposal);
+    }
     PlanPrinter.show(call, proposal.planned());
     UndoPrinter.show(call, manager.site(), proposal);
     left = standing(proposal.planned()).orElse(ExitCode.DONE);
@@ -172,7 +176,7 @@ public final class ApplyFlow implements ApplyClient {
   public PlanDecision decide(Proposal proposal) {
     checkAwaited(proposal);
     PlanningResult planned = proposal.planned();
-    proposal.settled().forEach(one -> call.say(one + "."));
+    remarks(proposal);
     if (shows && (!call.output().json() || standing(planned).isPresent())) {
       PlanPrinter.show(call, planned);
     }
@@ -198,6 +202,16 @@ public final class ApplyFlow implements ApplyClient {
       return blocked(planned, "Nothing was changed, since a part of it is blocked.");
     }
     return reviewed.openConfirmations().isEmpty() ? start(planned) : ask(planned, whole);
+  }
+
+  /** For a maintenance, the remarks say who goes where, so they are part of the output. */
+  private void remarks(Proposal proposal) {
+    if (!(request instanceof Request.Maintenance) || call.output().json()) {
+      proposal.settled().forEach(one -> call.say(one + "."));
+      return;
+    }
+    proposal.settled().forEach(one -> call.output().line(PrintableText.line(one) + "."));
+    call.output().line("");
   }
 
   private PlanDecision blocked(PlanningResult planned, String sentence) {

@@ -324,6 +324,10 @@ public final class ClusterManager implements AutoCloseable {
     return parts().patching();
   }
 
+  public MaintenanceRequests maintenance() {
+    return new MaintenanceRequests(parts(), declared);
+  }
+
   public HostUpdate hostUpdates() {
     return parts().hostUpdate();
   }

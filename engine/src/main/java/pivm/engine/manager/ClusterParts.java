@@ -18,6 +18,7 @@ import pivm.engine.kinds.firstboot.SetupWorker;
 import pivm.engine.kinds.health.HealthWorker;
 import pivm.engine.kinds.network.live.NetworkWorker;
 import pivm.engine.kinds.nodeupdate.HostUpdate;
+import pivm.engine.kinds.nodeupdate.NodeMaintenance;
 import pivm.engine.manager.approval.AnswerStore;
 import pivm.engine.manager.connection.ClusterConnection;
 import pivm.engine.manager.connection.NodeAccess;
@@ -26,6 +27,7 @@ import pivm.engine.manager.pipeline.PlanRenewal;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.plan.HealthOperation;
 import pivm.engine.model.plan.HostOperation;
+import pivm.engine.model.plan.MaintenanceOperation;
 import pivm.engine.model.plan.ObjectKind;
 import pivm.engine.model.plan.PatchOperation;
 import pivm.engine.model.plan.SetupOperation;
@@ -62,6 +64,7 @@ final class ClusterParts {
   private final NetworkWorker network;
   private final ContainerPatching patching;
   private final HostUpdate hostUpdate;
+  private final NodeMaintenance maintenance;
   private final ClusterLock lock;
   private final List<PlannedKind> kinds;
 
@@ -72,18 +75,27 @@ final class ClusterParts {
     NodeAccess node = connection.node();
     NodeShell shell = node == null ? NodeShell.none() : node.nodes();
     this.lock = connection.lock(store);
+    var machine = new ThisMachine(shell);
     var preflights =
         new PreflightReader(
             connection.proxmox(),
             ContainerShell.over(shell),
             TimeSource.system(),
-            new GuestRoles(site.settings().text(SettingKeys.GIT_URL), new ThisMachine(shell)));
+            new GuestRoles(site.settings().text(SettingKeys.GIT_URL), machine));
     this.images = new ImageParts(site, connection, caller.version(), store, shell);
     this.networks = NetworkParts.of(site, connection, store);
     this.network = networks.worker(caller.attendant());
     this.patching = UpdateParts.containers(site, store, shell);
     this.hostUpdate = UpdateParts.hosts(store, shell, node == null ? null : node.node());
     RailPolicy policy = policy(site.settings());
+    this.maintenance =
+        new NodeMaintenance(
+            connection.proxmox(),
+            connection.observer(),
+            shell,
+            policy,
+            new GuestRoles(null, machine)::runsPivm,
+            site.settings().whole(SettingKeys.PARALLEL));
     this.kinds =
         List.of(
             new PlannedKind(ResourceKinds.IMAGES, images::observer, images.worker()),
@@ -102,6 +114,7 @@ final class ClusterParts {
                 patching.worker(TimeSource.system().now()),
                 HostOperation.KIND,
                 hostUpdate.worker(UpdateParts.continuation(site), policy)));
+    workers.put(MaintenanceOperation.KIND, maintenance.worker(caller.actor().label()));
     kinds.forEach(kind -> workers.put(kind.kind().object(), kind.worker()));
     this.around =
         new PipelineContext(
@@ -228,6 +241,10 @@ final class ClusterParts {
 
   ContainerPatching patching() {
     return patching;
+  }
+
+  NodeMaintenance maintenance() {
+    return maintenance;
   }
 
   HostUpdate hostUpdate() {

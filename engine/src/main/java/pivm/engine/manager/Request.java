@@ -11,6 +11,7 @@ import pivm.engine.kinds.guest.GuestActionPlanner;
 import pivm.engine.kinds.guest.restore.RestoreOptions;
 import pivm.engine.kinds.network.NetworkOptions;
 import pivm.engine.model.settings.SettingKeys;
+import pivm.engine.rails.move.StayingGuests;
 import pivm.engine.workspace.Workspace;
 
 /**
@@ -33,7 +34,8 @@ public sealed interface Request {
           UpdateContainers _,
           UpdateVms _,
           UpdateHosts _,
-          RevertNetwork _ ->
+          RevertNetwork _,
+          Maintenance _ ->
           false;
     };
   }
@@ -41,7 +43,7 @@ public sealed interface Request {
   /** True if it must be done completely or not at all. */
   default boolean atomic() {
     return switch (this) {
-      case Recreate _, Restore _, RevertNetwork _ -> true;
+      case Recreate _, Restore _, RevertNetwork _, Maintenance _ -> true;
       case Reconcile _,
           Act _,
           BackUp _,
@@ -191,10 +193,51 @@ public sealed interface Request {
    *
    * @param nodes selected nodes; empty for all
    * @param goesOn true to continue an update that was interrupted by a restart
+   * @param staying choices for guests that can't move; null for none
    */
-  record UpdateHosts(List<String> nodes, boolean goesOn) implements Request {
+  record UpdateHosts(List<String> nodes, boolean goesOn, @Nullable StayingGuests staying)
+      implements Request {
     public UpdateHosts {
       nodes = List.copyOf(nodes);
+      staying = StayingGuests.NONE.equals(staying) ? null : staying;
+    }
+
+    public UpdateHosts(List<String> nodes, boolean goesOn) {
+      this(nodes, goesOn, null);
+    }
+  }
+
+  /**
+   * Takes a node out of service, or brings it back.
+   *
+   * @param end true to bring it back
+   * @param reason for other users; may be empty
+   * @param staying guests that don't move; at the end, those that stay where they are
+   * @param window true if it may only start in the maintenance window
+   */
+  record Maintenance(String node, boolean end, String reason, StayingGuests staying, boolean window)
+      implements Request {
+    private static final int LONGEST_REASON = 200;
+
+    /**
+     * @throws IllegalArgumentException if a detail is wrong
+     */
+    public Maintenance {
+      reason = reason.strip().replaceAll("\\s+", " ");
+      if (!node.matches("[A-Za-z0-9][A-Za-z0-9-]*")) {
+        throw new IllegalArgumentException("a node's name consists of letters, digits and -");
+      }
+      if (reason.length() > LONGEST_REASON) {
+        throw new IllegalArgumentException(
+            "a reason has at most " + LONGEST_REASON + " characters");
+      }
+      if (end && !staying.shutDown().isEmpty()) {
+        throw new IllegalArgumentException("no guest is shut down at the end of a maintenance");
+      }
+    }
+
+    public Maintenance with(StayingGuests choices) {
+      return new Maintenance(node, end, reason, choices, window);
     }
   }
 

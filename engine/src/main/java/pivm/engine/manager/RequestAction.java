@@ -9,6 +9,7 @@ import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.guest.GuestActionPlanner;
 import pivm.engine.kinds.guest.restore.RestoreOptions;
 import pivm.engine.kinds.network.NetworkOptions;
+import pivm.engine.rails.move.StayingGuests;
 
 /**
  * The actions that can be requested by name. The page and assistants translate their input into a
@@ -29,7 +30,10 @@ public enum RequestAction {
   APPLY_NETWORK,
   REVERT_NETWORK,
   UPDATE_NODES,
-  UPDATE_CONTAINERS;
+  UPDATE_CONTAINERS,
+  /** Takes a node out of service. */
+  EMPTY_NODE,
+  BRING_BACK_NODE;
 
   /**
    * The details of a request.
@@ -37,9 +41,10 @@ public enum RequestAction {
    * @param guests for actions on guests: at least one; for updates of containers, none means all
    * @param nodes for updates, none means all
    * @param name the name of a snapshot, or of the node to move to
-   * @param description of a new snapshot
+   * @param description of a new snapshot, or the reason for emptying a node
    * @param network how a change of a network is confirmed
    * @param restore the choices for a restore; a backup only uses the storage
+   * @param staying for a node that is emptied, updated or brought back: guests that don't move
    */
   public record Details(
       SortedSet<Integer> guests,
@@ -47,7 +52,8 @@ public enum RequestAction {
       String name,
       String description,
       NetworkOptions network,
-      RestoreOptions restore) {
+      RestoreOptions restore,
+      StayingGuests staying) {
 
     /** No details, for actions on everything that is declared. */
     public static final Details NONE =
@@ -65,6 +71,20 @@ public enum RequestAction {
         String description,
         NetworkOptions network) {
       this(guests, nodes, name, description, network, RestoreOptions.LATEST);
+    }
+
+    public Details(
+        SortedSet<Integer> guests,
+        List<String> nodes,
+        String name,
+        String description,
+        NetworkOptions network,
+        RestoreOptions restore) {
+      this(guests, nodes, name, description, network, restore, StayingGuests.NONE);
+    }
+
+    public Details with(StayingGuests choices) {
+      return new Details(guests, nodes, name, description, network, restore, choices);
     }
   }
 
@@ -101,7 +121,14 @@ public enum RequestAction {
           RESTORE,
           RESTORE_COPY ->
           true;
-      case FETCH_IMAGES, APPLY_NETWORK, REVERT_NETWORK, UPDATE_NODES, UPDATE_CONTAINERS -> false;
+      case FETCH_IMAGES,
+          APPLY_NETWORK,
+          REVERT_NETWORK,
+          UPDATE_NODES,
+          UPDATE_CONTAINERS,
+          EMPTY_NODE,
+          BRING_BACK_NODE ->
+          false;
     };
   }
 
@@ -129,15 +156,24 @@ public enum RequestAction {
       case RESTORE_COPY -> new Request.Restore(guest(details), details.restore().asCopy());
       case FETCH_IMAGES -> Request.Reconcile.of(ResourceKinds.IMAGES);
       case APPLY_NETWORK -> Request.Reconcile.of(ResourceKinds.NETWORK);
-      case REVERT_NETWORK -> {
-        if (details.nodes().size() != 1) {
-          throw new IllegalArgumentException("this takes one node at a time");
-        }
-        yield new Request.RevertNetwork(details.nodes().getFirst(), details.network());
-      }
-      case UPDATE_NODES -> new Request.UpdateHosts(details.nodes(), false);
+      case REVERT_NETWORK -> new Request.RevertNetwork(oneNode(details), details.network());
+      case EMPTY_NODE, BRING_BACK_NODE ->
+          new Request.Maintenance(
+              oneNode(details),
+              this == BRING_BACK_NODE,
+              details.description(),
+              details.staying(),
+              false);
+      case UPDATE_NODES -> new Request.UpdateHosts(details.nodes(), false, details.staying());
       case UPDATE_CONTAINERS -> new Request.UpdateContainers(details.guests());
     };
+  }
+
+  private static String oneNode(Details details) {
+    if (details.nodes().size() != 1) {
+      throw new IllegalArgumentException("this takes one node at a time");
+    }
+    return details.nodes().getFirst();
   }
 
   private static Request act(Details details, GuestActionPlanner action) {

@@ -77,6 +77,7 @@ final class RequestForm {
               Map.entry("update-containers", Request.UpdateContainers.class),
               Map.entry("update-vms", Request.UpdateVms.class),
               Map.entry("update-hosts", Request.UpdateHosts.class),
+              Map.entry("maintenance", Request.Maintenance.class),
               Map.entry("revert-network", Request.RevertNetwork.class)));
 
   static Json.Obj write(Request request) {

@@ -25,6 +25,7 @@ import pivm.engine.kinds.guest.restore.RestorePlanner;
 import pivm.engine.kinds.guest.restore.UndoPlanner;
 import pivm.engine.kinds.network.live.NodeRollback;
 import pivm.engine.kinds.nodeupdate.HostUpdate;
+import pivm.engine.kinds.nodeupdate.MaintenanceForecast;
 import pivm.engine.manager.connection.NewerKeys;
 import pivm.engine.manager.pipeline.BackgroundObservation;
 import pivm.engine.manager.pipeline.KindObserver;
@@ -96,6 +97,7 @@ final class RequestPlanner {
       case Request.UpdateVms update ->
           updateGuests(update, GuestType.QEMU, update.vmids(), answers);
       case Request.UpdateHosts update -> updateHosts(update, answers);
+      case Request.Maintenance maintenance -> maintenance(maintenance, answers);
       case Request.RevertNetwork revert -> Proposal.of(revert, revert(revert, answers));
     };
   }
@@ -357,7 +359,7 @@ final class RequestPlanner {
 
   private Proposal updateHosts(Request.UpdateHosts request, EarlierAnswers answers)
       throws InterruptedException {
-    HostUpdate update = parts.hostUpdate();
+    HostUpdate update = new MaintenanceRequests(parts, declared).hostUpdate(request);
     HostUpdate.Prepared prepared =
         update.prepare(
             parts.around().observer(),
@@ -371,6 +373,13 @@ final class RequestPlanner {
     PlanningResult planned = directly(new TreeSet<>(), answers, (_, _) -> prepared.plan());
     return new Proposal(
         request, planned, List.of(), new TreeMap<>(), prepared.packages(), PlanRenewal.none());
+  }
+
+  private Proposal maintenance(Request.Maintenance request, EarlierAnswers answers)
+      throws InterruptedException {
+    MaintenanceForecast forecast = new MaintenanceRequests(parts, declared).forecast(request);
+    return Proposal.of(request, directly(new TreeSet<>(), answers, (_, _) -> forecast.plan()))
+        .remarking(forecast.sentences());
   }
 
   private PlanningResult revert(Request.RevertNetwork request, EarlierAnswers answers)

@@ -31,6 +31,7 @@ public enum Rail {
   DECISION("hold", true),
   FOREIGN("foreign"),
   BLAST_RADIUS("blast-radius"),
+  MAINTENANCE("maintenance", true),
   WINDOW("window", true);
 
   private final String word;

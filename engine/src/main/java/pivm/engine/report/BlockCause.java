@@ -13,6 +13,8 @@ public enum BlockCause {
   /** A person has to decide, such as about a guest that no longer exists. */
   DECISION("on hold"),
   WINDOW("waits"),
+  /** Its node is out of service. */
+  OUT_OF_SERVICE("waits"),
   NOT_IN_GIT("not in git"),
   ADDRESS("address"),
   /** The declared guest no longer exists. */
@@ -42,6 +44,7 @@ public enum BlockCause {
       case LOCK -> LOCKED;
       case HOLD -> HOLD;
       case DECISION -> DECISION;
+      case MAINTENANCE -> OUT_OF_SERVICE;
       case WINDOW -> WINDOW;
       case FOREIGN -> NOT_IN_GIT;
       case ADDRESSES -> ADDRESS;

@@ -14,6 +14,7 @@ import pivm.engine.kinds.network.NetworkOptions;
 import pivm.engine.model.manifest.GuestSetup;
 import pivm.engine.model.manifest.SecretReference;
 import pivm.engine.model.manifest.Setting;
+import pivm.engine.rails.move.StayingGuests;
 import pivm.engine.testing.StoredText;
 import pivm.proxmox.json.JsonText;
 
@@ -51,7 +52,14 @@ class RequestFormTest {
           new Request.RevertNetwork("pve-1", NETWORK),
           new Request.Restore(
               210, new RestoreOptions(null, null, Instant.EPOCH, "900", "pve-2", true)),
-          new Request.BackUp(GUESTS, "nas"));
+          new Request.BackUp(GUESTS, "nas"),
+          new Request.Maintenance(
+              "pve-2",
+              false,
+              "new memory",
+              StayingGuests.NONE.and(210, true).and(1000, false),
+              true),
+          new Request.UpdateHosts(List.of(), false, StayingGuests.NONE.and(210, true)));
 
   private static Request act(GuestActionPlanner action) {
     return new Request.Act(GUESTS, action);

@@ -313,6 +313,7 @@ public final class World {
             null,
             null,
             restart,
+            DesiredGuest.Immovable.ASK,
             DesiredGuest.Others.IGNORE,
             new TreeSet<>(),
             accepted,

@@ -3,18 +3,23 @@ package pivm.simulator.state;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import pivm.simulator.json.Doc;
 
 /**
- * Ceph on all nodes of the cluster, with a full copy of the data on each. Copies are degraded while
- * a node is offline, and until it has recovered afterwards.
+ * Ceph with a monitor and an OSD on every node of the cluster, and a full copy of the data on each.
+ * Copies are degraded while a node is offline, and recover steadily afterwards. The answers have
+ * the members and messages of a real Ceph.
  */
 public final class Ceph {
   private static final int GROUPS = 129;
+  private static final int OBJECTS_IN_GROUP = 100;
 
+  private final SortedSet<String> flags = new TreeSet<>();
   private @Nullable Duration recovery;
-  private @Nullable String flag;
+  private int minSize = 2;
 
   /**
    * Installs Ceph.
@@ -25,47 +30,134 @@ public final class Ceph {
     recovery = toRecover;
   }
 
-  /** Sets a cluster flag such as {@code noout}; null for none. */
-  public void flag(@Nullable String word) {
-    flag = word;
+  /** Sets the number of copies below which data is unavailable. */
+  public void minSize(int copies) {
+    minSize = copies;
+  }
+
+  /** Sets or unsets a cluster flag such as {@code noout}. */
+  public void flag(String word, boolean set) {
+    if (set) {
+      flags.add(word);
+    } else {
+      flags.remove(word);
+    }
+  }
+
+  public boolean has(String flag) {
+    return flags.contains(flag);
   }
 
   /**
-   * Returns the status in Proxmox's format.
+   * Returns Ceph for a call of the API.
    *
    * @throws ApiError if Ceph is not installed
    */
-  public Doc status(Cluster cluster) {
-    Duration time = recovery;
-    if (time == null) {
+  public Ceph installed() {
+    if (recovery == null) {
       throw ApiError.die("binary not installed: /usr/bin/ceph-mon");
     }
-    long now = cluster.time().millis();
-    boolean away = cluster.nodes().stream().anyMatch(node -> !node.isOnline());
-    boolean behind =
-        cluster.nodes().stream()
-            .anyMatch(node -> node.boots() > 1 && node.uptime(now) < time.toSeconds());
+    return this;
+  }
+
+  /** Returns the status in Proxmox's format. */
+  public Doc status(Cluster cluster) {
+    List<String> up = up(cluster);
+    int down = cluster.nodes().size() - up.size();
+    int degraded = down > 0 ? GROUPS : recovering(cluster);
     List<Doc> states = new ArrayList<>();
     var checks = new Doc();
-    if (away || behind) {
-      String state = away ? "active+undersized+degraded" : "active+recovering+degraded";
-      states.add(Doc.of("state_name", state).put("count", GROUPS));
-      checks.put("PG_DEGRADED", warning("Degraded data redundancy: " + GROUPS + " pgs degraded"));
-    } else {
-      states.add(Doc.of("state_name", "active+clean").put("count", GROUPS - 1));
-      states.add(Doc.of("state_name", "active+clean+scrubbing+deep").put("count", 1));
+    var groups = Doc.of("num_pgs", GROUPS);
+    if (degraded > 0) {
+      states.add(
+          state(down > 0 ? "active+undersized+degraded" : "active+recovering+degraded", degraded));
+      checks.put("PG_DEGRADED", warning("Degraded data redundancy: " + degraded + " pgs degraded"));
+      groups.put("degraded_objects", degraded * OBJECTS_IN_GROUP);
     }
-    if (away) {
-      checks.put("OSD_DOWN", warning("1 osds down"));
+    if (degraded == 0) {
+      states.add(state("active+clean", GROUPS - 1));
+      states.add(state("active+clean+scrubbing+deep", 1));
+    } else if (degraded < GROUPS) {
+      states.add(state("active+clean", GROUPS - degraded));
     }
-    if (flag != null) {
-      checks.put("OSDMAP_FLAGS", warning(flag + " flag(s) set"));
+    if (down > 0) {
+      checks.put("OSD_DOWN", warning(down + " osds down"));
     }
-    return Doc.of("pgmap", Doc.of("num_pgs", GROUPS).put("pgs_by_state", states))
+    if (!flags.isEmpty()) {
+      checks.put("OSDMAP_FLAGS", warning(String.join(",", flags) + " flag(s) set"));
+    }
+    return Doc.of("pgmap", groups.put("pgs_by_state", states))
+        .put("quorum_names", up)
         .put(
             "health",
             Doc.of("status", checks.names().isEmpty() ? "HEALTH_OK" : "HEALTH_WARN")
                 .put("checks", checks));
+  }
+
+  private static List<String> up(Cluster cluster) {
+    return cluster.nodes().stream().filter(Node::isOnline).map(Node::name).toList();
+  }
+
+  /** The number of placement groups that still lack the writes that a restarted node has missed. */
+  private int recovering(Cluster cluster) {
+    long whole = recovery == null ? 0 : recovery.toSeconds();
+    long now = cluster.time().millis();
+    long left =
+        cluster.nodes().stream()
+            .filter(node -> node.boots() > 1)
+            .mapToLong(node -> whole - node.uptime(now))
+            .max()
+            .orElse(0);
+    return left <= 0 ? 0 : (int) Math.ceilDiv(GROUPS * left, whole);
+  }
+
+  /** Returns the CRUSH tree (pve-manager, PVE/API2/Ceph/OSD.pm). */
+  public Doc osds(Cluster cluster) {
+    List<Doc> hosts = new ArrayList<>();
+    for (Node node : cluster.nodes()) {
+      int id = hosts.size();
+      Doc osd =
+          Doc.of("id", id)
+              .put("name", "osd." + id)
+              .put("type", "osd")
+              .put("host", node.name())
+              .put("status", node.isOnline() ? "up" : "down")
+              .put("in", 1)
+              .put("leaf", 1);
+      hosts.add(bucket(-3 - 2 * id, node.name(), "host", List.of(osd)));
+    }
+    return Doc.of(
+        "root", Doc.of("leaf", 0).put("children", List.of(bucket(-1, "default", "root", hosts))));
+  }
+
+  private static Doc bucket(int id, String name, String type, List<Doc> children) {
+    return Doc.of("id", id)
+        .put("name", name)
+        .put("type", type)
+        .put("leaf", 0)
+        .put("children", children);
+  }
+
+  /** Answers {@code ok-to-stop} for a daemon that is up. */
+  public Doc mayStop(Cluster cluster, String service) {
+    int left = up(cluster).size() - 1;
+    if (service.equals("mon")) {
+      return left * 2 > cluster.nodes().size()
+          ? Doc.of("safe", true)
+          : refusal("not enough monitors would be available after stopping mons");
+    }
+    return left >= minSize
+        ? Doc.of("safe", true)
+        : refusal(
+            "unsafe to stop osd(s) at this time (" + GROUPS + " PGs are or would become offline)");
+  }
+
+  private static Doc refusal(String message) {
+    return Doc.of("safe", false).put("status", message);
+  }
+
+  private static Doc state(String name, int count) {
+    return Doc.of("state_name", name).put("count", count);
   }
 
   private static Doc warning(String message) {

@@ -14,7 +14,7 @@ public final class Node {
   private final int number;
   private final String address;
   private final int cpus;
-  private final long memory;
+  private long memory;
   private long bootedMillis;
   private final String fingerprint;
   private final NodeNetwork network;
@@ -84,6 +84,11 @@ public final class Node {
   /** In bytes. */
   public long memory() {
     return memory;
+  }
+
+  /** Changes the installed memory, in bytes. */
+  public void memory(long bytes) {
+    memory = bytes;
   }
 
   public String fingerprint() {

@@ -134,6 +134,10 @@ final class PageRequests {
               "VM.Console");
       case Request.BackUp _, Request.Restore _ ->
           need(seesGuest(request, rights) && rights.has(guest, "VM.Backup"), "VM.Backup");
+      case Request.Maintenance _ -> {
+        need(rights.has(node, "Sys.Modify"), "Sys.Modify");
+        need(rights.has("/vms", "VM.Audit"), "VM.Audit");
+      }
       case Request.ChangeOnce _, Request.Recreate _, Request.Undo _ ->
           throw new AccessRefused(false, "The page can't do that.");
     }

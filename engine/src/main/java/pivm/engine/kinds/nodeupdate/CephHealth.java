@@ -48,14 +48,63 @@ final class CephHealth {
 
   private CephHealth() {}
 
-  /** Returns why the node must not be restarted now; null if Ceph allows it or isn't installed. */
-  static @Nullable String problem(Proxmox proxmox, String node) {
-    try {
-      return problem(proxmox.call(ApiCall.get("/nodes/" + node + "/ceph/status")).asObject());
-    } catch (ProxmoxException refused) {
-      String reason = String.valueOf(refused.getMessage());
-      return ABSENT.matcher(reason).find() ? null : "the state of Ceph can't be read: " + reason;
+  /**
+   * The state of Ceph for a node that is to stop.
+   *
+   * @param problem why it must not stop now; null if Ceph allows it or isn't installed
+   * @param complete placement groups that have all their copies
+   * @param groups all placement groups; 0 if unknown
+   * @param objects objects that are still to be copied
+   */
+  record Recovery(@Nullable String problem, long complete, long groups, long objects) {
+    boolean isAhead(Recovery earlier) {
+      return groups > 0 && (complete > earlier.complete || objects < earlier.objects);
     }
+
+    /** Combines the best figures of both. */
+    Recovery best(Recovery other) {
+      return new Recovery(
+          problem, Math.max(complete, other.complete), groups, Math.min(objects, other.objects));
+    }
+
+    /** The start of a sentence; empty if no placement group is known to be incomplete. */
+    String progress() {
+      return complete < groups
+          ? complete + " of " + groups + " placement groups are complete. "
+          : "";
+    }
+  }
+
+  static Recovery read(Proxmox proxmox, String node) {
+    try {
+      Json.Obj status = proxmox.call(ApiCall.get("/nodes/" + node + "/ceph/status")).asObject();
+      String problem = problem(status);
+      // A single node stops all of Ceph together with its guests.
+      if (problem == null && proxmox.call(ApiCall.get("/nodes")).objects().size() > 1) {
+        List<String> objections = new CephDaemons(proxmox, node).objections(status);
+        problem =
+            objections.isEmpty() ? null : "Ceph can't do without " + String.join(", ", objections);
+      }
+      return recovery(problem, status.get("pgmap").asObject());
+    } catch (ProxmoxException refused) {
+      String problem =
+          isAbsent(refused) ? null : "the state of Ceph can't be read: " + refused.getMessage();
+      return new Recovery(problem, 0, 0, Long.MAX_VALUE);
+    }
+  }
+
+  static Recovery recovery(@Nullable String problem, Json.Obj groups) {
+    long complete =
+        groups.get("pgs_by_state").objects().stream()
+            .filter(one -> isComplete(one.text("state_name", "unknown")))
+            .mapToLong(one -> one.integer("count", 0))
+            .sum();
+    long objects = groups.integer("degraded_objects", 0) + groups.integer("misplaced_objects", 0);
+    return new Recovery(problem, complete, groups.integer("num_pgs", 0), objects);
+  }
+
+  static boolean isAbsent(ProxmoxException refused) {
+    return ABSENT.matcher(String.valueOf(refused.getMessage())).find();
   }
 
   /** Checks Proxmox's response. */

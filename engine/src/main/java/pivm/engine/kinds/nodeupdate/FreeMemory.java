@@ -2,12 +2,11 @@ package pivm.engine.kinds.nodeupdate;
 
 import java.time.Instant;
 import java.util.List;
-import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.Inventory;
-import pivm.engine.model.inventory.Node;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.plan.PlanningNeeds;
 import pivm.engine.model.settings.RailPolicy;
@@ -15,9 +14,11 @@ import pivm.engine.observe.ObservationRequest;
 import pivm.engine.rails.GuestMemory;
 import pivm.engine.rails.NodeMemory;
 import pivm.engine.rails.move.GuestMovability;
+import pivm.engine.rails.move.MoveTargets;
 import pivm.engine.rails.move.NodePlacement;
 import pivm.engine.rails.rule.MemoryLedger;
 import pivm.engine.run.work.WorkContext;
+import pivm.proxmox.json.Json;
 
 /**
  * Reserves memory on other nodes for guests to be migrated, within the limit of the memory rail.
@@ -36,7 +37,7 @@ final class FreeMemory {
    * The target of a migration.
    *
    * @param node null if no node is suitable
-   * @param reason why this node was chosen, or why no node is suitable
+   * @param reason why no node is suitable
    * @param guest the guest's current state with its configuration and snapshots; null if it no
    *     longer exists
    */
@@ -44,59 +45,93 @@ final class FreeMemory {
       @Nullable String node, String reason, @Nullable ObservedGuest guest, Inventory seen) {}
 
   /**
-   * Finds a node and reserves the guest's memory there.
+   * Finds another node for a guest, and reserves its memory there.
    *
-   * @param only the required node; null for any other node
+   * @param planned the node to take if it still has room; null for none
    */
-  Found reserve(int vmid, @Nullable String only, WorkContext context) {
+  Found away(int vmid, @Nullable String planned, WorkContext context) {
     Instant begun = context.now();
-    Inventory seen = observe(vmid, context);
+    Inventory seen = observe(List.of(vmid), context);
     ObservedGuest guest = seen.guest(vmid);
     if (guest == null) {
       return new Found(null, "it is gone", null, seen);
     }
-    if (GuestMemory.next(guest) == null || GuestMemory.current(guest) == null) {
-      return new Found(null, "its memory is unknown", guest, seen);
-    }
-    Inventory candidates = seen.withNodes(nodes(seen, guest.node(), only));
     var promised = new TreeMap<String, Long>();
-    for (String name : candidates.nodes().keySet()) {
-      NodeMemory.Known known = NodeMemory.of(seen, name).known();
-      if (known != null) {
-        promised.put(name, ledger.promised(known, begun));
-      }
-    }
-    NodePlacement.Need need = GuestMovability.need(guest);
-    return switch (NodePlacement.choose(need, candidates, policy, promised)) {
-      case NodePlacement.None(String reason) -> new Found(null, reason, guest, seen);
-      case NodePlacement.Chosen(String node, String reason) -> {
-        var claim = new MemoryLedger.Claim(claim(vmid), vmid, node, need.memory(), need.memory());
-        String refused = ledger.reserve(claim, NodeMemory.of(seen, node), begun, policy);
-        yield new Found(
-            refused == null ? node : null, refused == null ? reason : refused, guest, seen);
-      }
+    NodeMemory.all(seen)
+        .forEach((name, memory) -> {
+          if (memory instanceof NodeMemory.Known known) {
+            promised.put(name, ledger.promised(known, begun));
+          }
+        });
+    return switch (new MoveTargets(seen, policy, false, promised).choose(guest, planned)) {
+      case NodePlacement.None(String reason) ->
+          new Found(null, "there is no room elsewhere: " + reason, guest, seen);
+      case NodePlacement.Chosen(String node, _) -> reserve(guest, node, seen, begun);
     };
   }
 
-  private static Inventory observe(int vmid, WorkContext context) {
-    var named = new TreeSet<>(List.of(vmid));
-    Inventory seen = context.observer().observe(ObservationRequest.of(named));
-    var needs =
-        new PlanningNeeds(
-            named, new TreeSet<>(), new TreeMap<>(), new TreeSet<>(seen.nodes().keySet()));
-    return context.observer().details(seen, needs);
+  /**
+   * Reserves a guest's memory on the node that it returns to.
+   *
+   * @param checked false to skip the memory rail, see {@link #fitsAsBefore}
+   */
+  Found home(int vmid, String node, boolean checked, WorkContext context) {
+    Instant begun = context.now();
+    Inventory seen = observe(List.of(vmid), context);
+    ObservedGuest guest = seen.guest(vmid);
+    if (guest == null) {
+      return new Found(null, "it is gone", null, seen);
+    }
+    boolean takes = checked && guest.running() != guest.node().equals(node);
+    return takes ? reserve(guest, node, seen, begun) : new Found(node, "", guest, seen);
   }
 
-  private static SortedMap<String, Node> nodes(
-      Inventory seen, String leaving, @Nullable String only) {
-    var nodes = new TreeMap<String, Node>();
-    seen.nodes()
-        .forEach((name, node) -> {
-          if (only == null ? !name.equals(leaving) : name.equals(only)) {
-            nodes.put(name, node);
-          }
-        });
-    return nodes;
+  private Found reserve(ObservedGuest guest, String node, Inventory seen, Instant begun) {
+    if (GuestMemory.next(guest) == null || GuestMemory.current(guest) == null) {
+      return new Found(null, "its memory is unknown", guest, seen);
+    }
+    long memory = GuestMovability.need(guest).memory();
+    var claim = new MemoryLedger.Claim(claim(guest.vmid()), guest.vmid(), node, memory, memory);
+    String refused = ledger.reserve(claim, NodeMemory.of(seen, node), begun, policy);
+    return new Found(refused == null ? node : null, refused == null ? "" : refused, guest, seen);
+  }
+
+  /** The memory of a node; null if it is unknown. */
+  NodeMemory.@Nullable Known of(String node, WorkContext context) {
+    return NodeMemory.of(observe(List.of(), context), node).known();
+  }
+
+  /**
+   * True if the return of all recorded guests leaves the node no fuller than it was. They then
+   * return even if it was above the limit of the memory rail.
+   */
+  boolean fitsAsBefore(String node, Json.Obj record, WorkContext context) {
+    SortedSet<Integer> vmids = DrainRecord.away(record);
+    vmids.addAll(DrainRecord.vmids(record, DrainRecord.STOPPED));
+    if (vmids.isEmpty()) {
+      return true;
+    }
+    Inventory seen = observe(List.of(), context);
+    NodeMemory.Known memory = NodeMemory.of(seen, node).known();
+    if (memory == null) {
+      return false;
+    }
+    long after = memory.committed();
+    for (int vmid : vmids) {
+      ObservedGuest guest = seen.guest(vmid);
+      after += guest == null || memory.running().containsKey(vmid) ? 0 : guest.maxMemory();
+    }
+    // Each kernel keeps a slightly different part of the memory for itself.
+    return memory.total() >= record.integer(DrainRecord.MEMORY, Long.MAX_VALUE) / 100 * 98
+        && after <= record.integer(DrainRecord.ALLOCATED, 0);
+  }
+
+  private static Inventory observe(List<Integer> vmids, WorkContext context) {
+    var named = new TreeSet<>(vmids);
+    Inventory seen = context.observer().observe(ObservationRequest.of(named));
+    var nodes = new TreeSet<>(seen.nodes().keySet());
+    var needs = new PlanningNeeds(named, named, new TreeMap<>(), nodes);
+    return context.observer().details(seen, needs);
   }
 
   /** Ends the reservation after a successful migration, once the statistics include the guest. */

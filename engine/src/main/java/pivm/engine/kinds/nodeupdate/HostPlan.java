@@ -6,6 +6,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
@@ -20,15 +21,15 @@ import pivm.engine.model.plan.Obstacle;
 import pivm.engine.model.plan.Plan;
 import pivm.engine.model.plan.Planner;
 import pivm.engine.model.plan.Step;
-import pivm.engine.model.settings.RailPolicy;
 import pivm.engine.rails.WindowState;
-import pivm.engine.rails.move.GuestMovability;
-import pivm.engine.rails.move.NodePlacement;
+import pivm.engine.rails.move.Evacuation;
+import pivm.engine.rails.move.EvacuationPlanner;
 import pivm.engine.rails.review.HostPreflight;
 
 /** Plans a host update, one node after the other. Free of side effects. */
 final class HostPlan {
-  private static final String ALTERNATIVES = "; set drain: shutdown, or reboot: never";
+  private static final String ALTERNATIVES =
+      "; for all guests, set drain: shutdown, or reboot: never";
 
   private final HostUpdates manifest;
   private final List<String> nodes;
@@ -49,6 +50,7 @@ final class HostPlan {
    *
    * @param inventory includes the configuration of running guests if they are to be migrated
    * @param told the nodes' system information, by node
+   * @param evacuations by node; empty if guests are not migrated
    * @param restarted nodes that have already restarted, so that only their guests are moved back
    */
   record Seen(
@@ -57,7 +59,7 @@ final class HostPlan {
       SortedMap<String, HostPreflight> preflights,
       SortedSet<String> restarted,
       WindowState window,
-      RailPolicy policy) {}
+      SortedMap<String, Evacuation> evacuations) {}
 
   /**
    * Creates the plan.
@@ -137,8 +139,21 @@ final class HostPlan {
     obstacles.add(new Obstacle(null, "node " + node, reason));
   }
 
-  private boolean restarts() {
-    return manifest.reboot() != HostUpdates.Reboot.NEVER;
+  /** A guest that stays keeps its node from restarting. */
+  private boolean restarts(String node) {
+    return manifest.reboot() != HostUpdates.Reboot.NEVER
+        && guests(node, fate -> fate.way() == Evacuation.Way.STAYS).isEmpty();
+  }
+
+  private List<ObservedGuest> guests(String node, Predicate<Evacuation.Fate> which) {
+    Evacuation evacuation = seen.evacuations().get(node);
+    return evacuation == null
+        ? List.of()
+        : evacuation.fates().stream().filter(which).map(Evacuation.Fate::guest).toList();
+  }
+
+  private List<ObservedGuest> shutDown(String node) {
+    return guests(node, fate -> fate.way() == Evacuation.Way.SHUT_DOWN);
   }
 
   /** An upgrade starts by updating the package lists, so it fails if that is impossible. */
@@ -180,7 +195,7 @@ final class HostPlan {
             obstacle(
                 node,
                 "the upgrade would remove " + name + ", which the system" + " can't be without"));
-    if (!restarts()) {
+    if (!restarts(node)) {
       return;
     }
     if (facts.pendingNetwork()) {
@@ -202,7 +217,10 @@ final class HostPlan {
   }
 
   private StoppedGuests stopped(String node) {
-    return new StoppedGuests(running(node), manifest.drain(), moves(manifest));
+    return new StoppedGuests(
+        moves(manifest)
+            ? guests(node, fate -> fate.restarts() || fate.way() == Evacuation.Way.SHUT_DOWN)
+            : EvacuationPlanner.active(node, seen.inventory()));
   }
 
   private void space(String node, String part, @Nullable Long free, int least) {
@@ -219,56 +237,10 @@ final class HostPlan {
     return away && manifest.reboot() != HostUpdates.Reboot.NEVER;
   }
 
-  private List<ObservedGuest> running(String node) {
-    return seen.inventory().guests().values().stream()
-        .filter(guest -> guest.node().equals(node) && guest.running())
-        .toList();
-  }
-
   private void stranded(String node) {
-    List<ObservedGuest> running = running(node);
-    if (!moves(manifest) || running.isEmpty()) {
-      return;
-    }
-    boolean elsewhere =
-        seen.inventory().nodes().keySet().stream()
-            .anyMatch(name -> !name.equals(node) && seen.inventory().online(name));
-    if (!elsewhere) {
-      obstacle(
-          node,
-          "its guests can't be moved, since there is no other node: "
-              + String.join(", ", running.stream().map(ObservedGuest::subject).toList())
-              + ALTERNATIVES);
-      return;
-    }
-    for (ObservedGuest guest : running) {
-      List<String> hindrances = GuestMovability.of(guest, seen.inventory()).hindrances();
-      if (!hindrances.isEmpty()) {
-        obstacle(
-            node,
-            guest.subject()
-                + " can't be moved: "
-                + String.join(". Also, ", hindrances)
-                + ALTERNATIVES);
-      }
-    }
-    checkMemory(node, running);
-  }
-
-  /** Checks that the other nodes have enough memory for all guests together. */
-  private void checkMemory(String node, List<ObservedGuest> running) {
-    var others = new TreeMap<>(seen.inventory().nodes());
-    others.remove(node);
-    Inventory elsewhere = seen.inventory().withNodes(others);
-    var promised = new TreeMap<String, Long>();
-    for (ObservedGuest guest : running) {
-      NodePlacement.Need need = GuestMovability.need(guest);
-      switch (NodePlacement.choose(need, elsewhere, seen.policy(), promised)) {
-        case NodePlacement.Chosen(String target, String _) ->
-            promised.merge(target, need.memory(), Long::sum);
-        case NodePlacement.None(String reason) ->
-            obstacle(node, "there is no room for " + guest.subject() + " elsewhere: " + reason);
-      }
+    Evacuation evacuation = seen.evacuations().get(node);
+    if (evacuation != null) {
+      evacuation.obstacles().forEach(reason -> obstacle(node, reason + ALTERNATIVES));
     }
   }
 
@@ -295,13 +267,15 @@ final class HostPlan {
         new HostOperation.Upgrade(
             node, manifest.securityOnly(), manifest.hold(), manifest.minFreeMib(), timeout),
         ChangeEffect.LIVE);
-    if (restarts()) {
+    if (restarts(node)) {
       String agreed = agreed(node);
       if (manifest.drain() != HostUpdates.Drain.NONE) {
+        List<Integer> shutDown = shutDown(node).stream().map(ObservedGuest::vmid).toList();
         add(
             node,
             "drain",
-            new HostOperation.Drain(node, drain, always, agreed, timeout, manifest.window()),
+            new HostOperation.Drain(
+                node, drain, always, agreed, timeout, manifest.window(), shutDown),
             ChangeEffect.LIVE);
       }
       add(
@@ -329,6 +303,12 @@ final class HostPlan {
     before = id;
   }
 
+  private static void note(List<String> notes, String heading, List<ObservedGuest> guests) {
+    if (!guests.isEmpty()) {
+      notes.add(heading + ": " + StoppedGuests.names(guests));
+    }
+  }
+
   private void change(String node, HostReader.@Nullable Told said) {
     HostFacts facts = said == null ? null : said.facts();
     List<String> notes = new ArrayList<>();
@@ -336,8 +316,15 @@ final class HostPlan {
     if (preflight != null) {
       notes.addAll(preflight.lines());
     }
-    if (restarts()) {
+    if (restarts(node)) {
+      note(notes, "moving restarts containers", guests(node, Evacuation.Fate::restarts));
+      note(notes, "shut down until it is back", shutDown(node));
       notes.addAll(stopped(node).notes());
+    } else {
+      note(
+          notes,
+          "it is not restarted, since these keep running on it",
+          guests(node, fate -> fate.way() == Evacuation.Way.STAYS));
     }
     if (facts != null && said != null && lacksSubscription(said, facts)) {
       notes.add(
@@ -357,7 +344,7 @@ final class HostPlan {
                 + CountedNouns.of(facts.fixes(), "security fix", "security fixes");
     List<FieldChange> fields = new ArrayList<>();
     fields.add(new FieldChange("packages", "as installed", to, ChangeEffect.LIVE, ""));
-    if (restarts()) {
+    if (restarts(node)) {
       fields.add(
           new FieldChange(
               "power",

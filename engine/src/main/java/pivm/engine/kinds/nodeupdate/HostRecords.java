@@ -9,16 +9,12 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.store.Store;
 import pivm.proxmox.json.Json;
-import pivm.proxmox.json.JsonText;
 
 /**
  * Stores the state of host updates: each node's latest result, the guests to move back or start
  * again, and the remaining nodes of an interrupted run.
  */
 final class HostRecords {
-  static final String MAINTENANCE = "maintenance";
-  static final String MOVED = "moved";
-  static final String STOPPED = "stopped";
   private static final String RESTARTED = "restartedFrom";
   private static final String FAILED = "failedBefore";
 
@@ -59,30 +55,16 @@ final class HostRecords {
     List<String> drained = new ArrayList<>();
     nodes()
         .forEach((node, form) -> {
-          if (!takeBack(form.asObject()).isEmpty()) {
+          if (!DrainRecord.open(form.asObject()).isEmpty()) {
             drained.add(node);
           }
         });
     return drained;
   }
 
-  /** Describes the changes to revert on a node; empty if there is nothing to revert. */
-  static String takeBack(Json.Obj node) {
-    List<String> parts = new ArrayList<>();
-    if (node.flag(MAINTENANCE)) {
-      parts.add("HA maintenance");
-    }
-    if (!node.list(MOVED).isEmpty()) {
-      parts.add("guests moved away: " + vmids(node, MOVED));
-    }
-    if (!node.list(STOPPED).isEmpty()) {
-      parts.add("guests shut down: " + vmids(node, STOPPED));
-    }
-    return String.join(", ", parts);
-  }
-
-  private static String vmids(Json.Obj node, String name) {
-    return String.join(", ", node.list(name).stream().map(JsonText::write).toList());
+  /** The changes that an update has made to empty a node. */
+  DrainRecord drain(String node) {
+    return new DrainRecord(() -> node(node), change -> node(node, change));
   }
 
   /** All nodes that were updated from this machine. */

@@ -4,14 +4,17 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.ClusterVotes;
 import pivm.engine.model.inventory.Inventory;
-import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.inventory.PowerState;
+import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.HostUpdates;
 import pivm.engine.model.plan.Plan;
 import pivm.engine.model.plan.PlanningNeeds;
@@ -20,6 +23,9 @@ import pivm.engine.observe.ObservationRequest;
 import pivm.engine.observe.Observer;
 import pivm.engine.observe.VoteReader;
 import pivm.engine.rails.WindowState;
+import pivm.engine.rails.move.Evacuation;
+import pivm.engine.rails.move.EvacuationPlanner;
+import pivm.engine.rails.move.StayingGuests;
 import pivm.engine.rails.review.HostPreflight;
 import pivm.engine.report.TextTable;
 import pivm.engine.run.work.OperationWorker;
@@ -35,15 +41,33 @@ public final class HostUpdate {
   private final NodeShell shell;
   private final HostRecords records;
   private final @Nullable String local;
+  private final DesiredState declared;
+  private final StayingGuests chosen;
 
   /**
    * @param local the node that PIVM runs on, which is updated last; null if it doesn't run on a
    *     node
    */
   public HostUpdate(NodeShell shell, Store store, @Nullable String local) {
+    this(shell, new HostRecords(store), local, new DesiredState(List.of()), StayingGuests.NONE);
+  }
+
+  private HostUpdate(
+      NodeShell shell,
+      HostRecords records,
+      @Nullable String local,
+      DesiredState declared,
+      StayingGuests chosen) {
     this.shell = shell;
-    this.records = new HostRecords(store);
+    this.records = records;
     this.local = local;
+    this.declared = declared;
+    this.chosen = chosen;
+  }
+
+  /** Adds the entries and a user's choices, which decide on guests that can't move. */
+  public HostUpdate with(DesiredState entries, StayingGuests choices) {
+    return new HostUpdate(shell, records, local, entries, choices);
   }
 
   /**
@@ -70,9 +94,7 @@ public final class HostUpdate {
   public SortedMap<String, String> unfinished() {
     var unfinished = new TreeMap<String, String>();
     records.open().forEach(node -> unfinished.put(node, ""));
-    records
-        .drained()
-        .forEach(node -> unfinished.put(node, HostRecords.takeBack(records.node(node))));
+    records.drained().forEach(node -> unfinished.put(node, DrainRecord.open(records.node(node))));
     return unfinished;
   }
 
@@ -125,9 +147,43 @@ public final class HostUpdate {
         restarted.add(node);
       }
     }
-    var seen = new HostPlan.Seen(inventory, told, preflights, restarted, window, policy);
+    var seen =
+        new HostPlan.Seen(
+            inventory,
+            told,
+            preflights,
+            restarted,
+            window,
+            evacuations(inventory, manifest, nodes, policy));
     Plan plan = HostPlan.of(manifest, nodes, seen);
     return new Prepared(manifest, nodes, preflights, plan, packages(told));
+  }
+
+  /**
+   * The guests that can't move and have no choice yet.
+   *
+   * @param named empty for every node
+   */
+  public List<Evacuation.Fate> undecided(
+      Observer observer, HostUpdates manifest, List<String> named, RailPolicy policy) {
+    Inventory inventory = inventory(observer, manifest);
+    return evacuations(
+            inventory, manifest, named.isEmpty() ? inventory.nodes().keySet() : named, policy)
+        .values()
+        .stream()
+        .flatMap(one -> one.of(Evacuation.Way.UNDECIDED).stream())
+        .toList();
+  }
+
+  private SortedMap<String, Evacuation> evacuations(
+      Inventory inventory, HostUpdates manifest, Collection<String> nodes, RailPolicy policy) {
+    var evacuations = new TreeMap<String, Evacuation>();
+    if (HostPlan.moves(manifest)) {
+      boolean ha = manifest.drain() == HostUpdates.Drain.HA_MAINTENANCE;
+      var planner = new EvacuationPlanner(inventory, policy, declared, chosen, ha, Map.of());
+      nodes.forEach(node -> evacuations.put(node, planner.plan(node)));
+    }
+    return evacuations;
   }
 
   private boolean hasRestarted(String node, HostReader.@Nullable Told told) {
@@ -147,7 +203,7 @@ public final class HostUpdate {
     }
     var running = new TreeSet<Integer>();
     seen.guests().values().stream()
-        .filter(ObservedGuest::running)
+        .filter(guest -> guest.power() != PowerState.STOPPED)
         .forEach(guest -> running.add(guest.vmid()));
     Inventory whole = observer.observe(ObservationRequest.of(running));
     if (!HostPlan.moves(manifest)) {

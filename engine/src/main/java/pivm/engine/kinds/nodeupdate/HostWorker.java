@@ -6,10 +6,13 @@ import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.containerupdate.PatchResult;
 import pivm.engine.kinds.script.GuestScript;
 import pivm.engine.kinds.script.ScriptAnswer;
+import pivm.engine.model.manifest.HostUpdates;
 import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.model.plan.HostOperation;
 import pivm.engine.model.plan.Step;
@@ -178,10 +181,52 @@ final class HostWorker implements OperationWorker {
     if (!required(node, drain.always())) {
       return WorkEnd.done("no restart is needed, so its guests stay");
     }
-    String unsafe = node.awaitCeph(drain.timeout());
-    return unsafe == null
-        ? new NodeDrain(node, records, room).drain(drain)
-        : WorkEnd.failed(unsafe);
+    String unsafe = awaitCeph(node, drain.timeout());
+    if (unsafe != null) {
+      return WorkEnd.failed(unsafe);
+    }
+    boolean all = drain.mode().equals(HostUpdates.Drain.SHUTDOWN.word());
+    List<Integer> shutDown = Objects.requireNonNullElse(drain.shutDown(), List.of());
+    boolean ha = drain.mode().equals(HostUpdates.Drain.HA_MAINTENANCE.word());
+    List<String> problems =
+        new NodeDrain(node, records.drain(node.name()), room, deadline(node, drain.timeout()))
+            .drain(
+                new NodeDrain.Terms(
+                    vmid -> all || shutDown.contains(vmid),
+                    _ -> true,
+                    Map.of(),
+                    List.of(),
+                    ha,
+                    1,
+                    false));
+    if (problems.isEmpty()) {
+      return WorkEnd.done("no guest runs on " + node.name());
+    }
+    problems.add("it is not restarted");
+    problems.addAll(revert(node, drain.timeout()));
+    return WorkEnd.failed(String.join("; ", problems));
+  }
+
+  private static Instant deadline(NodeUpdate node, int minutes) {
+    return node.context().now().plus(Duration.ofMinutes(minutes));
+  }
+
+  private List<String> revert(NodeUpdate node, int minutes)
+      throws IOException, InterruptedException {
+    return new NodeReturn(node, records.drain(node.name()), room, deadline(node, minutes))
+        .revert(_ -> true, 1);
+  }
+
+  /** Returns why the node must stay up; null if it may restart. */
+  private static @Nullable String awaitCeph(NodeUpdate node, int minutes) {
+    String problem = new CephNode(node).awaitRecovery(minutes);
+    return problem == null
+        ? null
+        : node.name()
+            + " was not restarted: "
+            + problem
+            + "; the other nodes are not updated. Once Ceph is healthy: "
+            + AGAIN;
   }
 
   private WorkEnd reboot(NodeUpdate node, HostOperation.Reboot reboot)
@@ -189,10 +234,11 @@ final class HostWorker implements OperationWorker {
     if (!required(node, reboot.always())) {
       return WorkEnd.done("no restart is needed");
     }
-    String unsafe = node.awaitCeph(reboot.timeout());
+    String unsafe = awaitCeph(node, reboot.timeout());
     if (unsafe != null) {
       return WorkEnd.failed(unsafe);
     }
+    new CephNode(node).preventRebalancing(records.drain(node.name()));
     String own = node.name().equals(local) ? goOn : null;
     WorkEnd end =
         new NodeRestart(node, reboot.healthChecks(), reboot.timeout())
@@ -230,9 +276,12 @@ final class HostWorker implements OperationWorker {
       }
       clearRestartReason(node);
     }
-    String problem = new NodeDrain(node, records, room).undrain(undrain.timeout());
-    if (problem != null) {
-      return WorkEnd.failed(problem + "; to try it again: " + AGAIN);
+    if (records.node(node.name()).flag(DrainRecord.NOOUT)) {
+      new CephNode(node).awaitOsds();
+    }
+    List<String> problems = revert(node, undrain.timeout());
+    if (!problems.isEmpty()) {
+      return WorkEnd.failed(String.join("; ", problems) + "; to try it again: " + AGAIN);
     }
     records.restarted(node.name());
     records.done(node.name());

@@ -3,12 +3,15 @@ package pivm.engine.kinds.nodeupdate;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.script.GuestScript;
 import pivm.engine.kinds.script.ScriptAnswer;
-import pivm.engine.model.plan.CountedNouns;
+import pivm.engine.rails.move.MoveTargets;
 import pivm.engine.run.follow.TaskEnd;
 import pivm.engine.run.work.WorkContext;
 import pivm.proxmox.ApiCall;
@@ -16,7 +19,7 @@ import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.Upid;
 import pivm.proxmox.json.Json;
 
-/** The state of one node during its update. */
+/** The state of one node during its update or its maintenance. */
 final class NodeUpdate {
   /** An upgrade may restart the node's SSH server and API, so it may not respond for some time. */
   private static final Duration SILENCE = Duration.ofMinutes(5);
@@ -97,52 +100,38 @@ final class NodeUpdate {
     }
   }
 
-  /**
-   * Waits until Ceph has restored all replicas, so that it can tolerate the loss of this node's
-   * disks.
-   *
-   * @param minutes time limit
-   * @return why the node must stay up; null if it may restart
-   */
-  @Nullable String awaitCeph(int minutes) {
-    Instant deadline = context.now().plus(Duration.ofMinutes(minutes));
-    while (true) {
-      String problem = CephHealth.problem(context.proxmox(), node);
-      if (problem == null) {
-        return null;
-      }
-      if (!context.now().isBefore(deadline)) {
-        return node
-            + " was not restarted, since after "
-            + CountedNouns.of(minutes, "minute")
-            + " "
-            + problem
-            + "; the other nodes are not updated. Once Ceph is healthy: pivm update hosts"
-            + " --continue";
-      }
-      context.waiting(node + ": " + problem);
-      context.pause(PAUSE);
-    }
-  }
-
   TaskEnd task(ApiCall call) {
     Upid upid = Upid.parse(context.proxmox().call(call).asText());
     return upid == null ? new TaskEnd(true, "OK", List.of()) : context.follow(upid);
   }
 
   /**
-   * A guest in the cluster's list.
+   * A guest in a list of the cluster or of a node.
    *
+   * @param active false if it is known to be stopped
    * @param lock the guest's lock; null if not locked
+   * @param ha true if HA manages it
+   * @param memory in bytes
    */
-  record Guest(int vmid, boolean vm, String node, boolean running, @Nullable String lock) {
+  record Guest(
+      int vmid,
+      boolean vm,
+      String name,
+      String node,
+      boolean active,
+      @Nullable String lock,
+      boolean ha,
+      long memory) {
     static Guest of(Json.Obj one) {
       return new Guest(
           (int) one.integer("vmid", 0),
           "qemu".equals(one.text("type")),
+          one.text("name", ""),
           one.text("node", ""),
-          "running".equals(one.text("status")),
-          one.text("lock"));
+          !"stopped".equals(one.text("status")),
+          one.text("lock"),
+          !one.text("hastate", "ignored").equals("ignored"),
+          one.integer("maxmem", 0));
     }
 
     String path() {
@@ -152,23 +141,83 @@ final class NodeUpdate {
     String subject() {
       return (vm ? "vm " : "lxc ") + vmid;
     }
+
+    boolean migrates() {
+      return "migrate".equals(lock);
+    }
+
+    @Nullable String group() {
+      return MoveTargets.group(vmid, name);
+    }
   }
 
-  private List<Guest> guests() {
-    ApiCall call = ApiCall.get("/cluster/resources").with("type", "vm");
-    List<Guest> guests = new ArrayList<>();
-    context.proxmox().call(call).objects().forEach(one -> guests.add(Guest.of(one)));
-    return guests;
+  private Stream<Json.Obj> listed() {
+    return context
+        .proxmox()
+        .call(ApiCall.get("/cluster/resources").with("type", "vm"))
+        .objects()
+        .stream();
+  }
+
+  /**
+   * The guests on the node, without templates. The power states come from the node itself, since
+   * the cluster's list is up to ten seconds old.
+   */
+  List<Guest> present() {
+    var states = new HashMap<Long, String>();
+    for (String type : List.of("qemu", "lxc")) {
+      for (Json.Obj one :
+          context.proxmox().call(ApiCall.get("/nodes/" + node + "/" + type)).objects()) {
+        states.put(one.integer("vmid", 0), one.text("status", ""));
+      }
+    }
+    return listed()
+        .filter(one -> node.equals(one.text("node")) && !one.flag("template"))
+        .map(one ->
+            Guest.of(
+                one.with(
+                    "status", Json.of(states.getOrDefault(one.integer("vmid", 0), "unknown")))))
+        .toList();
   }
 
   /** The guests running on the node. */
   List<Guest> running() {
-    return guests().stream().filter(one -> one.running() && one.node().equals(node)).toList();
+    return present().stream().filter(Guest::active).toList();
+  }
+
+  /** Asks the guest's node if it runs. */
+  boolean runs(Guest guest) {
+    return "running"
+        .equals(
+            context
+                .proxmox()
+                .call(ApiCall.get(guest.path() + "/status/current"))
+                .asObject()
+                .text("status"));
   }
 
   /** Finds a guest in the cluster; returns null if it doesn't exist. */
   @Nullable Guest find(int vmid) {
-    return guests().stream().filter(one -> one.vmid() == vmid).findFirst().orElse(null);
+    return find(List.of(vmid)).stream().findFirst().orElse(null);
+  }
+
+  /** Finds those of the guests that exist. */
+  List<Guest> find(Collection<Integer> vmids) {
+    return listed().map(Guest::of).filter(one -> vmids.contains(one.vmid())).toList();
+  }
+
+  boolean anyMigrates(Collection<Integer> vmids) {
+    return find(vmids).stream().anyMatch(Guest::migrates);
+  }
+
+  String subjects(Collection<Integer> vmids) {
+    return find(vmids).stream().map(Guest::subject).collect(Collectors.joining(", "));
+  }
+
+  /** True if the cluster has a node with this name. */
+  boolean exists() {
+    return context.proxmox().call(ApiCall.get("/nodes")).objects().stream()
+        .anyMatch(one -> node.equals(one.text("node")));
   }
 
   /** True if the node is a member of the corosync cluster and the cluster has quorum. */

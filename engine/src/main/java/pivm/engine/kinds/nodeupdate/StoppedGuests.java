@@ -3,31 +3,21 @@ package pivm.engine.kinds.nodeupdate;
 import java.util.ArrayList;
 import java.util.List;
 import pivm.engine.model.inventory.ObservedGuest;
-import pivm.engine.model.manifest.HostUpdates;
 import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.FieldChange;
 import pivm.engine.rails.PendingChange;
 import pivm.proxmox.GuestType;
 
-/** Describes the effects of a node's restart on the guests that are stopped or restarted for it. */
+/** Describes the effects on guests that are shut down or restarted for their node. */
 final class StoppedGuests {
   private final List<ObservedGuest> stopped;
-  private final HostUpdates.Drain drain;
-  private final boolean moves;
 
-  /**
-   * @param running guests running on the node
-   * @param moves true if guests are migrated, so that only containers are stopped
-   */
-  StoppedGuests(List<ObservedGuest> running, HostUpdates.Drain drain, boolean moves) {
-    this.stopped =
-        running.stream().filter(guest -> !moves || guest.type() == GuestType.LXC).toList();
-    this.drain = drain;
-    this.moves = moves;
+  StoppedGuests(List<ObservedGuest> stopped) {
+    this.stopped = List.copyOf(stopped);
   }
 
   /**
-   * Guests that would lose a device because of pending changes. These block the update: it doesn't
+   * Guests that would lose a device because of pending changes. These block the plan: it doesn't
    * ask about individual guests, so the user has to restart them first.
    */
   List<String> losses() {
@@ -49,15 +39,12 @@ final class StoppedGuests {
   /** Information for the user before the update. */
   List<String> notes() {
     List<String> notes = new ArrayList<>();
-    if (moves && !stopped.isEmpty()) {
-      notes.add("moving restarts containers: " + names(stopped));
-    }
     List<ObservedGuest> cut =
         stopped.stream().filter(guest -> guest.type() == GuestType.QEMU && guest.byHa()).toList();
-    if (drain == HostUpdates.Drain.SHUTDOWN && !cut.isEmpty()) {
+    if (!cut.isEmpty()) {
       notes.add(
           "HA powers these off if they have not shut down after "
-              + NodeDrain.SHUTDOWN_SECONDS
+              + GuestMoves.SHUTDOWN_SECONDS
               + " s: "
               + names(cut));
     }
@@ -78,7 +65,7 @@ final class StoppedGuests {
     return notes;
   }
 
-  private static String names(List<ObservedGuest> guests) {
+  static String names(List<ObservedGuest> guests) {
     return String.join(", ", guests.stream().map(ObservedGuest::subject).toList());
   }
 

@@ -1,6 +1,7 @@
 package pivm.engine.model.inventory;
 
 import java.util.Collections;
+import java.util.List;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -27,6 +28,12 @@ public record Cluster(
     SortedSet<String> pools,
     boolean forbiddenTags,
     boolean haSeen) {
+  /**
+   * The start of the name of the resource pool that marks a node as out of service. Every
+   * observation reads the pools, so every manager of the cluster sees the mark.
+   */
+  public static final String MAINTENANCE_POOL = "pivm-maintenance-";
+
   public Cluster {
     claims = Collections.unmodifiableSortedMap(new TreeMap<>(claims));
     haRules = Collections.unmodifiableSortedMap(new TreeMap<>(haRules));
@@ -42,6 +49,18 @@ public record Cluster(
       SortedSet<String> pools,
       boolean forbiddenTags) {
     this(name, version, quorate, claims, haRules, pools, forbiddenTags, true);
+  }
+
+  public boolean isOutOfService(String node) {
+    return pools.contains(MAINTENANCE_POOL + node);
+  }
+
+  /** Returns the nodes that are out of service. */
+  public List<String> outOfService() {
+    return pools.stream()
+        .filter(pool -> pool.startsWith(MAINTENANCE_POOL) && !pool.contains("/"))
+        .map(pool -> pool.substring(MAINTENANCE_POOL.length()))
+        .toList();
   }
 
   /** Returns the names of the HA rules for a service ID. */

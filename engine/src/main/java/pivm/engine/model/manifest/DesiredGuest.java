@@ -32,6 +32,7 @@ import pivm.proxmox.GuestType;
  * @param nodePolicy the meaning of the node for an existing guest, and the placement of a new one
  * @param pool null if not declared, empty if it must be in none
  * @param ha null if not declared, {@link HighAvailability#NONE} if HA must not manage it
+ * @param immovable what happens to it if its node is emptied and it can't move
  * @param others the treatment of config keys that the entry does not name
  * @param ignored config keys, and {@code hostname}, {@code state}, {@code node}, {@code pool} and
  *     {@code ha}, that are only used at creation
@@ -60,6 +61,7 @@ public record DesiredGuest(
     @Nullable String pool,
     @Nullable HighAvailability ha,
     Restart restart,
+    Immovable immovable,
     Others others,
     SortedSet<String> ignored,
     boolean unsnapshottableAccepted,
@@ -85,6 +87,22 @@ public record DesiredGuest(
     ALLOWED,
     /** Only in the maintenance window. */
     WINDOW
+  }
+
+  /** The treatment of a guest that can't move when its node is emptied. */
+  public enum Immovable implements RecordText.Added {
+    ASK,
+    /** It is shut down, and started again when the node is back. */
+    SHUTDOWN,
+    /** It keeps running, so the node is not restarted. */
+    STAY,
+    /** The node is not emptied. */
+    REFUSE;
+
+    @Override
+    public boolean asBefore() {
+      return this == ASK;
+    }
   }
 
   /** The changes that need a backup if no snapshot is possible. */
@@ -159,6 +177,7 @@ public record DesiredGuest(
         pool,
         ha,
         restart,
+        immovable,
         others,
         ignored,
         unsnapshottableAccepted,
@@ -212,6 +231,7 @@ public record DesiredGuest(
         ignored.contains("pool") ? null : pool,
         ignored.contains("ha") ? null : ha,
         restart,
+        immovable,
         others,
         ignored,
         unsnapshottableAccepted,
@@ -241,6 +261,7 @@ public record DesiredGuest(
         pool,
         ha,
         restart,
+        immovable,
         others,
         ignored,
         unsnapshottableAccepted,

@@ -158,6 +158,8 @@ public sealed interface HostOperation extends Work {
    * @param agreed the consent in the manifest; null if there is none
    * @param timeout in minutes
    * @param windowed true if it may only start in the maintenance window
+   * @param shutDown guests that are shut down instead of moved; null for none, as in the journals
+   *     of earlier versions
    */
   record Drain(
       String node,
@@ -165,8 +167,23 @@ public sealed interface HostOperation extends Work {
       boolean always,
       @Nullable String agreed,
       int timeout,
-      boolean windowed)
+      boolean windowed,
+      @Nullable List<Integer> shutDown)
       implements HostOperation {
+    public Drain {
+      shutDown = shutDown == null || shutDown.isEmpty() ? null : List.copyOf(shutDown);
+    }
+
+    public Drain(
+        String node,
+        String mode,
+        boolean always,
+        @Nullable String agreed,
+        int timeout,
+        boolean windowed) {
+      this(node, mode, always, agreed, timeout, windowed, null);
+    }
+
     @Override
     public @Nullable String consent() {
       return agreed;

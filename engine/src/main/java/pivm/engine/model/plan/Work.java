@@ -15,6 +15,7 @@ public sealed interface Work extends Operation
     permits HealthOperation,
         HostOperation,
         ImageOperation,
+        MaintenanceOperation,
         NetworkOperation,
         PatchOperation,
         SetupHandOver,
@@ -75,6 +76,7 @@ public sealed interface Work extends Operation
     words.putAll(HealthOperation.JOURNAL_WORDS);
     words.putAll(HostOperation.JOURNAL_WORDS);
     words.putAll(ImageOperation.JOURNAL_WORDS);
+    words.putAll(MaintenanceOperation.JOURNAL_WORDS);
     words.putAll(NetworkOperation.JOURNAL_WORDS);
     words.putAll(PatchOperation.JOURNAL_WORDS);
     words.putAll(SetupOperation.JOURNAL_WORDS);

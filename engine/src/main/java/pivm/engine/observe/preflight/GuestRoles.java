@@ -14,6 +14,7 @@ import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.NetworkCard;
 import pivm.engine.rails.GuestRole;
 import pivm.engine.rails.GuestRole.Vital;
+import pivm.proxmox.config.GuestConfig;
 
 /**
  * Detects if a guest is the one in which PIVM runs, or a server that PIVM or the cluster depends
@@ -94,8 +95,16 @@ public record GuestRoles(@Nullable String repository, Surroundings around) {
     if (isGit) {
       servers.add(git);
     }
-    boolean own = around.cards().stream().anyMatch(cards::contains);
-    return new GuestRole(own ? Vital.PIVM : isGit ? Vital.GIT : null, servers);
+    return new GuestRole(runsPivm(guest) ? Vital.PIVM : isGit ? Vital.GIT : null, servers);
+  }
+
+  /** True if one of the guest's network cards is one of this machine. */
+  public boolean runsPivm(ObservedGuest guest) {
+    GuestConfig config = guest.config();
+    return config != null
+        && NetworkCard.of(guest.type(), config.values()).stream()
+            .map(NetworkCard::mac)
+            .anyMatch(mac -> mac != null && around.cards().contains(mac.toLowerCase(Locale.ROOT)));
   }
 
   /** Returns the host name of the git server; null if the repository is a local folder. */

@@ -150,6 +150,9 @@ public final class NodePlacement {
     if (!node.online()) {
       return "is offline";
     }
+    if (inventory.cluster().isOutOfService(node.name())) {
+      return "is out of service";
+    }
     for (String id : need.storages()) {
       Storage storage = inventory.storage(id);
       if (storage == null || !usable(storage, node.name())) {

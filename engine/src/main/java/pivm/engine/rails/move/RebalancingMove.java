@@ -25,7 +25,7 @@ public record RebalancingMove(ObservedGuest guest, String target) {
     Map<String, Long> rooms = new TreeMap<>();
     for (Node node : seen.nodes().values()) {
       NodeMemory.Known memory = NodeMemory.of(seen, node.name()).known();
-      if (node.online() && memory != null) {
+      if (node.online() && memory != null && !seen.cluster().isOutOfService(node.name())) {
         rooms.put(node.name(), room(memory, policy));
       }
     }

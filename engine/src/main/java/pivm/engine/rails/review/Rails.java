@@ -26,6 +26,7 @@ import pivm.engine.rails.rule.HoldRail;
 import pivm.engine.rails.rule.LockRail;
 import pivm.engine.rails.rule.MemoryLedger;
 import pivm.engine.rails.rule.NamingRail;
+import pivm.engine.rails.rule.OutOfServiceRail;
 import pivm.engine.rails.rule.QuorumRail;
 import pivm.engine.rails.rule.RightsRail;
 import pivm.engine.rails.rule.SelfProtectionRail;
@@ -135,6 +136,7 @@ public final class Rails {
     rules.add(new NamingRail());
     rules.add(new LockRail(atOnce));
     rules.add(new HoldRail());
+    rules.add(new OutOfServiceRail());
     if (!atOnce) {
       rules.add(new DiskKeeperRail());
       rules.add(new GoneRail());

@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -31,6 +32,7 @@ import pivm.engine.model.settings.RailPolicy;
 import pivm.engine.observe.Observer;
 import pivm.engine.rails.Actor;
 import pivm.engine.rails.WindowState;
+import pivm.engine.rails.move.StayingGuests;
 import pivm.engine.report.DateText;
 import pivm.engine.report.OutputMedium;
 import pivm.engine.report.PlanReport;
@@ -66,6 +68,7 @@ class HostUpdateTest {
   private SimulatedNodes nodes = new SimulatedNodes(cluster);
   private SimulatedProxmox proxmox = new SimulatedProxmox(cluster, null);
   private WindowState window = WindowState.NONE;
+  private StayingGuests chosen = StayingGuests.NONE;
 
   private static SimulatedCluster cluster(String... names) {
     var builder =
@@ -109,7 +112,8 @@ class HostUpdateTest {
   }
 
   private HostUpdate update(@Nullable String local) {
-    return new HostUpdate(nodes, new FileStore(folder.resolve("state")), local);
+    return new HostUpdate(nodes, new FileStore(folder.resolve("state")), local)
+        .with(new DesiredState(List.of()), chosen);
   }
 
   private PipelineContext around(HostUpdate update) {
@@ -301,7 +305,7 @@ class HostUpdateTest {
   void aNodeWaitsUntilCephHasRecoveredFromTheOneBefore() throws InterruptedException {
     cluster.change(state -> {
       state.ceph().install(Duration.ofMinutes(20));
-      state.ceph().flag("noout");
+      state.ceph().flag("noout", true);
     });
     RunResult result = run(AGREED, null);
     assertThat(result.succeeded()).as(result.toString()).isTrue();
@@ -315,8 +319,56 @@ class HostUpdateTest {
   }
 
   @Test
+  void nooutIsSetForEachRestartAndALongRecoveryIsWaitedForWhileItProgresses()
+      throws InterruptedException {
+    cluster.change(state -> state.ceph().install(Duration.ofMinutes(5)));
+    List<Boolean> noout = new ArrayList<>();
+    cluster.intercept((request, answer) -> {
+      if (request.method().equals("POST") && request.path().matches(".*/nodes/[^/]+/status")) {
+        noout.add(cluster.with(state -> state.ceph().has("noout")));
+      }
+      return answer.apply(request);
+    });
+
+    RunResult result = run("{\"reboot\": \"always\", \"drain\": \"none\", \"timeout\": 2}", null);
+
+    assertThat(result.succeeded()).as(result.toString()).isTrue();
+    noout.add(cluster.with(state -> state.ceph().has("noout")));
+    assertThat(noout).containsExactly(true, true, true, false);
+  }
+
+  @Test
+  void aNodeIsNotRestartedIfCephCannotDoWithoutItsOsd() throws InterruptedException {
+    cluster.change(state -> {
+      state.ceph().install(Duration.ZERO);
+      state.ceph().minSize(3);
+    });
+
+    RunResult result = run("{\"reboot\": \"always\", \"timeout\": 2}", null, "pve-01");
+
+    assertThat(step(result, "node/pve-01/drain").message()).contains("Ceph can't do without osd.0");
+    node("pve-01", node -> assertThat(node.boots()).isEqualTo(1));
+  }
+
+  @Test
+  void aGuestThatCannotMoveIsShutDownOrKeepsItsNodeFromRestarting() throws InterruptedException {
+    config(201, "hostpci0", "0000:01:00.0");
+    config(202, "hostpci0", "0000:01:00.0");
+    chosen = StayingGuests.NONE.and(201, true).and(202, false);
+
+    RunResult result = run(AGREED, null);
+
+    assertThat(result.succeeded()).as(result.toString()).isTrue();
+    node("pve-01", node -> assertThat(node.boots()).isEqualTo(2));
+    node("pve-02", node -> assertThat(node.boots()).isEqualTo(2));
+    node("pve-03", node -> assertThat(node.boots()).isEqualTo(1));
+    assertThat(step(result, "node/pve-03/upgrade").message()).contains("a restart is needed");
+    cluster.change(state -> assertThat(state.guests()).allMatch(guest -> guest.isRunning()));
+  }
+
+  @Test
   void theUpdateStopsWhereCephDoesNotRecover() throws InterruptedException {
-    cluster.change(state -> state.ceph().install(Duration.ofDays(2)));
+    cluster.change(state -> state.ceph().install(Duration.ofDays(200)));
     RunResult result = run(AGREED, null);
     assertThat(step(result, "node/pve-01/reboot").status()).isEqualTo(StepStatus.DONE);
     assertThat(step(result, "node/pve-02/drain").message())
@@ -383,8 +435,8 @@ class HostUpdateTest {
     // Each guest fits on pve-02 on its own, which can allocate 80 % of its 8 GiB, but not all
     // together.
     assertThat(blocks(plan(AGREED, null, "pve-01")))
-        .contains("there is no room for vm 204 vm204 elsewhere")
-        .doesNotContain("there is no room for vm 203");
+        .contains("vm 204 vm204 can't be moved: there is no room elsewhere")
+        .doesNotContain("vm 203 vm203 can't be moved");
   }
 
   @Test

@@ -93,6 +93,7 @@ class KilledHostUpdateTest {
         resource.options().put("state", "started");
         resource.crmState("started");
         all.haResources().put("vm:201", resource);
+        all.ceph().install(Duration.ZERO);
       });
       cluster.advance(Duration.ofSeconds(15));
       proxmox = new SimulatedProxmox(cluster, null);
@@ -325,6 +326,7 @@ class KilledHostUpdateTest {
     world.cluster.advance(LONG);
     assertThat(world.guests()).as(name).isEqualTo(before);
     assertThat(world.inMaintenance()).as(name).isFalse();
+    world.cluster.change(all -> assertThat(all.ceph().has("noout")).as(name).isFalse());
     assertThat(next.update.unfinished()).as(name).isEmpty();
     if (ended || !open.isEmpty()) {
       assertThat(world.boots()).as(name).isEqualTo(2);

@@ -74,6 +74,7 @@ public final class RandomEntry {
         pool,
         ha,
         restart,
+        DesiredGuest.Immovable.ASK,
         DesiredGuest.Others.IGNORE,
         new TreeSet<>(),
         false,

@@ -7,6 +7,7 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
@@ -23,6 +24,7 @@ import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.plan.HealthOperation;
 import pivm.engine.model.plan.HostOperation;
 import pivm.engine.model.plan.ImageOperation;
+import pivm.engine.model.plan.MaintenanceOperation;
 import pivm.engine.model.plan.NetworkOperation;
 import pivm.engine.model.plan.Operation;
 import pivm.engine.model.plan.PatchOperation;
@@ -102,6 +104,26 @@ class OperationFormTest {
         new HostOperation.Drain("pve-1", "migrate", false, "it says so", 30, true),
         new HostOperation.Reboot("pve-1", true, null, List.of("true"), 20, false),
         new HostOperation.Undrain("pve-1", "migrate", List.of(), 20),
+        new MaintenanceOperation.Empty(
+            "pve-1",
+            "new memory",
+            new TreeMap<>(Map.of("201", "pve-2")),
+            List.of(201),
+            List.of(202),
+            List.of(203),
+            true,
+            false,
+            4,
+            true),
+        new MaintenanceOperation.BringBack(
+            "pve-1",
+            new TreeMap<>(Map.of("201", "pve-2")),
+            List.of(201),
+            List.of(202),
+            true,
+            false,
+            4,
+            false),
         new PatchOperation.Upgrade(
             1, "apt", true, new PatchOperation.Terms("curl -f localhost", true, false, 60, 30)),
         new PatchOperation.RebootIfRequired(1, new PatchOperation.Terms(null, false, true, 60, 30)),

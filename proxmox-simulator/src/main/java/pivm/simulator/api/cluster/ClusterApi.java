@@ -46,8 +46,7 @@ public final class ClusterApi {
     router.delete("/cluster/config/nodes/{node}", ClusterApi::refuse);
     router.get("/cluster/config/join", ClusterApi::join);
     router.get("/cluster/config/totem", ClusterApi::totem);
-    router.get("/cluster/ceph/status", call -> call.cluster().ceph().status(call.cluster()));
-    router.get("/nodes/{node}/ceph/status", call -> call.cluster().ceph().status(call.cluster()));
+    CephApi.register(router);
     AcmeApi.register(router);
     HaApi.register(router);
     BackupApi.register(router);

@@ -2,6 +2,8 @@ package pivm.simulator.api.guest;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -238,16 +240,18 @@ public final class HaApi {
             ROUND,
             () -> {
               node.maintenance(on);
+              List<String> placed = new ArrayList<>();
               for (var resource : cluster.haResources().values()) {
                 var guest = guestOf(cluster, resource.sid());
                 if (guest == null) {
                   continue;
                 }
-                if (on && guest.node().equals(name)) {
+                if (on && guest.node().equals(name) && guest.isRunning()) {
                   cluster.nodes().stream()
                       .filter(other -> other.isOnline() && !other.inMaintenance())
-                      .findFirst()
+                      .min(Comparator.comparingLong(other -> load(cluster, other.name(), placed)))
                       .ifPresent(other -> {
+                        placed.add(other.name());
                         resource.options().put("comment", "from " + name);
                         later(cluster, resource, guest, other.name());
                       });
@@ -256,6 +260,15 @@ public final class HaApi {
                 }
               }
             });
+  }
+
+  /** The number of services on a node, by which the default scheduler chooses. */
+  private static long load(Cluster cluster, String node, List<String> placed) {
+    return Collections.frequency(placed, node)
+        + cluster.haResources().keySet().stream()
+            .map(sid -> guestOf(cluster, sid))
+            .filter(guest -> guest != null && guest.node().equals(node))
+            .count();
   }
 
   private static List<Doc> status(Call call) {

@@ -35,7 +35,16 @@ public final class EntryUnderDefaults {
    * Fields that aren't properties of the guest itself. Their defaults also apply to adopted guests.
    */
   private static final Set<String> NO_PROPERTIES =
-      Set.of("template", "clone", "node_policy", "restart", "setup", "health", "needs", "snapshot");
+      Set.of(
+          "template",
+          "clone",
+          "node_policy",
+          "restart",
+          "immovable",
+          "setup",
+          "health",
+          "needs",
+          "snapshot");
 
   /** Logins of containers are only set on creation and never compared. */
   private static final String MADE_ONLY = "login";

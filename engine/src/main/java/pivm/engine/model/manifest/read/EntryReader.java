@@ -87,6 +87,7 @@ final class EntryReader {
     String pool = isNull("pool") ? "" : reader.text(fields.get("pool"));
     DesiredGuest.NodePolicy nodePolicy = nodePolicy();
     DesiredGuest.Restart restart = restart();
+    DesiredGuest.Immovable immovable = immovable();
     DesiredGuest.Others others = others();
     String snapshot = reader.choice(fields.get("snapshot"));
     if (vmid == null) {
@@ -110,6 +111,7 @@ final class EntryReader {
         pool,
         ha,
         restart,
+        immovable,
         others,
         new IgnoredFields(type, keys, findings, reader).of(fields.get("ignore")),
         "unavailable-accepted".equals(snapshot),
@@ -316,6 +318,13 @@ final class EntryReader {
     return restart == null
         ? DesiredGuest.Restart.NEVER
         : DesiredGuest.Restart.valueOf(restart.toUpperCase(Locale.ROOT));
+  }
+
+  private DesiredGuest.Immovable immovable() {
+    String word = reader.choice(fields.get("immovable"));
+    return word == null
+        ? DesiredGuest.Immovable.ASK
+        : DesiredGuest.Immovable.valueOf(word.toUpperCase(Locale.ROOT));
   }
 
   private DesiredGuest.Others others() {

@@ -218,6 +218,11 @@ public final class SchemaFields {
             BOTH,
             "When the guest may be restarted to apply changes; window: in the maintenance window")
         .add(
+            "immovable",
+            new FieldShape.Choice(List.of("ask", "shutdown", "stay", "refuse")),
+            BOTH,
+            "What happens if the guest can't move when its node is emptied: shutdown until the node is back, stay and keep running, or refuse to empty the node")
+        .add(
             "others",
             new FieldShape.Choice(List.of("ignore", "report", "remove")),
             BOTH,

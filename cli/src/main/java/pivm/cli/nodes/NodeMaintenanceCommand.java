@@ -1,0 +1,141 @@
+package pivm.cli.nodes;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import pivm.cli.gitops.FollowedRepository;
+import pivm.cli.plan.ApplyFlow;
+import pivm.cli.terminal.Command;
+import pivm.cli.terminal.CommandCall;
+import pivm.cli.terminal.CommandOptions;
+import pivm.cli.terminal.ParsedArguments;
+import pivm.cli.terminal.Prompt;
+import pivm.engine.ExitCode;
+import pivm.engine.kinds.nodeupdate.MaintenanceForecast;
+import pivm.engine.manager.ClusterManager;
+import pivm.engine.manager.Proposal;
+import pivm.engine.manager.Request;
+import pivm.engine.rails.Actor;
+import pivm.engine.rails.Answer;
+import pivm.engine.rails.move.Evacuation;
+import pivm.engine.rails.move.StayingGuests;
+import pivm.engine.report.PrintableText;
+import pivm.proxmox.TimeSource;
+import pivm.proxmox.json.Json;
+
+/** {@code pivm node maintenance}: takes a node out of service, or brings it back. */
+public final class NodeMaintenanceCommand implements Command {
+  @Override
+  public void declare(CommandOptions options) {
+    options
+        .parameters("NODE", 1, 1, "the node")
+        .flag("--end", "bring the node back, with its guests")
+        .value("--reason", "TEXT", "why it is out of service, for pivm status and the page")
+        .flag("--window", "ask now, then wait for the maintenance window")
+        .flag("--dry-run", "only show who goes where, and how long it takes");
+    ApplyFlow.declare(StayingOptions.declare(options)).manifest();
+  }
+
+  @Override
+  public ExitCode run(CommandCall call) throws InterruptedException {
+    try (ClusterManager manager = new FollowedRepository().acting(call)) {
+      Request.Maintenance request = request(call, manager);
+      if (!request.end() && StayingOptions.asks(call)) {
+        List<Evacuation.Fate> undecided =
+            manager.maintenance().forecast(request).guests().of(Evacuation.Way.UNDECIDED);
+        request = request.with(StayingOptions.ask(call, request.staying(), undecided));
+      }
+      var flow = new ApplyFlow(call, manager, request);
+      if (call.parsed().has("--dry-run")) {
+        flow.show();
+        return flow.shown();
+      }
+      if (request.window() && !manager.around().window().open()) {
+        ExitCode refused = awaitWindow(call, manager, flow);
+        if (refused != null) {
+          return refused;
+        }
+      }
+      ExitCode exit = flow.apply();
+      if (exit == ExitCode.DONE && !request.end()) {
+        conclude(
+            call,
+            manager.maintenance().forecast(request.with(StayingGuests.NONE)),
+            flow.outcome().run() != null);
+      }
+      return exit;
+    }
+  }
+
+  /** Says if the node can be switched off, by a new look at the cluster. */
+  private static void conclude(CommandCall call, MaintenanceForecast now, boolean ran) {
+    String node = now.guests().node();
+    if (call.output().json()) {
+      Json risks = Json.array(now.risks().stream().map(Json::of).toList());
+      call.output()
+          .json(
+              Json.object()
+                  .put("node", node)
+                  .put("safeToSwitchOff", now.isSafe())
+                  .put("risks", risks)
+                  .build());
+      return;
+    }
+    if (ran) {
+      now.sentences().forEach(line -> call.output().line(PrintableText.line(line) + "."));
+    }
+    call.say("Next: pivm node maintenance " + node + " --end     when it is ready again");
+  }
+
+  private static Request.Maintenance request(CommandCall call, ClusterManager manager) {
+    ParsedArguments parsed = call.parsed();
+    try {
+      return new Request.Maintenance(
+          parsed.parameters().getFirst(),
+          parsed.has("--end"),
+          parsed.text("--reason", ""),
+          StayingOptions.read(call, manager),
+          parsed.has("--window"));
+    } catch (IllegalArgumentException wrong) {
+      throw parsed.usage("This can't be done: " + wrong.getMessage() + ".");
+    }
+  }
+
+  /**
+   * Gets the approval, and sleeps until the window opens. The cluster isn't locked meanwhile.
+   *
+   * @return the exit code if there is nothing to wait for; else null
+   */
+  private static @Nullable ExitCode awaitWindow(
+      CommandCall call, ClusterManager manager, ApplyFlow flow) throws InterruptedException {
+    Proposal shown = flow.show();
+    Instant opens = manager.around().window().opens();
+    if (opens == null || shown.planned().reviewed().blocked() || shown.planned().plan().isEmpty()) {
+      return flow.shown();
+    }
+    var prompt = new Prompt(call);
+    Actor actor = manager.around().actor();
+    if (!shown.planned().reviewed().openConfirmations().isEmpty()) {
+      if (!prompt.present() || !(actor instanceof Actor.Human)) {
+        prompt.tell(shown.planned(), actor, false);
+        return ExitCode.UNCONFIRMED;
+      }
+      List<Answer> answers = prompt.approve(shown.planned(), false);
+      if (answers == null) {
+        call.sayWhyNot("Nothing was changed.");
+        return ExitCode.UNCONFIRMED;
+      }
+      manager.approvals().approve(shown, answers);
+    }
+    call.say(
+        "Waiting for the maintenance window, "
+            + call.output().dates().next(opens)
+            + ". Keep this running; Ctrl-C cancels.");
+    TimeSource time = manager.around().time();
+    while (!manager.around().window().open()) {
+      time.sleep(Duration.ofSeconds(5));
+    }
+    return null;
+  }
+}

@@ -1,0 +1,73 @@
+package pivm.cli.nodes;
+
+import java.util.List;
+import java.util.Locale;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import pivm.cli.terminal.CommandCall;
+import pivm.cli.terminal.CommandOptions;
+import pivm.cli.terminal.Prompt;
+import pivm.engine.manager.ClusterManager;
+import pivm.engine.rails.move.Evacuation;
+import pivm.engine.rails.move.StayingGuests;
+import pivm.engine.report.PrintableText;
+
+/** The options and questions about guests that don't move when their node is emptied. */
+final class StayingOptions {
+  private StayingOptions() {}
+
+  static CommandOptions declare(CommandOptions options) {
+    return options
+        .values(
+            "--shutdown",
+            "GUEST",
+            "shut this guest down until its node is back, instead of moving it")
+        .values("--stay", "GUEST", "leave this guest running where it is");
+  }
+
+  static StayingGuests read(CommandCall call, ClusterManager manager) {
+    try {
+      return new StayingGuests(
+          guests(call, manager, "--shutdown"), guests(call, manager, "--stay"));
+    } catch (IllegalArgumentException both) {
+      throw call.parsed()
+          .usage("--shutdown and --stay contradict each other: " + both.getMessage() + ".");
+    }
+  }
+
+  private static SortedSet<Integer> guests(
+      CommandCall call, ClusterManager manager, String option) {
+    List<String> words = call.parsed().texts(option);
+    return words.isEmpty() ? new TreeSet<>() : manager.guests(words);
+  }
+
+  /** True if there is a person to ask. */
+  static boolean asks(CommandCall call) {
+    return new Prompt(call).present()
+        && !call.parsed().has("--yes")
+        && !call.parsed().has("--dry-run");
+  }
+
+  /** Asks about each guest. After a refusal, the rest stays undecided, which blocks the plan. */
+  static StayingGuests ask(CommandCall call, StayingGuests given, List<Evacuation.Fate> undecided) {
+    var prompt = new Prompt(call);
+    StayingGuests all = given;
+    for (Evacuation.Fate fate : undecided) {
+      String node = fate.guest().node();
+      String typed =
+          prompt.answer(
+              PrintableText.line(fate.guest().subject() + " can't move: " + fate.reason())
+                  + ".\n  shutdown  until "
+                  + node
+                  + " is back\n  stay      it keeps running, so "
+                  + node
+                  + " must stay on\n  refuse    change nothing\nType one of them [refuse]: ");
+      String word = String.valueOf(typed).toLowerCase(Locale.ROOT).replaceAll("[ _-]", "");
+      if (!word.equals("shutdown") && !word.equals("stay")) {
+        break;
+      }
+      all = all.and(fate.guest().vmid(), word.equals("shutdown"));
+    }
+    return all;
+  }
+}

@@ -1,0 +1,85 @@
+package pivm.engine.kinds.nodeupdate;
+
+import java.util.ArrayList;
+import java.util.List;
+import pivm.proxmox.ApiCall;
+import pivm.proxmox.Proxmox;
+import pivm.proxmox.ProxmoxException;
+import pivm.proxmox.json.Json;
+
+/** Reads the Ceph daemons of a node, and asks Ceph if they may stop. */
+record CephDaemons(Proxmox proxmox, String node) {
+
+  /** The node's OSDs, each with {@code id} and {@code status}; empty without Ceph. */
+  List<Json.Obj> osds() {
+    return osds(node);
+  }
+
+  /** The OSDs of any node, as seen from this one. */
+  List<Json.Obj> osds(String host) {
+    List<Json.Obj> found = new ArrayList<>();
+    try {
+      collect(get("osd").asObject().get("root").asObject(), host, found);
+    } catch (ProxmoxException refused) {
+      if (!CephHealth.isAbsent(refused)) {
+        throw refused;
+      }
+    }
+    return found;
+  }
+
+  /** Goes through the CRUSH tree (pve-manager, PVE/API2/Ceph/OSD.pm {@code index}). */
+  private static void collect(Json.Obj bucket, String host, List<Json.Obj> found) {
+    if ("osd".equals(bucket.text("type")) && host.equals(bucket.text("host"))) {
+      found.add(bucket);
+    }
+    bucket.get("children").objects().forEach(child -> collect(child, host, found));
+  }
+
+  /**
+   * Asks Ceph's {@code ok-to-stop} about each daemon. Proxmox asks about one at a time
+   * (pve-manager, PVE/API2/Ceph.pm {@code cmd_safety}), which is enough as long as the copies of
+   * data are on different hosts, as they are by default.
+   *
+   * @param status Ceph's status
+   * @return Ceph's objections
+   */
+  List<String> objections(Json.Obj status) {
+    List<String> objections = new ArrayList<>();
+    for (Json.Obj osd : osds()) {
+      ask("osd", Long.toString(osd.integer("id", 0)), objections);
+    }
+    if (status.list("quorum_names").contains(Json.of(node))) {
+      ask("mon", node, objections);
+    }
+    for (Json.Obj mds : get("mds").objects()) {
+      if (node.equals(mds.text("host")) && mds.text("state", "").startsWith("up:")) {
+        ask("mds", mds.text("name", node), objections);
+      }
+    }
+    return objections;
+  }
+
+  private void ask(String service, String id, List<String> objections) {
+    Json.Obj answer =
+        proxmox
+            .call(
+                ApiCall.get(path("cmd-safety"))
+                    .with("service", service)
+                    .with("id", id)
+                    .with("action", "stop"))
+            .asObject();
+    if (!answer.flag("safe")) {
+      objections.add(
+          service + "." + id + " (" + answer.text("status", "no reason given").strip() + ")");
+    }
+  }
+
+  private Json get(String name) {
+    return proxmox.call(ApiCall.get(path(name)));
+  }
+
+  private String path(String name) {
+    return "/nodes/" + node + "/ceph/" + name;
+  }
+}

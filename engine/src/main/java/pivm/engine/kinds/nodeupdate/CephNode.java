@@ -1,0 +1,117 @@
+package pivm.engine.kinds.nodeupdate;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.run.work.WorkContext;
+import pivm.proxmox.ApiCall;
+import pivm.proxmox.Proxmox;
+import pivm.proxmox.json.Json;
+
+/** Prepares Ceph for the absence of a node, and reverts that. */
+record CephNode(NodeUpdate node) {
+  private static final String FLAG = "/cluster/ceph/flags/noout";
+  private static final Duration PAUSE = Duration.ofSeconds(5);
+
+  /** The time that OSDs get to come up after their node has. */
+  private static final Duration STARTING = Duration.ofMinutes(5);
+
+  /**
+   * Waits until Ceph can do without the node, for as long as its recovery makes progress.
+   *
+   * @param minutes time limit without progress
+   * @return why the node must stay up; null if it may stop
+   */
+  @Nullable String awaitRecovery(int minutes) {
+    WorkContext context = node.context();
+    Instant deadline = context.now().plus(Duration.ofMinutes(minutes));
+    CephHealth.Recovery best = null;
+    while (true) {
+      CephHealth.Recovery now = CephHealth.read(context.proxmox(), node.name());
+      if (now.problem() == null) {
+        return null;
+      }
+      if (best != null && now.isAhead(best)) {
+        deadline = context.now().plus(Duration.ofMinutes(minutes));
+      }
+      best = best == null ? now : best.best(now);
+      if (!context.now().isBefore(deadline) || context.stopping()) {
+        return now.problem();
+      }
+      context.waiting(node.name() + ": " + now.progress() + now.problem());
+      context.pause(PAUSE);
+    }
+  }
+
+  /**
+   * Sets {@code noout} if the node has OSDs, so that Ceph doesn't copy their data elsewhere while
+   * they are down. A flag that an administrator has set is left to them.
+   */
+  void preventRebalancing(DrainRecord record) {
+    Proxmox proxmox = node.context().proxmox();
+    if (!daemons().osds().isEmpty() && !isSet()) {
+      record.set(DrainRecord.NOOUT, true);
+      proxmox.call(ApiCall.put(FLAG).with("value", true));
+      node.context().log("Ceph's noout is set");
+    }
+  }
+
+  /**
+   * Unsets {@code noout} if PIVM has set it for this node. The flag is for the whole cluster, so
+   * another node that is out of service takes it over.
+   */
+  void allowRebalancing(DrainRecord record) {
+    if (!record.read().flag(DrainRecord.NOOUT)) {
+      return;
+    }
+    Proxmox proxmox = node.context().proxmox();
+    var pools = new MaintenancePools(proxmox);
+    String heir =
+        pools.all().entrySet().stream()
+            .filter(other -> other.getValue().flag(MaintenancePools.OSDS))
+            .map(Map.Entry::getKey)
+            .filter(other -> !other.equals(node.name()))
+            .findFirst()
+            .orElse(null);
+    if (heir == null) {
+      proxmox.call(ApiCall.put(FLAG).with("value", false));
+      node.context().log("Ceph's noout is unset");
+    } else {
+      pools.of(heir).set(DrainRecord.NOOUT, true);
+      node.context().log("Ceph's noout stays set for " + heir);
+    }
+    record.set(DrainRecord.NOOUT, false);
+  }
+
+  /** Waits for the node's OSDs. One that stays down is reported, and left to Ceph's recovery. */
+  void awaitOsds() {
+    Instant deadline = node.context().now().plus(STARTING);
+    while (true) {
+      List<String> down =
+          daemons().osds().stream()
+              .filter(osd -> !"up".equals(osd.text("status")) && osd.integer("in", 1) == 1)
+              .map(osd -> osd.text("name", "an OSD"))
+              .toList();
+      if (down.isEmpty()) {
+        return;
+      }
+      if (!node.context().now().isBefore(deadline)) {
+        node.context().remark(String.join(", ", down) + " of " + node.name() + " did not come up");
+        return;
+      }
+      node.context().waiting(String.join(", ", down) + " to come up");
+      node.context().pause(PAUSE);
+    }
+  }
+
+  private boolean isSet() {
+    Json set = node.context().proxmox().call(ApiCall.get(FLAG));
+    return Json.object().put("set", set).build().flag("set");
+  }
+
+  private CephDaemons daemons() {
+    return new CephDaemons(node.context().proxmox(), node.name());
+  }
+}

@@ -1,0 +1,119 @@
+package pivm.engine.kinds.nodeupdate;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.plan.CountedNouns;
+import pivm.engine.model.plan.Plan;
+import pivm.engine.rails.move.Evacuation;
+import pivm.engine.rails.move.Evacuation.Fate;
+import pivm.engine.rails.move.Evacuation.Way;
+
+/**
+ * The effects of emptying a node or of bringing it back, for users, with the plan for it.
+ *
+ * @param out null if the node is in service
+ * @param guests for a return: those that move back, those that were shut down and start, and those
+ *     that stay elsewhere
+ * @param risks the reasons not to switch the node off, once the plan has run
+ */
+public record MaintenanceForecast(
+    Inventory inventory,
+    @Nullable OutOfService out,
+    boolean returns,
+    Evacuation guests,
+    Duration takes,
+    List<String> risks,
+    Plan plan) {
+
+  public MaintenanceForecast {
+    risks = List.copyOf(risks);
+  }
+
+  /** True if the node is out of service and empty, and the cluster can do without it. */
+  public boolean isSafe() {
+    return !returns && out != null && plan.isEmpty() && risks.isEmpty();
+  }
+
+  /** The answer in a sentence or two: {@code pve-2 can be empty in about 9 minutes.} */
+  public String headline() {
+    String node = guests.node();
+    if (inventory.node(node) == null && out == null) {
+      return "There is no node " + node + ".";
+    }
+    if (inventory.node(node) != null && !inventory.online(node)) {
+      return node + (out == null ? " is offline." : " is out of service, and offline.");
+    }
+    if (plan.isEmpty()) {
+      if (returns) {
+        return node + " is in service.";
+      }
+      return node
+          + (guests.fates().isEmpty() ? " is empty. " : " is out of service. ")
+          + (isSafe() ? "You can switch it off." : "Don't switch it off yet.");
+    }
+    List<String> costs = new ArrayList<>();
+    count(costs, Fate::restarts, "container restarts", "containers restart");
+    if (returns) {
+      count(costs, fate -> fate.way() == Way.SHUT_DOWN, "guest starts", "guests start");
+    }
+    count(
+        costs,
+        fate -> !fate.moves() && !fate.reason().isEmpty(),
+        "guest can't move",
+        "guests can't move");
+    return node
+        + (returns
+            ? " can be back in "
+            : guests.of(Way.STAYS).isEmpty() ? " can be empty in " : " can be out of service in ")
+        + time()
+        + "."
+        + (costs.isEmpty() ? "" : " " + String.join(", ", costs) + ".");
+  }
+
+  /** The estimate in words: {@code about 9 minutes}. */
+  public String time() {
+    return "about " + CountedNouns.of(Math.max(1, Math.ceilDiv(takes.toSeconds(), 60)), "minute");
+  }
+
+  private void count(List<String> costs, Predicate<Fate> which, String one, String several) {
+    int count = guests.vmids(which).size();
+    if (count > 0) {
+      costs.add(CountedNouns.of(count, one, several));
+    }
+  }
+
+  /**
+   * The headline, who goes where, who can't move, and the risks, as sentences without a full stop.
+   * They follow the load of the cluster, so they are not part of the plan that a user approves.
+   */
+  public List<String> sentences() {
+    List<String> lines = new ArrayList<>();
+    lines.add(headline().replaceFirst("\\.$", ""));
+    var routes = new TreeMap<String, List<String>>();
+    for (Fate fate : guests.fates()) {
+      if (fate.moves()) {
+        routes.computeIfAbsent(route(fate), _ -> new ArrayList<>()).add(fate.guest().subject());
+      }
+    }
+    routes.forEach((route, names) -> lines.add(route + ": " + String.join(", ", names)));
+    guests.fates().stream()
+        .filter(fate ->
+            (fate.way() == Way.SHUT_DOWN || fate.way() == Way.STAYS) && !fate.reason().isEmpty())
+        .forEach(fate -> lines.add(fate.guest().subject() + " can't move: " + fate.reason()));
+    risks.forEach(risk -> lines.add("Not safe to switch off: " + risk));
+    return lines;
+  }
+
+  /** The heading of a guest's move: {@code To pve-1}. */
+  public String route(Fate fate) {
+    if (returns) {
+      return "From " + fate.guest().node();
+    }
+    return fate.way() == Way.BY_HA ? "To a node that HA chooses" : "To " + fate.target();
+  }
+}

@@ -1,0 +1,161 @@
+package pivm.engine.kinds.nodeupdate;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.plan.Change;
+import pivm.engine.model.plan.ChangeAction;
+import pivm.engine.model.plan.ChangeEffect;
+import pivm.engine.model.plan.FieldChange;
+import pivm.engine.model.plan.MaintenanceOperation;
+import pivm.engine.model.plan.Obstacle;
+import pivm.engine.model.plan.Plan;
+import pivm.engine.model.plan.Planner;
+import pivm.engine.model.plan.Step;
+import pivm.engine.rails.move.Evacuation;
+import pivm.engine.rails.move.Evacuation.Fate;
+import pivm.engine.rails.move.Evacuation.Way;
+
+/** Turns the fates of a node's guests into a plan with one step. Free of side effects. */
+final class MaintenancePlan {
+  private final Inventory inventory;
+  private final Evacuation guests;
+  private final String node;
+  private final List<String> notes = new ArrayList<>();
+  private final List<String> obstacles = new ArrayList<>();
+
+  MaintenancePlan(Inventory inventory, Evacuation guests) {
+    this.inventory = inventory;
+    this.guests = guests;
+    this.node = guests.node();
+  }
+
+  void note(String note) {
+    notes.add(note);
+  }
+
+  void obstacle(String reason) {
+    obstacles.add(reason);
+  }
+
+  /** The plan if there is nothing to do, or nothing can be done. */
+  Plan withoutStep() {
+    return assemble(List.of(), List.of());
+  }
+
+  Plan empty(String reason, boolean ha, boolean ceph, int parallel, boolean windowed) {
+    obstacles.addAll(guests.obstacles());
+    list("keep running while they move", fate -> fate.moves() && !fate.restarts());
+    interruptions(fate -> fate.restarts() || fate.way() == Way.SHUT_DOWN);
+    list("restart on another node", Fate::restarts);
+    list("shut down until it is back", fate -> fate.way() == Way.SHUT_DOWN);
+    list("keep running on it", fate -> fate.way() == Way.STAYS);
+    if (ceph) {
+      note("Ceph's noout is set until it is back");
+    }
+    var targets = new TreeMap<String, String>();
+    guests.fates().stream()
+        .filter(Fate::moves)
+        .forEach(fate -> targets.put(key(fate), fate.target()));
+    return with(
+        "empty",
+        new MaintenanceOperation.Empty(
+            node,
+            reason,
+            targets,
+            guests.vmids(Fate::restarts),
+            guests.vmids(fate -> fate.way() == Way.SHUT_DOWN),
+            guests.vmids(fate -> fate.way() == Way.STAYS),
+            ha,
+            ceph,
+            parallel,
+            windowed),
+        "in service",
+        "out of service");
+  }
+
+  Plan bringBack(boolean ha, boolean ceph, int parallel, boolean windowed) {
+    for (Fate fate : guests.of(Way.REFUSES)) {
+      obstacle(fate.guest().subject() + " can't return: " + fate.reason());
+    }
+    list("keep running while they return", fate -> fate.moves() && !fate.restarts());
+    interruptions(Fate::restarts);
+    list("restart when they return", Fate::restarts);
+    list("start again", fate -> fate.way() == Way.SHUT_DOWN);
+    list("stay where they are", fate -> fate.way() == Way.STAYS);
+    var sources = new TreeMap<String, String>();
+    guests.fates().stream()
+        .filter(Fate::moves)
+        .forEach(fate -> sources.put(key(fate), fate.guest().node()));
+    return with(
+        "bring-back",
+        new MaintenanceOperation.BringBack(
+            node,
+            sources,
+            guests.vmids(Fate::restarts),
+            guests.vmids(fate -> fate.way() == Way.SHUT_DOWN),
+            ha,
+            ceph,
+            parallel,
+            windowed),
+        "out of service",
+        "in service");
+  }
+
+  private static String key(Fate fate) {
+    return Integer.toString(fate.guest().vmid());
+  }
+
+  private void interruptions(Predicate<Fate> which) {
+    var stopped =
+        new StoppedGuests(guests.fates().stream().filter(which).map(Fate::guest).toList());
+    obstacles.addAll(stopped.losses());
+    notes.addAll(stopped.notes());
+  }
+
+  private void list(String heading, Predicate<Fate> which) {
+    List<String> names =
+        guests.fates().stream().filter(which).map(fate -> fate.guest().subject()).toList();
+    if (!names.isEmpty()) {
+      note(heading + ": " + String.join(", ", names));
+    }
+  }
+
+  private Plan with(String word, MaintenanceOperation operation, String from, String to) {
+    ChangeEffect effect = operation.restarts().isEmpty() ? ChangeEffect.LIVE : ChangeEffect.RESTART;
+    var change =
+        new Change(
+            MaintenanceOperation.KIND,
+            operation.subject(),
+            null,
+            node,
+            ChangeAction.CHANGE,
+            "asked",
+            List.of(new FieldChange("state", from, to, effect, "")),
+            notes);
+    var step =
+        new Step(
+            "node/" + node + "/" + word,
+            new TreeSet<>(),
+            operation,
+            node,
+            effect,
+            0,
+            new TreeSet<>());
+    // A guest that nobody has decided on must not be left out of a plan that could be approved.
+    return obstacles.isEmpty() ? assemble(List.of(change), List.of(step)) : withoutStep();
+  }
+
+  private Plan assemble(List<Change> changes, List<Step> steps) {
+    return Planner.assemble(
+        changes,
+        steps,
+        obstacles.stream().map(reason -> new Obstacle(null, "node " + node, reason)).toList(),
+        inventory.unknown(),
+        new TreeMap<>(),
+        List.of("maintenance " + node));
+  }
+}

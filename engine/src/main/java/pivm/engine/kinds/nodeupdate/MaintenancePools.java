@@ -1,0 +1,91 @@
+package pivm.engine.kinds.nodeupdate;
+
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import pivm.engine.ExitCode;
+import pivm.engine.PivmException;
+import pivm.engine.model.inventory.Cluster;
+import pivm.proxmox.ApiCall;
+import pivm.proxmox.Proxmox;
+import pivm.proxmox.json.Json;
+import pivm.proxmox.json.JsonText;
+
+/**
+ * Keeps the record of each node that is out of service in the comment of a resource pool. It is
+ * part of the cluster, so any manager can end the maintenance, also one that only has a token.
+ */
+record MaintenancePools(Proxmox proxmox) {
+  static final String SINCE = "since";
+  static final String BY = "by";
+  static final String REASON = "reason";
+
+  /** The user's choices, for a run that continues an interrupted one. */
+  static final String SHUT_DOWN = "shutDown";
+
+  static final String STAY = "stay";
+
+  /** Flag: the node holds data of Ceph. */
+  static final String OSDS = "osds";
+
+  /** Flag: the last run has emptied the node, and none has started to bring it back. */
+  static final String EMPTIED = "emptied";
+
+  private static final String HEAD = "PIVM: out of service. Don't edit: ";
+
+  /**
+   * Reads all records, by node.
+   *
+   * @throws PivmException if somebody has edited one so that it can't be read
+   */
+  SortedMap<String, Json.Obj> all() {
+    var all = new TreeMap<String, Json.Obj>();
+    for (Json.Obj pool : proxmox.call(ApiCall.get("/pools")).objects()) {
+      String name = pool.text("poolid", "");
+      if (name.startsWith(Cluster.MAINTENANCE_POOL) && !name.contains("/")) {
+        all.put(
+            name.substring(Cluster.MAINTENANCE_POOL.length()),
+            parse(name, pool.text("comment", "")));
+      }
+    }
+    return all;
+  }
+
+  private static Json.Obj parse(String pool, String comment) {
+    int start = comment.indexOf('{');
+    try {
+      return JsonText.read(start < 0 ? "{}" : comment.substring(start)).asObject();
+    } catch (JsonText.Malformed edited) {
+      throw new PivmException(
+          ExitCode.FAILED,
+          List.of(
+              "The comment of the pool " + pool + " was edited, and is no longer valid JSON.",
+              "Repair it, or delete the pool and move the node's guests back yourself."),
+          edited);
+    }
+  }
+
+  /** The record of a node. Its first change takes the node out of service. */
+  DrainRecord of(String node) {
+    return new DrainRecord(
+        () -> all().getOrDefault(node, Json.object().build()),
+        change -> {
+          Json.Obj before = all().get(node);
+          Json.Obj after =
+              change.apply(before == null ? Json.object() : before.toBuilder()).build();
+          if (!after.equals(before)) {
+            proxmox.call(
+                (before == null ? ApiCall.post("/pools") : ApiCall.put("/pools"))
+                    .with("poolid", Cluster.MAINTENANCE_POOL + node)
+                    .with("comment", HEAD + JsonText.write(after)));
+          }
+        });
+  }
+
+  /** Puts the node into service again. */
+  void remove(String node) {
+    if (all().containsKey(node)) {
+      proxmox.call(ApiCall.delete("/pools").with("poolid", Cluster.MAINTENANCE_POOL + node));
+    }
+  }
+}

@@ -1,0 +1,154 @@
+package pivm.engine.kinds.nodeupdate;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import pivm.engine.model.plan.MaintenanceOperation;
+import pivm.engine.model.plan.Step;
+import pivm.engine.model.settings.RailPolicy;
+import pivm.engine.run.progress.CallSettlement;
+import pivm.engine.run.work.CutOff;
+import pivm.engine.run.work.OperationWorker;
+import pivm.engine.run.work.WorkContext;
+import pivm.engine.run.work.WorkEnd;
+import pivm.proxmox.command.NodeShell;
+import pivm.proxmox.json.Json;
+
+/** Takes a node out of service, and brings it back. Both can be repeated after an interruption. */
+final class MaintenanceWorker implements OperationWorker {
+  /** Only migrations that are still copying can take this long; other waits end sooner. */
+  private static final Duration LIMIT = Duration.ofHours(24);
+
+  private final NodeShell shell;
+  private final FreeMemory room;
+  private final String actor;
+
+  MaintenanceWorker(NodeShell shell, RailPolicy policy, String actor) {
+    this.shell = shell;
+    this.room = new FreeMemory(policy);
+    this.actor = actor;
+  }
+
+  @Override
+  public WorkEnd work(Step step, WorkContext context) {
+    if (!(step.operation() instanceof MaintenanceOperation operation)) {
+      return WorkEnd.failed("not a maintenance");
+    }
+    var node = new NodeUpdate(new HostScript(shell), context, operation.node());
+    try {
+      return switch (operation) {
+        case MaintenanceOperation.Empty empty -> empty(node, empty);
+        case MaintenanceOperation.BringBack back -> bringBack(node, back);
+      };
+    } catch (IOException failed) {
+      return WorkEnd.failed(failed.getMessage() + ". " + again(operation));
+    } catch (InterruptedException interrupted) {
+      Thread.currentThread().interrupt();
+      return WorkEnd.unsettled("interrupted. " + again(operation));
+    }
+  }
+
+  private WorkEnd empty(NodeUpdate node, MaintenanceOperation.Empty empty)
+      throws InterruptedException {
+    WorkContext context = node.context();
+    DrainRecord record = new MaintenancePools(context.proxmox()).of(node.name());
+    Json.Obj known = record.read();
+    record.change(form ->
+        form.put(
+                MaintenancePools.SINCE,
+                known.text(
+                    MaintenancePools.SINCE,
+                    context.now().truncatedTo(ChronoUnit.SECONDS).toString()))
+            .put(MaintenancePools.BY, known.text(MaintenancePools.BY, actor))
+            .put(
+                MaintenancePools.REASON,
+                empty.reason().isEmpty() ? known.text(MaintenancePools.REASON, "") : empty.reason())
+            .put(MaintenancePools.SHUT_DOWN, DrainRecord.list(empty.shutDown()))
+            .put(MaintenancePools.STAY, DrainRecord.list(empty.stay()))
+            .put(MaintenancePools.OSDS, empty.ceph())
+            .put(MaintenancePools.EMPTIED, false));
+    if (empty.ceph()) {
+      new CephNode(node).preventRebalancing(record);
+    }
+    var drain = new NodeDrain(node, record, room, context.now().plus(LIMIT));
+    List<String> problems =
+        drain.drain(
+            new NodeDrain.Terms(
+                empty.shutDown()::contains,
+                // A guest that was started since the plan is not moved without an approval.
+                vmid -> empty.targets().containsKey(vmid.toString()),
+                empty.targets(),
+                empty.stay(),
+                empty.ha(),
+                empty.parallel(),
+                true));
+    drain.holdAutostart().forEach(context::remark);
+    if (!problems.isEmpty()) {
+      return WorkEnd.failed(
+          node.name()
+              + " is out of service, but not empty: "
+              + String.join("; ", problems)
+              + ". "
+              + again(empty));
+    }
+    record.set(MaintenancePools.EMPTIED, true);
+    return WorkEnd.done(node.name() + " is out of service");
+  }
+
+  private WorkEnd bringBack(NodeUpdate node, MaintenanceOperation.BringBack back)
+      throws IOException, InterruptedException {
+    var pools = new MaintenancePools(node.context().proxmox());
+    if (!pools.all().containsKey(node.name())) {
+      return WorkEnd.done(node.name() + " is in service already");
+    }
+    DrainRecord record = pools.of(node.name());
+    record.set(MaintenancePools.EMPTIED, false);
+    if (!node.exists()) {
+      new CephNode(node).allowRebalancing(record);
+      pools.remove(node.name());
+      return WorkEnd.done(node.name() + " has left the cluster; its guests stay where they are");
+    }
+    if (back.ceph()) {
+      new CephNode(node).awaitOsds();
+    }
+    List<String> problems =
+        new NodeReturn(node, record, room, node.context().now().plus(LIMIT))
+            .revert(vmid -> back.sources().containsKey(vmid.toString()), back.parallel());
+    if (!problems.isEmpty()) {
+      return WorkEnd.failed(
+          node.name()
+              + " is still out of service: "
+              + String.join("; ", problems)
+              + ". "
+              + again(back));
+    }
+    pools.remove(node.name());
+    return WorkEnd.done(node.name() + " is back in service");
+  }
+
+  private static String again(MaintenanceOperation operation) {
+    String command = "pivm node maintenance " + operation.node();
+    return switch (operation) {
+      case MaintenanceOperation.Empty _ ->
+          "To continue: " + command + "; to bring its guests back, add --end";
+      case MaintenanceOperation.BringBack _ ->
+          "To continue: " + command + " --end; --stay GUEST leaves a guest where it is";
+    };
+  }
+
+  @Override
+  public CallSettlement settle(CutOff cutOff, WorkContext context) {
+    if (!(cutOff.work() instanceof MaintenanceOperation operation)) {
+      return new CallSettlement.Unclear("not a maintenance");
+    }
+    Json.Obj known = new MaintenancePools(context.proxmox()).all().get(operation.node());
+    boolean done =
+        operation instanceof MaintenanceOperation.Empty
+            ? known != null && known.flag(MaintenancePools.EMPTIED)
+            : known == null;
+    return done
+        ? new CallSettlement.Done("it had finished", List.of())
+        : new CallSettlement.NotDone("what it has done is recorded. " + again(operation));
+  }
+}

@@ -1,0 +1,338 @@
+package pivm.engine.kinds.nodeupdate;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.PivmException;
+import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.inventory.PowerState;
+import pivm.engine.model.manifest.DesiredGuest;
+import pivm.engine.model.manifest.DesiredState;
+import pivm.engine.model.plan.Plan;
+import pivm.engine.model.plan.PlanningNeeds;
+import pivm.engine.model.settings.RailPolicy;
+import pivm.engine.observe.ObservationRequest;
+import pivm.engine.observe.Observer;
+import pivm.engine.rails.WindowState;
+import pivm.engine.rails.move.Evacuation;
+import pivm.engine.rails.move.Evacuation.Fate;
+import pivm.engine.rails.move.Evacuation.Way;
+import pivm.engine.rails.move.EvacuationPlanner;
+import pivm.engine.rails.move.MigrationObstacles;
+import pivm.engine.rails.move.StayingGuests;
+import pivm.engine.rails.review.HostPreflight;
+import pivm.engine.run.work.OperationWorker;
+import pivm.proxmox.GuestType;
+import pivm.proxmox.Proxmox;
+import pivm.proxmox.ProxmoxException;
+import pivm.proxmox.command.NodeShell;
+import pivm.proxmox.config.GuestConfig;
+import pivm.proxmox.json.Json;
+
+/**
+ * Reads the cluster to plan the maintenance of a node, or its end.
+ *
+ * @param own selects the guest that PIVM runs in
+ * @param parallel the number of guests that move at the same time
+ */
+public record NodeMaintenance(
+    Proxmox proxmox,
+    Observer observer,
+    NodeShell shell,
+    RailPolicy policy,
+    Predicate<ObservedGuest> own,
+    int parallel) {
+
+  /**
+   * The terms of a request.
+   *
+   * @param windowed true if the plan is for the maintenance window
+   */
+  public record Terms(
+      String node,
+      DesiredState declared,
+      StayingGuests chosen,
+      boolean windowed,
+      WindowState window,
+      Instant now) {}
+
+  /**
+   * @param actor the user's name, for the record
+   */
+  public OperationWorker worker(String actor) {
+    return new MaintenanceWorker(shell, policy, actor);
+  }
+
+  /** The nodes that are out of service. Calls the API only if there are any. */
+  public List<OutOfService> outOfService(Inventory inventory) {
+    List<String> nodes = inventory.cluster().outOfService();
+    Map<String, Json.Obj> records;
+    try {
+      records = nodes.isEmpty() ? Map.of() : new MaintenancePools(proxmox).all();
+    } catch (ProxmoxException | PivmException withoutDetails) {
+      records = Map.of();
+    }
+    List<OutOfService> all = new ArrayList<>();
+    for (String node : nodes) {
+      all.add(OutOfService.of(node, records.getOrDefault(node, Json.object().build())));
+    }
+    return all;
+  }
+
+  /** Plans to take a node out of service, or to continue with that. */
+  public MaintenanceForecast emptying(Terms terms, String reason) throws InterruptedException {
+    String node = terms.node();
+    Json.Obj known = new MaintenancePools(proxmox).all().get(node);
+    OutOfService out = known == null ? null : OutOfService.of(node, known);
+    Inventory inventory =
+        inventory(guest -> guest.node().equals(node) && guest.power() != PowerState.STOPPED);
+    if (!inventory.online(node)) {
+      var nobody = new Evacuation(node, List.of());
+      var plan = new MaintenancePlan(inventory, nobody);
+      if (out == null) {
+        plan.obstacle(absent(node, inventory));
+      }
+      return new MaintenanceForecast(
+          inventory, out, false, nobody, Duration.ZERO, List.of(), plan.withoutStep());
+    }
+    boolean usesHa = inventory.guests().values().stream().anyMatch(ObservedGuest::byHa);
+    boolean ha = usesHa && shell.reaches(node);
+    Evacuation guests =
+        new EvacuationPlanner(
+                inventory,
+                policy,
+                terms.declared(),
+                choices(terms.chosen(), known),
+                ha,
+                bound(terms, inventory))
+            .plan(node);
+    var plan = new MaintenancePlan(inventory, guests);
+    checkNamed(terms, plan, inventory, out);
+    boolean done =
+        out != null
+            && out.emptied()
+            && guests.fates().stream().allMatch(fate -> fate.way() == Way.STAYS);
+    if (usesHa && !ha) {
+      plan.note(
+          "warning: HA can still place guests on it, since HA's maintenance mode takes root on a node");
+    }
+    checkWindow(terms, plan);
+    boolean ceph = !done && hasOsds(node, inventory, plan);
+    return new MaintenanceForecast(
+        inventory,
+        out,
+        false,
+        guests,
+        Evacuation.takes(guests.fates(), parallel),
+        risks(guests, inventory, terms.now()),
+        done ? plan.withoutStep() : plan.empty(reason, ha, ceph, parallel, terms.windowed()));
+  }
+
+  private static String absent(String node, Inventory inventory) {
+    return inventory.node(node) == null
+        ? "there is no node with that name; the cluster has "
+            + String.join(", ", inventory.nodes().keySet())
+        : "it is offline; start it first";
+  }
+
+  /** Adds the choices of an interrupted run. */
+  private static StayingGuests choices(StayingGuests chosen, Json.@Nullable Obj known) {
+    StayingGuests all = chosen;
+    for (String list :
+        known == null
+            ? List.<String>of()
+            : List.of(MaintenancePools.SHUT_DOWN, MaintenancePools.STAY)) {
+      for (int vmid : DrainRecord.vmids(Objects.requireNonNull(known), list)) {
+        all = all.has(vmid) ? all : all.and(vmid, list.equals(MaintenancePools.SHUT_DOWN));
+      }
+    }
+    return all;
+  }
+
+  /** The guests that must not be interrupted now, with the reason. */
+  private Map<Integer, String> bound(Terms terms, Inventory inventory) {
+    var bound = new TreeMap<Integer, String>();
+    for (ObservedGuest guest : inventory.guests().values()) {
+      DesiredGuest entry = terms.declared().guest(guest.vmid());
+      if (guest.config() != null && own.test(guest)) {
+        bound.put(guest.vmid(), "PIVM runs in it; do this from another machine");
+      } else if (entry != null
+          && entry.restart() == DesiredGuest.Restart.WINDOW
+          && !terms.windowed()
+          && !terms.window().open()) {
+        bound.put(
+            guest.vmid(), "its entry says restart: window; wait for the window with --window");
+      }
+    }
+    return bound;
+  }
+
+  /** A choice for a guest of another node is a mistake. */
+  private static void checkNamed(
+      Terms terms, MaintenancePlan plan, Inventory inventory, @Nullable OutOfService out) {
+    var named = new TreeSet<>(terms.chosen().shutDown());
+    named.addAll(terms.chosen().running());
+    for (int vmid : named) {
+      ObservedGuest guest = inventory.guest(vmid);
+      boolean here = guest != null && guest.node().equals(terms.node());
+      if (!here && (out == null || !out.away().contains(vmid))) {
+        plan.obstacle("guest " + vmid + " is not one of its guests");
+      }
+    }
+  }
+
+  private static void checkWindow(Terms terms, MaintenancePlan plan) {
+    if (terms.windowed() && !terms.window().open() && terms.window().opens() == null) {
+      plan.obstacle("there is no maintenance window to wait for; set rails.maintenanceWindow");
+    }
+  }
+
+  /** Ceph judges the nodes that are up, so it can't know that another one is about to stop. */
+  private boolean hasOsds(String node, Inventory inventory, MaintenancePlan plan) {
+    var daemons = new CephDaemons(proxmox, node);
+    try {
+      if (daemons.osds().isEmpty()) {
+        return false;
+      }
+      for (String other : inventory.cluster().outOfService()) {
+        if (!other.equals(node) && !daemons.osds(other).isEmpty()) {
+          plan.obstacle(
+              other + " is out of service too, and both hold data of Ceph; bring it back first");
+        }
+      }
+      return true;
+    } catch (ProxmoxException unreadable) {
+      plan.obstacle("its Ceph daemons can't be read: " + unreadable.getMessage());
+      return false;
+    }
+  }
+
+  /** The reasons not to switch the node off. Other nodes that are out of service count as off. */
+  private List<String> risks(Evacuation guests, Inventory inventory, Instant now)
+      throws InterruptedException {
+    String node = guests.node();
+    List<String> risks = new ArrayList<>();
+    for (Fate fate : guests.of(Way.STAYS)) {
+      risks.add(fate.guest().subject() + " keeps running on it");
+    }
+    if (!inventory.rights().has("/vms", "VM.Audit")) {
+      risks.add("guests that PIVM may not see can run on it");
+    }
+    var others = new TreeMap<>(inventory.nodes());
+    others
+        .keySet()
+        .removeIf(name -> !name.equals(node) && inventory.cluster().isOutOfService(name));
+    HostPreflight votes =
+        new HostReader(proxmox, shell).read(node, inventory.withNodes(others), now);
+    if (!votes.keepsQuorum()) {
+      risks.add("the cluster would lose its quorum: " + votes.quorum());
+    }
+    String ceph = CephHealth.read(proxmox, node).problem();
+    if (ceph != null) {
+      risks.add(ceph);
+    }
+    return risks;
+  }
+
+  /**
+   * Plans to bring a node back.
+   *
+   * @param terms its choices name the guests that stay where they are
+   */
+  public MaintenanceForecast returning(Terms terms) {
+    String node = terms.node();
+    Json.Obj known = new MaintenancePools(proxmox).all().get(node);
+    OutOfService out = known == null ? null : OutOfService.of(node, known);
+    Inventory inventory =
+        inventory(guest ->
+            out != null && (out.away().contains(guest.vmid()) || out.off().contains(guest.vmid())));
+    boolean exists = inventory.node(node) != null;
+    var guests =
+        new Evacuation(node, known != null && exists ? fates(terms, known, inventory) : List.of());
+    var plan = new MaintenancePlan(inventory, guests);
+    if (out == null ? !exists : exists && !inventory.online(node)) {
+      plan.obstacle(absent(node, inventory));
+    }
+    Plan made = plan.withoutStep();
+    if (known != null && out != null && made.isEmpty()) {
+      checkNamed(terms, plan, inventory, out);
+      checkWindow(terms, plan);
+      made =
+          plan.bringBack(
+              exists && known.flag(DrainRecord.MAINTENANCE),
+              known.flag(DrainRecord.NOOUT),
+              parallel,
+              terms.windowed());
+    }
+    return new MaintenanceForecast(
+        inventory, out, true, guests, Evacuation.takes(guests.fates(), parallel), List.of(), made);
+  }
+
+  private List<Fate> fates(Terms terms, Json.Obj known, Inventory inventory) {
+    List<Fate> fates = new ArrayList<>();
+    Map<Integer, String> bound = bound(terms, inventory);
+    SortedSet<Integer> away = DrainRecord.away(known);
+    SortedSet<Integer> off = DrainRecord.vmids(known, DrainRecord.STOPPED);
+    SortedSet<Integer> byHa = DrainRecord.vmids(known, DrainRecord.BY_HA);
+    for (ObservedGuest guest : inventory.guests().values()) {
+      int vmid = guest.vmid();
+      if (away.contains(vmid)
+          && (!guest.node().equals(terms.node()) || "migrate".equals(guest.lock()))) {
+        fates.add(
+            back(guest, terms, byHa.contains(vmid) && guest.byHa(), bound.get(vmid), inventory));
+      } else if (off.contains(vmid) && !guest.running()) {
+        fates.add(new Fate(guest, Way.SHUT_DOWN, "", "", 0));
+      }
+    }
+    return fates;
+  }
+
+  private static Fate back(
+      ObservedGuest guest, Terms terms, boolean byHa, @Nullable String bound, Inventory inventory) {
+    if (terms.chosen().has(guest.vmid())) {
+      return byHa
+          ? new Fate(
+              guest,
+              Way.REFUSES,
+              "",
+              "HA moves it back by itself, so it can't be left where it is",
+              0)
+          : new Fate(guest, Way.STAYS, "", "", 0);
+    }
+    List<String> found = new ArrayList<>();
+    GuestConfig config = guest.config();
+    if (!inventory.online(guest.node())) {
+      found.add("its node " + guest.node() + " is offline");
+    } else if (config != null) {
+      MigrationObstacles.hindrances(guest, config, guest.running(), terms.node(), inventory)
+          .forEach(one -> found.add(one.sentence()));
+    }
+    if (bound != null && guest.type() == GuestType.LXC && guest.running()) {
+      found.add("moving restarts it, and " + bound);
+    }
+    if (found.isEmpty()) {
+      return Evacuation.move(guest, byHa ? Way.BY_HA : Way.MOVES, terms.node(), inventory);
+    }
+    String remedy = byHa ? "" : ". To leave it where it is: --stay " + guest.vmid();
+    return new Fate(guest, Way.REFUSES, "", String.join(". Also, ", found) + remedy, 0);
+  }
+
+  /** Reads the cluster, with the configuration and the snapshots of some guests. */
+  private Inventory inventory(Predicate<ObservedGuest> which) {
+    var vmids = new TreeSet<Integer>();
+    observer.listed().stream().filter(which).forEach(guest -> vmids.add(guest.vmid()));
+    Inventory seen = observer.observe(ObservationRequest.of(vmids));
+    return observer.details(
+        seen,
+        new PlanningNeeds(vmids, vmids, new TreeMap<>(), new TreeSet<>(seen.nodes().keySet())));
+  }
+}

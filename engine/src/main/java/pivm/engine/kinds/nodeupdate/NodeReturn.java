@@ -1,0 +1,130 @@
+package pivm.engine.kinds.nodeupdate;
+
+import java.io.IOException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedSet;
+import java.util.function.Predicate;
+import pivm.engine.kinds.nodeupdate.NodeUpdate.Guest;
+import pivm.engine.run.follow.TaskEnd;
+import pivm.proxmox.ApiCall;
+import pivm.proxmox.json.Json;
+
+/** Reverts what {@link NodeDrain} has recorded. A guest leaves the record when it is back. */
+final class NodeReturn {
+  private final NodeUpdate node;
+  private final DrainRecord record;
+  private final FreeMemory room;
+  private final Instant deadline;
+  private final GuestMoves moves;
+  private final List<String> problems = new ArrayList<>();
+
+  NodeReturn(NodeUpdate node, DrainRecord record, FreeMemory room, Instant deadline) {
+    this.node = node;
+    this.record = record;
+    this.room = room;
+    this.deadline = deadline;
+    this.moves = new GuestMoves(node, deadline);
+  }
+
+  /**
+   * Brings the guests back.
+   *
+   * @param returns selects the guests that return; the others are left where they are
+   * @return the changes that could not be reverted
+   */
+  List<String> revert(Predicate<Integer> returns, int parallel)
+      throws IOException, InterruptedException {
+    new CephNode(node).allowRebalancing(record);
+    Json.Obj known = record.read();
+    DrainRecord.vmids(known, DrainRecord.AUTOSTART).forEach(this::autostart);
+    var ha = new HaMaintenance(node, record);
+    String stuck = ha.disable();
+    if (stuck != null) {
+      problems.add(stuck);
+    }
+    SortedSet<Integer> stopped = DrainRecord.vmids(known, DrainRecord.STOPPED);
+    SortedSet<Integer> away = DrainRecord.away(known);
+    boolean checked = !room.fitsAsBefore(node.name(), known, node.context());
+    stopped.forEach(vmid -> start(vmid, checked));
+    boolean barred = !DrainRecord.vmids(known, DrainRecord.BY_HA).isEmpty() && ha.isOn();
+    if (!barred) {
+      ha.awaitReturn(deadline);
+    }
+    List<Guest> guests =
+        node.find(away).stream()
+            .filter(guest -> returns.test(guest.vmid()) && !(barred && guest.ha()))
+            .toList();
+    GuestMoves.Route home =
+        guest ->
+            guest.node().equals(node.name())
+                ? null
+                : room.home(guest.vmid(), node.name(), checked, node.context());
+    problems.addAll(moves.migrate(guests, home, room, parallel, true));
+    forget(away);
+    return problems;
+  }
+
+  /** Keeps only the guests in the record that another attempt has to bring back. */
+  private void forget(SortedSet<Integer> away) {
+    if (problems.isEmpty()) {
+      record.change(form ->
+          form.put(DrainRecord.MOVED, DrainRecord.list(List.of()))
+              .put(DrainRecord.BY_HA, DrainRecord.list(List.of()))
+              .put(DrainRecord.MEMORY, 0));
+      return;
+    }
+    List<Integer> home =
+        node.find(away).stream()
+            .filter(guest -> guest.node().equals(node.name()) && !guest.migrates())
+            .map(Guest::vmid)
+            .toList();
+    record.remove(DrainRecord.MOVED, home);
+    record.remove(DrainRecord.BY_HA, home);
+  }
+
+  private void autostart(int vmid) {
+    Guest guest = node.find(vmid);
+    if (guest != null) {
+      String path = guest.path() + "/config";
+      if (!node.context().proxmox().call(ApiCall.get(path)).asObject().flag("onboot")) {
+        TaskEnd end = moves.tried(ApiCall.put(path).with("onboot", true));
+        if (!end.ok()) {
+          problems.add(
+              "the start at boot of " + guest.subject() + " is still off: " + end.exitStatus());
+          return;
+        }
+      }
+    }
+    record.remove(DrainRecord.AUTOSTART, List.of(vmid));
+  }
+
+  private void start(int vmid, boolean checked) {
+    Guest guest = node.find(vmid);
+    String problem = null;
+    if (guest != null) {
+      moves.awaitShutdown(guest);
+    }
+    // HA may not have carried out the request to shut it down yet.
+    if (guest != null && (guest.ha() || !node.runs(guest))) {
+      FreeMemory.Found found =
+          room.home(
+              vmid, guest.node(), checked || !guest.node().equals(node.name()), node.context());
+      problem =
+          found.node() == null
+              ? guest.subject() + " is not started again: " + found.reason()
+              : moves.start(guest);
+      if (problem == null) {
+        room.done(vmid, node.context().now());
+      } else {
+        room.release(vmid);
+      }
+    }
+    if (problem == null) {
+      record.remove(DrainRecord.STOPPED, List.of(vmid));
+    } else {
+      problems.add(problem);
+    }
+  }
+}

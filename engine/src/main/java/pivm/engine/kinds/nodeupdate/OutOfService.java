@@ -1,0 +1,61 @@
+package pivm.engine.kinds.nodeupdate;
+
+import java.time.Instant;
+import java.time.format.DateTimeParseException;
+import java.util.SortedSet;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.report.DateText;
+import pivm.engine.report.PrintableText;
+import pivm.engine.store.RecordCodec;
+import pivm.proxmox.json.Json;
+
+/**
+ * A node that is out of service.
+ *
+ * @param since null if unknown
+ * @param by empty if unknown
+ * @param reason as a user gave it; may be empty
+ * @param emptied false while it is emptied or brought back, or if that was interrupted
+ * @param away guests that have left it
+ * @param off guests that were shut down
+ */
+public record OutOfService(
+    String node,
+    @Nullable Instant since,
+    String by,
+    String reason,
+    boolean emptied,
+    SortedSet<Integer> away,
+    SortedSet<Integer> off) {
+
+  static OutOfService of(String node, Json.Obj form) {
+    return new OutOfService(
+        node,
+        instant(form.text(MaintenancePools.SINCE, "")),
+        form.text(MaintenancePools.BY, ""),
+        form.text(MaintenancePools.REASON, ""),
+        form.flag(MaintenancePools.EMPTIED),
+        DrainRecord.away(form),
+        DrainRecord.vmids(form, DrainRecord.STOPPED));
+  }
+
+  private static @Nullable Instant instant(String text) {
+    try {
+      return Instant.parse(text);
+    } catch (DateTimeParseException unknown) {
+      return null;
+    }
+  }
+
+  /** Describes it, for the end of a sentence: {@code out of service since 09:41, by mara@pam}. */
+  public String words(DateText dates) {
+    return "out of service"
+        + (since == null ? "" : " since " + dates.since(since))
+        + (by.isEmpty() ? "" : ", by " + PrintableText.line(by))
+        + (reason.isEmpty() ? "" : ": “" + PrintableText.line(reason) + "”");
+  }
+
+  public Json.Obj form() {
+    return RecordCodec.COMMON.write(this);
+  }
+}

@@ -1,0 +1,60 @@
+package pivm.engine.manager;
+
+import java.util.List;
+import java.util.Objects;
+import pivm.engine.kinds.ResourceKinds;
+import pivm.engine.kinds.nodeupdate.HostUpdate;
+import pivm.engine.kinds.nodeupdate.MaintenanceForecast;
+import pivm.engine.kinds.nodeupdate.NodeMaintenance;
+import pivm.engine.kinds.nodeupdate.OutOfService;
+import pivm.engine.manager.pipeline.PipelineContext;
+import pivm.engine.model.inventory.Inventory;
+import pivm.engine.rails.move.Evacuation;
+import pivm.engine.rails.move.StayingGuests;
+
+/** Forecasts requests that empty nodes or bring them back, so that users can make their choices. */
+public final class MaintenanceRequests {
+  private final ClusterParts parts;
+  private final DeclaredResources declared;
+
+  MaintenanceRequests(ClusterParts parts, DeclaredResources declared) {
+    this.parts = parts;
+    this.declared = declared;
+  }
+
+  public MaintenanceForecast forecast(Request.Maintenance request) throws InterruptedException {
+    PipelineContext around = parts.around();
+    var terms =
+        new NodeMaintenance.Terms(
+            request.node(),
+            declared.guests(),
+            request.staying(),
+            request.window(),
+            around.window(),
+            around.time().now());
+    return request.end()
+        ? parts.maintenance().returning(terms)
+        : parts.maintenance().emptying(terms, request.reason());
+  }
+
+  /** The guests that an update of nodes can't move, and that have no choice yet. */
+  public List<Evacuation.Fate> undecided(Request.UpdateHosts request) {
+    HostUpdate update = hostUpdate(request);
+    return update.undecided(
+        parts.around().observer(),
+        declared.of(ResourceKinds.HOST_UPDATES),
+        request.goesOn() ? update.open() : request.nodes(),
+        parts.around().policy());
+  }
+
+  /** The update of nodes, with the choices for guests that can't move. */
+  HostUpdate hostUpdate(Request.UpdateHosts request) {
+    return parts
+        .hostUpdate()
+        .with(declared.guests(), Objects.requireNonNullElse(request.staying(), StayingGuests.NONE));
+  }
+
+  public List<OutOfService> outOfService(Inventory inventory) {
+    return parts.maintenance().outOfService(inventory);
+  }
+}

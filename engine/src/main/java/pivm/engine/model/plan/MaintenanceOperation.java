@@ -1,0 +1,219 @@
+package pivm.engine.model.plan;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.model.inventory.Cluster;
+
+/** An operation that takes a node out of service, or brings it back. */
+public sealed interface MaintenanceOperation extends Work {
+  ObjectKind KIND =
+      new ObjectKind("maintenance", "node", "maintenance", ObjectKind.Made.CREATED, true);
+
+  /** The names of the operations in journals, which must never change. */
+  Map<String, Class<? extends Record>> JOURNAL_WORDS =
+      Map.of("empty-node", Empty.class, "bring-back-node", BringBack.class);
+
+  String node();
+
+  /** True if it switches HA's maintenance mode, for which Proxmox has no API call. */
+  boolean ha();
+
+  /** True if it may change Ceph's flag {@code noout}. */
+  boolean ceph();
+
+  /** The containers that restart because they move. */
+  List<Integer> restarts();
+
+  @Override
+  default int vmid() {
+    return 0;
+  }
+
+  @Override
+  default @Nullable String consent() {
+    return null;
+  }
+
+  @Override
+  default boolean needsShell() {
+    return ha();
+  }
+
+  @Override
+  default ObjectKind kind() {
+    return KIND;
+  }
+
+  @Override
+  default String subject() {
+    return "node " + node();
+  }
+
+  @Override
+  default List<RequiredPrivileges> privileges(String node, boolean byCommit) {
+    List<RequiredPrivileges> all = new ArrayList<>();
+    all.add(RequiredPrivileges.on("/vms", "see all guests of the node", "VM.Audit"));
+    all.add(RequiredPrivileges.on("/vms", "move guests", "VM.Migrate"));
+    all.add(RequiredPrivileges.on("/vms", "shut down and start guests", "VM.PowerMgmt"));
+    all.add(RequiredPrivileges.on("/vms", "switch the start at boot", "VM.Config.Options"));
+    String pool = "/pool/" + Cluster.MAINTENANCE_POOL + node;
+    all.add(RequiredPrivileges.on(pool, "mark the node as out of service", "Pool.Allocate"));
+    all.add(RequiredPrivileges.on(pool, "see if the node is out of service", "Pool.Audit"));
+    if (ceph()) {
+      all.add(RequiredPrivileges.on("/", "switch Ceph's flag noout", "Sys.Modify"));
+    }
+    if (ha() && byCommit) {
+      all.add(RequiredPrivileges.on("/", "switch HA's maintenance mode", "Sys.Console"));
+    }
+    return all;
+  }
+
+  private static String restarting(List<Integer> restarts) {
+    return restarts.isEmpty()
+        ? ""
+        : "restart " + CountedNouns.of(restarts.size(), "container") + " and ";
+  }
+
+  /**
+   * Marks the node as out of service, and moves or shuts down its running guests.
+   *
+   * @param targets by VMID, the planned node of each guest that moves
+   * @param shutDown guests that are shut down until the node is back
+   * @param stay guests that keep running on the node
+   * @param parallel the number of guests that move at the same time
+   * @param windowed true if it may only start in the maintenance window
+   */
+  record Empty(
+      String node,
+      String reason,
+      SortedMap<String, String> targets,
+      List<Integer> restarts,
+      List<Integer> shutDown,
+      List<Integer> stay,
+      boolean ha,
+      boolean ceph,
+      int parallel,
+      boolean windowed)
+      implements MaintenanceOperation {
+    public Empty {
+      targets = Collections.unmodifiableSortedMap(new TreeMap<>(targets));
+      restarts = List.copyOf(restarts);
+      shutDown = List.copyOf(shutDown);
+      stay = List.copyOf(stay);
+    }
+
+    /** The targets follow the free memory, so an approval doesn't depend on them. */
+    @Override
+    public String approved() {
+      return List.of("empty", node, targets.keySet(), restarts, shutDown, stay, windowed)
+          .toString();
+    }
+
+    @Override
+    public WorkDescription description() {
+      String words =
+          (shutDown.isEmpty()
+                  ? ""
+                  : "shut down "
+                      + CountedNouns.of(shutDown.size(), "guest")
+                      + (restarts.isEmpty() ? " and " : ", "))
+              + restarting(restarts)
+              + "empty";
+      return new WorkDescription(
+          "moving its guests away",
+          "taken out of service",
+          List.of(new DestructiveAction(DestructiveAction.Kind.SHUTDOWN, words)),
+          new UndoRemainder(
+              subject(), "it stays out of service", "pivm node maintenance " + node + " --end"),
+          Set.of());
+    }
+
+    @Override
+    public List<String> commands(String where) {
+      List<String> commands = new ArrayList<>();
+      if (ceph) {
+        commands.add("ceph osd set noout");
+      }
+      if (!shutDown.isEmpty()) {
+        commands.add(
+            "pvesh create /nodes/" + node + "/stopall --force-stop 0 --vms " + vmids(shutDown));
+      }
+      if (ha) {
+        commands.add("ha-manager crm-command node-maintenance enable " + node);
+      }
+      targets.forEach((vmid, target) -> commands.add(migration(node, target, vmid)));
+      return commands;
+    }
+  }
+
+  private static String vmids(List<Integer> vmids) {
+    return vmids.stream().map(String::valueOf).collect(Collectors.joining(","));
+  }
+
+  private static String migration(String from, String to, String vmid) {
+    return "pvesh create /nodes/%s/migrateall --target %s --with-local-disks 1 --vms %s"
+        .formatted(from, to, vmid);
+  }
+
+  /**
+   * Brings back the guests that the node has given away, and puts it into service again.
+   *
+   * @param sources by VMID, the present node of each guest that returns
+   * @param start guests that are started again
+   * @param parallel the number of guests that move at the same time
+   * @param windowed true if it may only start in the maintenance window
+   */
+  record BringBack(
+      String node,
+      SortedMap<String, String> sources,
+      List<Integer> restarts,
+      List<Integer> start,
+      boolean ha,
+      boolean ceph,
+      int parallel,
+      boolean windowed)
+      implements MaintenanceOperation {
+    public BringBack {
+      sources = Collections.unmodifiableSortedMap(new TreeMap<>(sources));
+      restarts = List.copyOf(restarts);
+      start = List.copyOf(start);
+    }
+
+    @Override
+    public WorkDescription description() {
+      return new WorkDescription(
+          "taking its guests back",
+          "brought back",
+          restarts.isEmpty()
+              ? List.of()
+              : List.of(
+                  new DestructiveAction(
+                      DestructiveAction.Kind.RESTART, restarting(restarts) + "bring back")),
+          null,
+          Set.of());
+    }
+
+    @Override
+    public List<String> commands(String where) {
+      List<String> commands = new ArrayList<>();
+      if (ceph) {
+        commands.add("ceph osd unset noout");
+      }
+      if (ha) {
+        commands.add("ha-manager crm-command node-maintenance disable " + node);
+      }
+      if (!start.isEmpty()) {
+        commands.add("pvesh create /nodes/" + node + "/startall --force 1 --vms " + vmids(start));
+      }
+      sources.forEach((vmid, source) -> commands.add(migration(source, node, vmid)));
+      return commands;
+    }
+  }
+}

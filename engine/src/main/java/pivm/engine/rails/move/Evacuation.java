@@ -1,0 +1,107 @@
+package pivm.engine.rails.move;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Predicate;
+import pivm.engine.model.inventory.FileSystemUse;
+import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.inventory.PowerState;
+import pivm.proxmox.GuestType;
+
+/**
+ * The fate of each guest that runs on a node when the node is emptied.
+ *
+ * @param fates by VMID
+ */
+public record Evacuation(String node, List<Fate> fates) {
+  /** The assumed speed of copying between nodes, in bytes per second: a 1 Gbit/s network. */
+  private static final long SPEED = 110L << 20;
+
+  /** The time to stop and start a container, or to set up and finish a live migration. */
+  private static final int SECONDS_EACH = 15;
+
+  public Evacuation {
+    fates = List.copyOf(fates);
+  }
+
+  /** The ways in which a guest leaves the node, or doesn't. */
+  public enum Way {
+    MOVES,
+    /** HA's maintenance mode moves it, to a node of HA's choice. */
+    BY_HA,
+    SHUT_DOWN,
+    STAYS,
+    /** It can't move, and nobody has said what to do instead. */
+    UNDECIDED,
+    /** It can't move, and what was chosen instead is forbidden or impossible. */
+    REFUSES
+  }
+
+  /**
+   * A guest's fate.
+   *
+   * @param target a node with room for it; empty if it doesn't move
+   * @param reason why it doesn't move; empty if it does, or if a user has chosen so
+   * @param copied bytes that its migration copies
+   */
+  public record Fate(ObservedGuest guest, Way way, String target, String reason, long copied) {
+    public boolean moves() {
+      return way == Way.MOVES || way == Way.BY_HA;
+    }
+
+    /** True for a container that moves while it runs, or in the middle of its restart. */
+    public boolean restarts() {
+      return moves()
+          && guest.type() == GuestType.LXC
+          && (guest.power() != PowerState.STOPPED || guest.lock() != null);
+    }
+  }
+
+  public List<Fate> of(Way way) {
+    return fates.stream().filter(fate -> fate.way() == way).toList();
+  }
+
+  public List<Integer> vmids(Predicate<Fate> which) {
+    return fates.stream().filter(which).map(fate -> fate.guest().vmid()).toList();
+  }
+
+  /** The reasons why the node can't be emptied, each with its solution. */
+  public List<String> obstacles() {
+    List<String> obstacles = new ArrayList<>();
+    for (Fate fate : fates) {
+      String cause = fate.guest().subject() + " can't be moved: " + fate.reason();
+      int vmid = fate.guest().vmid();
+      if (fate.way() == Way.REFUSES) {
+        obstacles.add(cause);
+      } else if (fate.way() == Way.UNDECIDED) {
+        obstacles.add(
+            "%s. Choose with --shutdown %d or --stay %d, or with \"immovable\" in its entry"
+                .formatted(cause, vmid, vmid));
+      }
+    }
+    return obstacles;
+  }
+
+  /**
+   * Estimates the time for some guests. Migrations share the network.
+   *
+   * @param parallel the number of guests that move at the same time
+   */
+  public static Duration takes(List<Fate> fates, int parallel) {
+    long bytes = fates.stream().mapToLong(Fate::copied).sum();
+    long guests = fates.stream().filter(fate -> fate.way() != Way.STAYS).count();
+    return Duration.ofSeconds(bytes / SPEED + Math.ceilDiv(guests, parallel) * SECONDS_EACH);
+  }
+
+  /** The fate of a guest that moves to a node. */
+  public static Fate move(ObservedGuest guest, Way way, String target, Inventory inventory) {
+    long disks = MoveTargets.copied(guest, inventory).values().stream().mapToLong(one -> one).sum();
+    FileSystemUse root = guest.root();
+    long unused = root == null ? 0 : root.total() - root.used();
+    long copied =
+        guest.type() == GuestType.QEMU ? disks + guest.usedMemory() : Math.max(0, disks - unused);
+    return new Fate(guest, way, target, "", copied);
+  }
+}

@@ -1,0 +1,130 @@
+package pivm.engine.rails.move;
+
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.inventory.PowerState;
+import pivm.engine.model.manifest.DesiredGuest;
+import pivm.engine.model.manifest.DesiredState;
+import pivm.engine.model.plan.OperationCalls;
+import pivm.engine.model.settings.RailPolicy;
+import pivm.engine.rails.move.Evacuation.Fate;
+import pivm.engine.rails.move.Evacuation.Way;
+import pivm.proxmox.GuestType;
+
+/**
+ * Decides what happens to the guests of a node that is emptied, for maintenance or for an update.
+ *
+ * @param inventory includes the configuration and the snapshots of the node's running guests
+ * @param haMaintenance true if HA's maintenance mode moves the guests of HA
+ * @param bound by VMID, why a guest must not be interrupted now, such as the one that PIVM runs in
+ */
+public record EvacuationPlanner(
+    Inventory inventory,
+    RailPolicy policy,
+    DesiredState declared,
+    StayingGuests chosen,
+    boolean haMaintenance,
+    Map<Integer, String> bound) {
+
+  /** HA's guests leave first. Large guests are the hardest to place. */
+  private static final Comparator<ObservedGuest> ORDER =
+      Comparator.comparing((ObservedGuest guest) -> !guest.byHa())
+          .thenComparingLong(guest -> -guest.maxMemory())
+          .thenComparingInt(ObservedGuest::vmid);
+
+  /** The guests that use a node's memory. A guest in an unknown state may be running. */
+  public static List<ObservedGuest> active(String node, Inventory inventory) {
+    return inventory.guests().values().stream()
+        .filter(guest -> guest.node().equals(node) && !guest.template())
+        .filter(guest -> guest.running() || guest.power() == PowerState.UNKNOWN)
+        .toList();
+  }
+
+  public Evacuation plan(String node) {
+    var targets = new MoveTargets(inventory, policy, haMaintenance, Map.of());
+    var fates = new TreeMap<Integer, Fate>();
+    for (ObservedGuest guest : active(node, inventory).stream().sorted(ORDER).toList()) {
+      fates.put(guest.vmid(), fate(guest, targets));
+    }
+    return new Evacuation(node, List.copyOf(fates.values()));
+  }
+
+  private Fate fate(ObservedGuest guest, MoveTargets targets) {
+    String hindrance = hindrance(guest);
+    String target = "";
+    if (hindrance == null) {
+      switch (targets.choose(guest, null)) {
+        case NodePlacement.Chosen(String node, _) -> target = node;
+        case NodePlacement.None(String reason) ->
+            hindrance = "there is no room elsewhere: " + reason;
+      }
+    }
+    if (hindrance != null || chosen.has(guest.vmid())) {
+      return staying(guest, hindrance == null ? "" : hindrance);
+    }
+    targets.take(guest, target);
+    return Evacuation.move(
+        guest, haMaintenance && guest.byHa() ? Way.BY_HA : Way.MOVES, target, inventory);
+  }
+
+  private @Nullable String hindrance(ObservedGuest guest) {
+    if (guest.config() == null) {
+      return "its configuration could not be read";
+    }
+    if (guest.type() == GuestType.LXC && bound.containsKey(guest.vmid())) {
+      return "moving restarts it, and " + bound.get(guest.vmid());
+    }
+    List<String> found = GuestMovability.of(guest, inventory).hindrances();
+    return found.isEmpty() ? null : String.join(". Also, ", found);
+  }
+
+  private Fate staying(ObservedGuest guest, String reason) {
+    DesiredGuest entry = declared.guest(guest.vmid());
+    DesiredGuest.Immovable said = entry == null ? DesiredGuest.Immovable.ASK : entry.immovable();
+    if (said == DesiredGuest.Immovable.REFUSE && !reason.isEmpty()) {
+      return refusal(guest, reason, "its entry says immovable: refuse");
+    }
+    Way way =
+        switch (said) {
+          case SHUTDOWN -> Way.SHUT_DOWN;
+          case STAY -> Way.STAYS;
+          case ASK, REFUSE -> Way.UNDECIDED;
+        };
+    if (chosen.shutDown().contains(guest.vmid())) {
+      way = Way.SHUT_DOWN;
+    } else if (chosen.running().contains(guest.vmid())) {
+      way = Way.STAYS;
+    }
+    String why = bound.get(guest.vmid());
+    if (way == Way.SHUT_DOWN && why != null) {
+      return refusal(guest, reason, "it can't be shut down, since " + why);
+    }
+    if (way == Way.STAYS && haMaintenance && guest.byHa() && !confined(guest)) {
+      return refusal(
+          guest,
+          reason,
+          "it can't stay, since HA would try to move it again and again; shut it down, or tie it"
+              + " to its node with a strict HA rule");
+    }
+    return new Fate(guest, way, "", reason, 0);
+  }
+
+  private static Fate refusal(ObservedGuest guest, String reason, String more) {
+    return new Fate(
+        guest, Way.REFUSES, "", reason.isEmpty() ? more : reason + ". Also, " + more, 0);
+  }
+
+  /** True if HA may only run the guest on its present node. */
+  private boolean confined(ObservedGuest guest) {
+    String service = OperationCalls.serviceId(guest.type(), guest.vmid());
+    return inventory.cluster().haRules().values().stream()
+        .filter(rule -> rule.enabled() && rule.strict() && rule.services().contains(service))
+        .anyMatch(rule -> rule.nodes().keySet().equals(Set.of(guest.node())));
+  }
+}

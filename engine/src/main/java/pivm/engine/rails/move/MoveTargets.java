@@ -1,0 +1,206 @@
+package pivm.engine.rails.move;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.model.inventory.HaResource;
+import pivm.engine.model.inventory.HaRule;
+import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.inventory.Node;
+import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.inventory.Storage;
+import pivm.engine.model.plan.OperationCalls;
+import pivm.engine.model.settings.RailPolicy;
+import pivm.engine.rails.GuestDisk;
+import pivm.proxmox.config.GuestConfig;
+
+/**
+ * Chooses nodes for guests that leave theirs, and counts the memory and disk space that earlier
+ * choices take. Guests of one group, such as {@code web-1} and {@code web-2}, are kept apart.
+ */
+public final class MoveTargets {
+  /** The share of a storage, in percent, that copied disks must leave free. */
+  private static final int DISK_HEADROOM = 10;
+
+  private final Inventory inventory;
+  private final RailPolicy policy;
+  private final boolean haMaintenance;
+  private final Map<String, Long> memory;
+  private final Map<List<String>, Long> space = new HashMap<>();
+  private final Map<Integer, String> taken = new HashMap<>();
+
+  /**
+   * @param haMaintenance true if HA knows that the node is out of service
+   * @param promised memory not yet included in the inventory, in bytes by node
+   */
+  public MoveTargets(
+      Inventory inventory, RailPolicy policy, boolean haMaintenance, Map<String, Long> promised) {
+    this.inventory = inventory;
+    this.policy = policy;
+    this.haMaintenance = haMaintenance;
+    this.memory = new HashMap<>(promised);
+  }
+
+  /** The name that a guest shares with the others of its group; null if it isn't numbered. */
+  public static @Nullable String group(int vmid, String name) {
+    String host = name.toLowerCase(Locale.ROOT).split("\\.", 2)[0];
+    String stem = host.replaceFirst("-?\\d+$", "");
+    return stem.equals(host) || host.endsWith(Integer.toString(vmid)) ? null : stem;
+  }
+
+  /** The size of the disks that a migration copies, in bytes by storage. */
+  static SortedMap<String, Long> copied(ObservedGuest guest, Inventory inventory) {
+    var copied = new TreeMap<String, Long>();
+    for (GuestDisk disk : GuestDisk.of(guest)) {
+      String id = disk.storage();
+      Storage storage = id == null ? null : inventory.storage(id);
+      Long size = disk.size();
+      if (storage != null && !storage.shared() && size != null) {
+        copied.merge(storage.id(), size, Long::sum);
+      }
+    }
+    return copied;
+  }
+
+  /**
+   * Chooses a node.
+   *
+   * @param preferred the node to take if it is suitable; null for none
+   */
+  public NodePlacement.Choice choose(ObservedGuest guest, @Nullable String preferred) {
+    var nodes = new TreeMap<String, Node>();
+    List<String> excluded = new ArrayList<>();
+    for (Node node : inventory.nodes().values()) {
+      if (!node.name().equals(guest.node())) {
+        String objection = objection(guest, node.name());
+        if (objection == null) {
+          nodes.put(node.name(), node);
+        } else {
+          excluded.add(node.name() + " " + objection);
+        }
+      }
+    }
+    if (nodes.isEmpty()) {
+      return new NodePlacement.None(
+          excluded.isEmpty() ? "there is no other node" : String.join("; ", excluded));
+    }
+    Node first = preferred == null ? null : nodes.get(preferred);
+    if (first != null
+        && among(guest, new TreeMap<>(Map.of(first.name(), first)))
+            instanceof NodePlacement.Chosen chosen) {
+      return chosen;
+    }
+    NodePlacement.Choice choice = among(guest, nodes);
+    if (choice instanceof NodePlacement.None(String reason)) {
+      excluded.addFirst(reason);
+      return new NodePlacement.None(String.join("; ", excluded));
+    }
+    return choice;
+  }
+
+  private NodePlacement.Choice among(ObservedGuest guest, SortedMap<String, Node> nodes) {
+    return NodePlacement.choose(
+        GuestMovability.need(guest),
+        inventory.withNodes(nodes),
+        policy,
+        new NodePlacement.Planned(memory, siblings(guest)));
+  }
+
+  /** Counts a guest on its new node. */
+  void take(ObservedGuest guest, String target) {
+    taken.put(guest.vmid(), target);
+    memory.merge(target, GuestMovability.need(guest).memory(), Long::sum);
+    copied(guest, inventory)
+        .forEach((storage, size) -> space.merge(List.of(target, storage), size, Long::sum));
+  }
+
+  /** The number of other running guests of the same group, by node. */
+  private Map<String, Integer> siblings(ObservedGuest guest) {
+    var counts = new HashMap<String, Integer>();
+    String group = group(guest.vmid(), guest.name());
+    for (ObservedGuest other : inventory.guests().values()) {
+      if (group != null
+          && other.running()
+          && other.name().regionMatches(true, 0, group, 0, group.length())
+          && group.equals(group(other.vmid(), other.name()))) {
+        counts.merge(node(other), 1, Integer::sum);
+      }
+    }
+    return counts;
+  }
+
+  private String node(ObservedGuest guest) {
+    return taken.getOrDefault(guest.vmid(), guest.node());
+  }
+
+  /** The reason, other than memory, why a node can't take the guest; null if there is none. */
+  private @Nullable String objection(ObservedGuest guest, String target) {
+    if (!inventory.online(target)) {
+      return "is offline";
+    }
+    GuestConfig config = guest.config();
+    if (config != null) {
+      var found = MigrationObstacles.hindrances(guest, config, true, target, inventory);
+      if (!found.isEmpty()) {
+        return "can't take it: " + found.getFirst().why();
+      }
+    }
+    String rule = guest.byHa() ? ruleAgainst(guest, target) : null;
+    return rule == null ? lackOfSpace(guest, target) : "is ruled out by the HA rule " + rule;
+  }
+
+  private @Nullable String lackOfSpace(ObservedGuest guest, String target) {
+    for (var disks : copied(guest, inventory).entrySet()) {
+      Storage storage = inventory.storage(disks.getKey());
+      Storage.Use use = storage == null ? null : storage.use().get(target);
+      Long total = use == null ? null : use.total();
+      Long available = use == null ? null : use.available();
+      if (total != null && available != null) {
+        long free = available - space.getOrDefault(List.of(target, disks.getKey()), 0L);
+        if (free - disks.getValue() < total / 100 * DISK_HEADROOM) {
+          return "would keep less than " + DISK_HEADROOM + " % of " + disks.getKey() + " free";
+        }
+      }
+    }
+    return null;
+  }
+
+  /**
+   * HA refuses a node that a strict or a separating rule excludes. Outside of its maintenance mode,
+   * it also returns a guest to a node of higher priority (pve-ha-manager, src/PVE/HA/Manager.pm
+   * {@code select_service_node}).
+   */
+  private @Nullable String ruleAgainst(ObservedGuest guest, String target) {
+    String service = OperationCalls.serviceId(guest.type(), guest.vmid());
+    HaResource ha = guest.ha();
+    boolean returns = !haMaintenance && ha != null && !Boolean.FALSE.equals(ha.failback());
+    for (var named : inventory.cluster().haRules().entrySet()) {
+      HaRule rule = named.getValue();
+      if (!rule.enabled() || !rule.services().contains(service)) {
+        continue;
+      }
+      int there = rule.nodes().getOrDefault(target, -1);
+      boolean against =
+          rule.type().equals(HaRule.NODE_AFFINITY)
+              ? (rule.strict() && there < 0)
+                  || (returns && there < rule.nodes().getOrDefault(guest.node(), -1))
+              : rule.apart() && hosts(target, rule);
+      if (against) {
+        return named.getKey();
+      }
+    }
+    return null;
+  }
+
+  private boolean hosts(String target, HaRule rule) {
+    return inventory.guests().values().stream()
+        .filter(other -> other.byHa() && node(other).equals(target))
+        .anyMatch(other ->
+            rule.services().contains(OperationCalls.serviceId(other.type(), other.vmid())));
+  }
+}

@@ -1,0 +1,41 @@
+package pivm.engine.rails.move;
+
+import java.util.Collections;
+import java.util.SortedSet;
+import java.util.TreeSet;
+
+/**
+ * The guests that a user has chosen not to move off a node. This overrides their entries.
+ *
+ * @param shutDown guests that are shut down, and started again when the node is back
+ * @param running guests that keep running where they are
+ */
+public record StayingGuests(SortedSet<Integer> shutDown, SortedSet<Integer> running) {
+  public static final StayingGuests NONE = new StayingGuests(new TreeSet<>(), new TreeSet<>());
+
+  /**
+   * @throws IllegalArgumentException if a guest is in both sets
+   */
+  public StayingGuests {
+    shutDown = Collections.unmodifiableSortedSet(new TreeSet<>(shutDown));
+    running = Collections.unmodifiableSortedSet(new TreeSet<>(running));
+    for (int vmid : shutDown) {
+      if (running.contains(vmid)) {
+        throw new IllegalArgumentException(
+            "guest " + vmid + " can't both be shut down and keep running");
+      }
+    }
+  }
+
+  public boolean has(int vmid) {
+    return shutDown.contains(vmid) || running.contains(vmid);
+  }
+
+  /** Adds the choice for a guest that has none yet. */
+  public StayingGuests and(int vmid, boolean shut) {
+    var off = new TreeSet<>(shutDown);
+    var on = new TreeSet<>(running);
+    (shut ? off : on).add(vmid);
+    return new StayingGuests(off, on);
+  }
+}

@@ -1,0 +1,56 @@
+package pivm.engine.rails.rule;
+
+import java.util.List;
+import pivm.engine.model.plan.ChangeEffect;
+import pivm.engine.model.plan.Operation;
+import pivm.engine.model.plan.Step;
+import pivm.engine.model.plan.Work;
+import pivm.engine.model.plan.WorkDescription;
+import pivm.engine.rails.ProjectedCluster;
+import pivm.engine.rails.Rail;
+import pivm.engine.rails.RailRule;
+import pivm.engine.rails.Verdict;
+
+/** Defers steps that would put a guest on a node that is out of service, or start one there. */
+public final class OutOfServiceRail implements RailRule {
+
+  @Override
+  public List<Verdict> judge(Step step, ProjectedCluster before) {
+    String node =
+        step.operation() instanceof Operation.Migrate migrate
+            ? migrate.target()
+            : before.node(step);
+    if (!before.inventory().cluster().isOutOfService(node) || !fills(step, before)) {
+      return List.of();
+    }
+    return List.of(
+        Verdict.blocked(
+            Rail.MAINTENANCE,
+            step.id(),
+            before.subject(step)
+                + " waits for "
+                + node
+                + ", which is out of service. Bring it back: pivm node maintenance "
+                + node
+                + " --end"));
+  }
+
+  private static boolean fills(Step step, ProjectedCluster before) {
+    return switch (step.operation()) {
+      case Operation.Create _, Operation.Clone _, Operation.Migrate _ -> true;
+      case Operation.Start _ -> !restarts(step, before);
+      case Operation.SetHa ha -> !ha.stops();
+      // Maintenance has turned off the start at boot of the guests that are stopped.
+      case Operation.Configure configure -> configure.set().containsKey("onboot");
+      case Work work -> work.has(WorkDescription.Trait.STARTS_GUEST);
+      default -> false;
+    };
+  }
+
+  /** True if the plan itself has stopped the guest, which was allowed to keep running. */
+  private static boolean restarts(Step start, ProjectedCluster before) {
+    return before.plan().steps().stream()
+        .filter(step -> step.vmid() == start.vmid())
+        .anyMatch(step -> step.operation().stopsGuest() || step.effect() == ChangeEffect.RESTART);
+  }
+}
