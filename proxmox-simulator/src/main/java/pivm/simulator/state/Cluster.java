@@ -113,7 +113,7 @@ public final class Cluster {
   public record Note(long seconds, String node, String user, String text) {}
 
   public void note(String node, String user, String text) {
-    notes.add(new Note(time.seconds(), node, user, text));
+    notes.add(new Note(time.seconds(), node, user, text.replace("\n", "#010")));
   }
 
   public List<Note> notes() {

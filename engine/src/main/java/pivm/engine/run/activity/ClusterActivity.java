@@ -100,14 +100,14 @@ public record ClusterActivity(List<ActivityEntry> deeds, List<String> gaps) {
     }
 
     ClusterActivity all() throws InterruptedException {
-      boolean edits = edits();
+      Instant logged = edits();
       List<String> unlogged = new ArrayList<>();
       for (String node : inventory.nodes().keySet()) {
         if (!inventory.online(node)) {
           gaps.add("changes on " + node + ": it is offline");
           continue;
         }
-        tasks(node, edits);
+        tasks(node, logged);
         if (!log(node)) {
           unlogged.add(node);
         }
@@ -134,13 +134,14 @@ public record ClusterActivity(List<ActivityEntry> deeds, List<String> gaps) {
     }
 
     /**
-     * @return true if the log contains all edits of VMs, so that their tasks add no information
+     * @return the time from which the log contains all edits of VMs, so that their tasks add no
+     *     information
      */
-    private boolean edits() {
+    private Instant edits() {
       AccessRights rights = inventory.rights();
       if (!rights.has("/", "Sys.Syslog")) {
         gaps.add("edits of VMs: reading the cluster log requires Sys.Syslog on /");
-        return false;
+        return Instant.MAX;
       }
       List<Json.Obj> log;
       try {
@@ -150,18 +151,19 @@ public record ClusterActivity(List<ActivityEntry> deeds, List<String> gaps) {
           throw refused;
         }
         gaps.add("edits of VMs: the cluster log can't be read: " + refused.getMessage());
-        return false;
+        return Instant.MAX;
       }
       deeds.addAll(LoggedEdits.of(log, since, this::name));
       Instant begins = LoggedEdits.begins(log);
       if (begins != null && !begins.isAfter(since)) {
-        return true;
+        return since;
       }
       gaps.add("the oldest edits of VMs: the cluster log doesn't go back that far");
-      return false;
+      // The log may have lost entries of its first second.
+      return begins == null ? Instant.MAX : begins.plusSeconds(1);
     }
 
-    private void tasks(String node, boolean editsKnown) {
+    private void tasks(String node, Instant logged) {
       List<Json.Obj> rows;
       try {
         rows =
@@ -184,8 +186,10 @@ public record ClusterActivity(List<ActivityEntry> deeds, List<String> gaps) {
       }
       for (Json.Obj row : rows) {
         String type = row.text("type", "");
-        if (!TaskWords.onlyLooks(type) && !(editsKnown && type.equals("qmconfig"))) {
-          deeds.add(task(node, row, type));
+        ActivityEntry task = task(node, row, type);
+        boolean known = type.equals("qmconfig") && !task.at().isBefore(logged) && !task.failed();
+        if (!TaskWords.onlyLooks(type) && !known) {
+          deeds.add(task);
         }
       }
     }

@@ -76,7 +76,7 @@ public record LastChange(@Nullable OwnChange run, @Nullable Manual manual) {
     return ActivityType.any(ANY_SETTING, deed) || !deed.task().isEmpty()
         ? List.of()
         : List.of(deed.what().split("; ")).stream()
-            .map(one -> one.replaceFirst("^no ", "").replaceFirst(" .*", ""))
+            .map(one -> one.replaceFirst("^no ", "").replaceFirst("(?s) .*", ""))
             .filter(key -> key.matches("[a-z][a-z0-9_-]*"))
             .toList();
   }

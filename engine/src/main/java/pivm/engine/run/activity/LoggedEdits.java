@@ -29,6 +29,9 @@ final class LoggedEdits {
   /** Parameters of the call that are not settings. */
   private static final Pattern NO_SETTING = Pattern.compile("digest|skiplock|background_delay");
 
+  /** The log has control characters as decimal codes (pve-cluster, {@code utf8_to_ascii}). */
+  private static final String LINE_BREAK = "#010";
+
   private LoggedEdits() {}
 
   /**
@@ -41,7 +44,7 @@ final class LoggedEdits {
       Matcher edit = EDIT.matcher(entry.text("msg", ""));
       if (!at.isBefore(since) && edit.matches()) {
         String about = name.apply(Integer.parseInt(edit.group(1)));
-        String what = settings(edit.group(2));
+        String what = settings(edit.group(2).replace(LINE_BREAK, "\n"));
         deeds.add(new ActivityEntry(at, entry.text("user", ""), about, what, false, ""));
       }
     }
@@ -62,7 +65,9 @@ final class LoggedEdits {
     while (one.find()) {
       String key = one.group(1);
       if (key.equals("delete")) {
-        settings.add("no " + one.group(2).strip());
+        for (String deleted : one.group(2).strip().split("[,;\\s]+")) {
+          settings.add("no " + deleted);
+        }
       } else if (!NO_SETTING.matcher(key).matches()) {
         settings.add(key + " " + RedactedValue.of(key, one.group(2).strip()));
       }

@@ -86,6 +86,31 @@ class ClusterActivityTest {
   }
 
   @Test
+  void eachKeyThatAnEditDeletesIsNamed() throws Exception {
+    proxmox.call(
+        ApiCall.put("/nodes/pve-01/qemu/101/config")
+            .with("delete", "onboot,tags")
+            .with("description", "two\nlines"));
+    ActivityEntry edit = activity(shell("")).deeds().getFirst();
+    assertThat(edit.what()).isEqualTo("no onboot; no tags; description two\nlines");
+    assertThat(LastChange.keys(edit)).containsExactly("onboot", "tags", "description");
+  }
+
+  @Test
+  void anEditByATaskIsListedOnceIfTheLogBeginsAfterThePeriod() throws Exception {
+    proxmox.call(ApiCall.put("/nodes/pve-01/qemu/101/config").with("memory", 2048));
+    cluster.advance(Duration.ofSeconds(20));
+    proxmox.call(ApiCall.post("/nodes/pve-01/qemu/101/config").with("cores", 2));
+    cluster.advance(Duration.ofSeconds(20));
+    var inventory = Observer.over(proxmox).observe(ObservationRequest.of(new TreeSet<>()));
+    var activity = ClusterActivity.since(Instant.EPOCH, proxmox, shell(""), inventory);
+    assertThat(activity.gaps()).singleElement().asString().contains("doesn't go back that far");
+    assertThat(activity.deeds())
+        .extracting(ActivityEntry::what)
+        .containsExactly("cores 2", "memory 2048");
+  }
+
+  @Test
   void theLogOfANodesApiHasWhatLeavesNoTask() throws Exception {
     ClusterActivity activity = activity(shell(LOG));
     assertThat(told(activity))
