@@ -5,6 +5,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.SequencedSet;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.guest.GuestPlanner;
 import pivm.engine.model.inventory.Inventory;
@@ -19,6 +20,7 @@ import pivm.engine.model.plan.Change;
 import pivm.engine.model.plan.FieldChange;
 import pivm.engine.model.plan.PlanOptions;
 import pivm.engine.model.plan.Planner;
+import pivm.proxmox.config.GuestConfig;
 import pivm.proxmox.json.Json;
 
 /**
@@ -52,9 +54,20 @@ public final class EntryUpdate {
    */
   public EntryUpdate(ObservedGuest guest, Inventory inventory, KnownKeys keys) {
     this.guest = guest;
-    this.inventory = inventory;
+    this.inventory = afterRestart(guest, inventory);
     this.keys = keys;
     this.present = GuestImport.entry(guest, inventory.cluster(), GuestImport.Form.COMPLETE).json();
+  }
+
+  /** An entry declares pending values, so they are compared as if they were applied. */
+  private static Inventory afterRestart(ObservedGuest guest, Inventory inventory) {
+    GuestConfig config = guest.config();
+    if (config == null || config.pending().isEmpty()) {
+      return inventory;
+    }
+    var guests = new TreeMap<>(inventory.guests());
+    guests.put(guest.vmid(), guest.withConfig(GuestConfig.of(guest.type(), config.nextValues())));
+    return inventory.withGuests(guests);
   }
 
   /**
@@ -69,13 +82,17 @@ public final class EntryUpdate {
       for (FieldChange field : differing(text)) {
         String edited = write(text, field, round > 0);
         if (!edited.equals(text)) {
-          changed.add(field.path() + " " + field.to() + " → " + field.from());
+          changed.add(field.path() + " " + shown(field.to()) + " → " + shown(field.from()));
           text = edited;
         }
       }
     }
     List<String> left = differing(text).stream().map(FieldChange::path).toList();
     return new Result(text, List.copyOf(changed), left);
+  }
+
+  private static String shown(@Nullable String value) {
+    return value == null ? "none" : value;
   }
 
   private List<FieldChange> differing(String text) {

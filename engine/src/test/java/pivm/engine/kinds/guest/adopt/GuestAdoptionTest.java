@@ -226,6 +226,20 @@ final class GuestAdoptionTest {
   }
 
   @Test
+  void anUpdatedEntryDeclaresPendingValues() {
+    world.runningVm(310, "memory: 1024\nmemory> 2048\ncores> 2\nname: a");
+    String manifest =
+        """
+        [{"type": "vm", "vmid": 310, "template": "EXISTING", "memory": 1024, "others": "report"}]
+        """;
+    Inventory inventory = world.inventory();
+    var result =
+        new EntryUpdate(inventory.guests().firstEntry().getValue(), inventory, KEYS).in(manifest);
+    assertThat(result.changed()).containsExactly("memory 1024 → 2048", "cores none → 2");
+    assertThat(result.left()).isEmpty();
+  }
+
+  @Test
   void whatWaitsIsNoDifference() {
     world.runningVm(310, "memory: 1024\nmemory> 2048\nname: a\nscsi0: ceph:vm-310-disk-0,size=8G");
     assertThat(adopt("[]", Form.COMPLETE)).contains("\"memory\": 2048");
