@@ -38,7 +38,8 @@ public final class PlanPrinter {
    * separated by semicolons.
    */
   private static final Pattern COMMAND =
-      Pattern.compile("\\bpivm (?:guest [a-z]+|import) \\d+|\\bpveum .+|\\bpvecm status");
+      Pattern.compile(
+          "\\bpivm (?:guest [a-z]+|import) \\d+|\\bpveum .+|\\bpvecm status|\\bpivm health");
 
   public static PlanReport report(PlanningResult planned) {
     return PlanReport.of(

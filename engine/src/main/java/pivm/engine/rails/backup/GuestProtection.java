@@ -87,20 +87,16 @@ public final class GuestProtection {
   }
 
   private void unread(ObservedGuest of, List<Step> moves) {
-    changes.forEach(step ->
-        made.blocked(
-            step,
-            "the snapshots of "
-                + of.subject()
-                + " could not be read, so it can't be protected; that needs VM.Audit on /vms/"
-                + vmid));
+    String path = "/vms/" + vmid;
+    String advice =
+        request.inventory().rights().has(path, "VM.Audit")
+            ? "try again when " + of.node() + " answers: pivm health"
+            : "that needs VM.Audit on " + path;
+    String unread = "the snapshots of " + of.subject() + " could not be read";
+    changes.forEach(step -> made.blocked(step, unread + ", so it can't be protected; " + advice));
     for (Step move : moves) {
       if (SnapshotRail.refusesToMove(of, running(move), request.inventory())) {
-        made.blocked(
-            move,
-            "the snapshots of "
-                + of.subject()
-                + " could not be read, and one of them could prevent the migration");
+        made.blocked(move, unread + ", and one of them could prevent the migration; " + advice);
       }
     }
   }

@@ -235,7 +235,8 @@ public class SnapshotRailTest {
     World world = vm("thin:vm-310-disk-0").configure(310, "cores=4");
     world.unread(310);
     assertThat(said(world.review(), Rail.SNAPSHOT, "310/configure"))
-        .startsWith("blocked: the snapshots of vm 310 db could not be read");
+        .startsWith("blocked: the snapshots of vm 310 db could not be read")
+        .endsWith("try again when pve-01 answers: pivm health");
   }
 
   @Test
