@@ -146,7 +146,7 @@ public final class GuestShowCommand implements Command {
   private static Stream<FieldChange> changes(PlanningResult planned, int vmid) {
     return planned.plan().changes().stream()
         .filter(change -> change.vmid() != null && change.vmid() == vmid)
-        .flatMap(change -> change.fields().stream());
+        .flatMap(change -> change.compared().stream());
   }
 
   /** Shows all settings, with the value in git if that differs. */
@@ -168,7 +168,7 @@ public final class GuestShowCommand implements Command {
             String to = field.to() == null ? "none" : field.counted(field.to());
             String[] row = row(rows, key);
             row[2] += (row[2].isEmpty() ? "" : ", ") + (part.isEmpty() ? to : part + " " + to);
-            if (row[0].isEmpty() && part.isEmpty() && field.from() != null) {
+            if (row[0].isEmpty() && row[1].isEmpty() && part.isEmpty() && field.from() != null) {
               row[0] = field.from();
             }
           });

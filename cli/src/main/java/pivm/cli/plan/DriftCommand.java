@@ -176,7 +176,7 @@ public final class DriftCommand implements Command {
         table.row(name, "", is(change.action()), wanted(change.action()), first, "");
         continue;
       }
-      for (FieldChange field : change.fields()) {
+      for (FieldChange field : change.compared()) {
         table.row(
             name,
             field.path(),
@@ -227,7 +227,7 @@ public final class DriftCommand implements Command {
   private static void answers(CommandCall call, PlanningResult planned, boolean watched) {
     Plan plan = planned.plan();
     for (Change change : plan.changes()) {
-      for (FieldChange field : change.fields()) {
+      for (FieldChange field : change.compared()) {
         String name = SETTABLE.get(field.path());
         boolean settable = name != null && field.from() != null && field.to() != null;
         if (change.vmid() != null && (watched || settable)) {

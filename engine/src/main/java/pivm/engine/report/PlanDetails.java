@@ -58,12 +58,12 @@ public final class PlanDetails {
     boolean whole =
         change.action() == ChangeAction.CREATE || change.action() == ChangeAction.DESTROY;
     TextTable.Builder table = TextTable.of("Field", "Proxmox", "Git", "Effect");
-    for (FieldChange field : change.fields()) {
+    for (FieldChange field : change.compared()) {
+      FieldChange pending = change.pendingOf(field);
+      String effect =
+          PlanWords.effect(field) + (pending == null ? "" : "; " + PlanWords.effect(pending));
       table.row(
-          field.path(),
-          value(field, field.from()),
-          value(field, field.to()),
-          whole ? "" : PlanWords.effect(field));
+          field.path(), value(field, field.from()), value(field, field.to()), whole ? "" : effect);
     }
     text.append('\n').append(table.build().text(width(), screen.style()));
   }

@@ -50,7 +50,7 @@ final class GuestFields {
       changes.stream()
           .filter(change -> Objects.equals(change.vmid(), guest.vmid()))
           .filter(change -> change.action() != ChangeAction.DESTROY)
-          .flatMap(change -> change.fields().stream())
+          .flatMap(change -> change.compared().stream())
           .forEach(all::differing);
     }
     if (guest.config() == null) {

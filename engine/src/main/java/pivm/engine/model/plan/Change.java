@@ -44,6 +44,29 @@ public record Change(
         + (values.isEmpty() ? "" : ": " + String.join(", ", values));
   }
 
+  /**
+   * Returns the fields to show next to their values in the entry. An undeclared key that is pending
+   * is in {@link #fields} twice, as undeclared and as a change that a restart applies; the new
+   * value of the latter is not from the entry.
+   */
+  public List<FieldChange> compared() {
+    return fields.stream()
+        .filter(field -> fields.stream().noneMatch(other -> isPendingValue(field, other)))
+        .toList();
+  }
+
+  /** Returns a pending change of the undeclared key that a field reports; null if there is none. */
+  public @Nullable FieldChange pendingOf(FieldChange reported) {
+    return fields.stream().filter(one -> isPendingValue(one, reported)).findFirst().orElse(null);
+  }
+
+  private static boolean isPendingValue(FieldChange field, FieldChange reported) {
+    return reported.effect() == ChangeEffect.REPORTED
+        && reported.to() == null
+        && field.effect() != ChangeEffect.REPORTED
+        && (field.path().equals(reported.path()) || field.path().startsWith(reported.path() + "."));
+  }
+
   /** True if a difference from the entry is only reported. */
   public boolean reports() {
     return fields.stream().anyMatch(field -> field.effect() == ChangeEffect.REPORTED);
