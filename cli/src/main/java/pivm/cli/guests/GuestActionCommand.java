@@ -1,26 +1,20 @@
 package pivm.cli.guests;
 
 import java.io.IOException;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Locale;
-import java.util.Objects;
-import java.util.SortedMap;
 import java.util.SortedSet;
-import java.util.TreeMap;
 import pivm.cli.plan.ApplyFlow;
 import pivm.cli.plan.DoneByHand;
 import pivm.cli.plan.FollowedCluster;
+import pivm.cli.plan.MannerOptions;
 import pivm.cli.terminal.Command;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
 import pivm.engine.ExitCode;
 import pivm.engine.kinds.guest.GuestActionPlanner;
+import pivm.engine.manager.ActionFollowUp;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.Request;
 import pivm.engine.model.manifest.DesiredGuest;
-import pivm.engine.model.manifest.DesiredState;
-import pivm.engine.model.manifest.HighAvailability;
 import pivm.engine.rails.Hold;
 import pivm.gitops.proposal.GitProposals;
 
@@ -36,8 +30,6 @@ public final class GuestActionCommand implements Command {
     GuestActionPlanner action(CommandCall call);
   }
 
-  private static final String STATE = "state";
-
   private final FollowedCluster followed;
   private final ActionOfCall making;
 
@@ -51,6 +43,7 @@ public final class GuestActionCommand implements Command {
     options
         .parameters("GUEST", 1, Integer.MAX_VALUE, "VMIDs, ranges, names, tag:NAME or pool:NAME")
         .value("--timeout", "SECONDS", "default " + GuestActionPlanner.SHUTDOWN_SECONDS);
+    MannerOptions.declare(options);
     ApplyFlow.declare(options).manifest();
   }
 
@@ -65,7 +58,8 @@ public final class GuestActionCommand implements Command {
     GitProposals git = power == null ? null : followed.proposals(call);
     try (ClusterManager manager = followed.acting(call)) {
       SortedSet<Integer> vmids = manager.guests(call.parsed().parameters());
-      var flow = new ApplyFlow(call, manager, new Request.Act(vmids, action));
+      var flow =
+          new ApplyFlow(call, manager, new Request.Act(vmids, action).in(MannerOptions.of(call)));
       ExitCode exit = flow.apply();
       // Updates the manifest for successful guests even if others failed, because the next apply
       // would otherwise revert the action.
@@ -76,43 +70,9 @@ public final class GuestActionCommand implements Command {
                 git,
                 Hold.Cause.SWITCHED,
                 power == DesiredGuest.Power.RUNNING ? "started" : "shut down",
-                fields(manager.declared().guests().only(done), power));
+                ActionFollowUp.fields(manager.declared().guests().only(done), action));
       }
       return exit;
     }
-  }
-
-  /** Returns the fields to change in each entry. */
-  private static SortedMap<Integer, List<String>> fields(
-      DesiredState entries, DesiredGuest.Power power) {
-    SortedMap<Integer, List<String>> fields = new TreeMap<>();
-    for (DesiredGuest guest : entries.guests()) {
-      List<String> said = new ArrayList<>();
-      if (speaksOfPower(guest) && guest.power() != power) {
-        said.add(STATE + "=" + power.name().toLowerCase(Locale.ROOT));
-      }
-      String wanted = power == DesiredGuest.Power.RUNNING ? "started" : "stopped";
-      if (isUnderHa(guest) && !wanted.equals(Objects.requireNonNull(guest.ha()).state())) {
-        said.add("ha." + STATE + "=" + wanted);
-      }
-      if (!said.isEmpty()) {
-        fields.put(guest.vmid(), said);
-      }
-    }
-    return fields;
-  }
-
-  private static boolean speaksOfPower(DesiredGuest guest) {
-    return guest.power() == DesiredGuest.Power.RUNNING
-        || guest.power() == DesiredGuest.Power.STOPPED;
-  }
-
-  /**
-   * Starting or stopping a guest under HA changes its requested HA state (pve-ha-manager,
-   * src/PVE/HA/Config.pm), unless HA ignores the guest.
-   */
-  private static boolean isUnderHa(DesiredGuest guest) {
-    HighAvailability ha = guest.ha();
-    return ha != null && ha.state() != null && !List.of("none", "ignored").contains(ha.state());
   }
 }

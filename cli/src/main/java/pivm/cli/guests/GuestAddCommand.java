@@ -53,6 +53,10 @@ public final class GuestAddCommand implements Command {
     }
     options
         .value("--image", "IMAGE", "create the guest now, from an image such as debian-13")
+        .value(
+            "--like",
+            "GUEST",
+            "create the guest now, with the sizes, networks, setup and keys of a declared one")
         .flag("--vm", "with --image: create a VM instead of a container");
     ApplyFlow.declare(options).manifest();
   }
@@ -61,6 +65,9 @@ public final class GuestAddCommand implements Command {
   public ExitCode run(CommandCall call) throws IOException, InterruptedException {
     if (add && !call.parsed().parameters().getFirst().matches("\\d+")) {
       return new NewGuest(call, followed.proposals(call)).make();
+    }
+    if (add && call.parsed().has("--like")) {
+      throw call.parsed().usage("--like needs a name for the new guest, not a VMID");
     }
     if (fields(call).isEmpty()) {
       throw call.parsed().usage("FIELD=VALUE is missing");

@@ -21,6 +21,10 @@ public final class GuestCommands {
             () -> new GuestListCommand(followed),
             "pivm guest list",
             "all of them",
+            "pivm guest list 10.0.20.7",
+            "who has this address; also a MAC address, or vlan:20",
+            "pivm guest list --show start",
+            "the order in which each node starts its guests",
             "pivm guest list --foreign",
             "guests that aren't in a manifest"),
         CommandEntry.of(
@@ -40,6 +44,8 @@ public final class GuestCommands {
             () -> new GuestAddCommand(true, followed),
             "pivm guest add web-1 --image debian-13",
             "create and start a container with the next free VMID",
+            "pivm guest add web-2 --like web-1",
+            "with the sizes, networks, setup and keys of another guest",
             "pivm guest add 210 type=lxc hostname=proxy-01 memory=1024 storage=local-lvm:8"
                 + " template=local:vztmpl/debian-13-standard_13.1-2_amd64.tar.zst state=running",
             "a container"),
@@ -51,6 +57,8 @@ public final class GuestCommands {
             () -> new GuestSetCommand(followed),
             "pivm guest set 210 memory=2048 options.onboot=1",
             "two fields",
+            "pivm guest set 210 net0.tag=20",
+            "one part of a field",
             "pivm guest set 210 pool=",
             "remove a field",
             "pivm guest set 310 --secret-refresh cloud_init.password",

@@ -22,6 +22,7 @@ import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.manager.ClusterManager;
+import pivm.engine.manager.GuestSearch;
 import pivm.engine.manager.Request;
 import pivm.engine.manager.connection.ClusterConnection;
 import pivm.engine.manager.connection.NewerKeys;
@@ -32,6 +33,7 @@ import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.observe.AddressReader;
 import pivm.engine.observe.ObservationRequest;
+import pivm.engine.report.GuestAspect;
 import pivm.engine.report.GuestState;
 import pivm.engine.report.GuestStates;
 import pivm.engine.report.TextTable;
@@ -49,6 +51,12 @@ public final class GuestListCommand implements Command {
 
   @Override
   public void declare(CommandOptions options) {
+    options.parameters(
+        "WORD",
+        0,
+        Integer.MAX_VALUE,
+        "only guests that match all: a part of a name or tag, tag:NAME, pool:NAME, node:NAME, an IP or MAC address, a network, vlan:20, bridge:NAME");
+    options.value("--show", "FACT", "network, load (busiest first), or start (order at boot)");
     options.flag("--declared", "only guests that are in a manifest");
     options.flag("--foreign", "only guests that aren't in a manifest");
     options.connection().manifest();
@@ -57,11 +65,17 @@ public final class GuestListCommand implements Command {
   @Override
   public ExitCode run(CommandCall call) throws IOException, InterruptedException {
     Set<Integer> declared = declared(followed.workspace(call));
+    String show = call.parsed().text("--show", "").toLowerCase(Locale.ROOT);
+    if (!show.isEmpty() && !GuestAspect.WORDS.contains(show)) {
+      throw call.parsed().usage("--show takes " + String.join(", ", GuestAspect.WORDS));
+    }
     List<ObservedGuest> guests;
+    GuestAspect aspect;
     SortedMap<Integer, List<String>> addresses = new TreeMap<>();
     SortedMap<Integer, GuestState> states = new TreeMap<>();
     try (ClusterManager manager = followed.manager(call)) {
-      PlanningResult planned = call.output().json() ? null : planned(call, manager);
+      PlanningResult planned =
+          call.output().json() || !show.isEmpty() ? null : planned(call, manager);
       ClusterConnection connection = manager.connection();
       Inventory inventory =
           planned != null
@@ -69,11 +83,19 @@ public final class GuestListCommand implements Command {
               : connection.observer().observe(ObservationRequest.of(new TreeSet<>()));
       VisibilityNote.warn(call, inventory, connection.user());
       manager.openRestarts().forEach(one -> call.say(one + "."));
+      GuestSearch.Listing listing =
+          new GuestSearch(manager).list(inventory, call.parsed().parameters(), show);
+      listing.found().nodes().forEach(one -> call.say("A node has this address: " + one));
+      listing
+          .found()
+          .unread()
+          .forEach(part -> call.say("Not known: " + part.subject() + ": " + part.reason() + "."));
+      aspect = listing.aspect();
       guests =
-          inventory.guests().values().stream()
+          listing.guests().stream()
               .filter(guest -> isAsked(call, declared.contains(guest.vmid())))
               .toList();
-      if (!call.output().json()) {
+      if (!call.output().json() && aspect == null) {
         addresses = new AddressReader(connection.proxmox()).read(guests);
         states = states(call, planned, inventory, declared);
       }
@@ -83,12 +105,36 @@ public final class GuestListCommand implements Command {
           .json(
               Json.array(
                   guests.stream()
-                      .map(one -> (Json) form(one, declared.contains(one.vmid())))
+                      .map(one -> (Json) form(one, declared.contains(one.vmid()), aspect))
                       .toList()));
+    } else if (guests.isEmpty() && !call.parsed().parameters().isEmpty()) {
+      call.output().line("No guest matches " + String.join(" ", call.parsed().parameters()) + ".");
+    } else if (aspect != null) {
+      TextTable.Builder table =
+          TextTable.of("VMID", "Name", "Node", title(aspect)).right("VMID").whole(title(aspect));
+      guests.forEach(
+          one -> table.row(Integer.toString(one.vmid()), one.name(), one.node(), aspect.text(one)));
+      call.output().table(table.build());
     } else {
       show(call.output(), guests, addresses, states);
     }
     return ExitCode.DONE;
+  }
+
+  private static String title(GuestAspect aspect) {
+    return switch (aspect) {
+      case GuestAspect.Network _ -> "Network";
+      case GuestAspect.Load _ -> "Load";
+      case GuestAspect.Start _ -> "Start";
+    };
+  }
+
+  private static Json.Obj form(
+      ObservedGuest guest, boolean declared, @Nullable GuestAspect aspect) {
+    Json.Obj form = form(guest, declared);
+    return aspect == null
+        ? form
+        : form.with(title(aspect).toLowerCase(Locale.ROOT), Json.of(aspect.text(guest)));
   }
 
   private static boolean isAsked(CommandCall call, boolean declared) {

@@ -2,20 +2,19 @@ package pivm.cli.guests;
 
 import java.io.IOException;
 import java.util.List;
-import java.util.SortedMap;
 import java.util.SortedSet;
-import java.util.TreeMap;
 import pivm.cli.plan.ApplyFlow;
 import pivm.cli.plan.DoneByHand;
 import pivm.cli.plan.FollowedCluster;
+import pivm.cli.plan.MannerOptions;
 import pivm.cli.terminal.Command;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
 import pivm.engine.ExitCode;
 import pivm.engine.kinds.guest.GuestActionPlanner;
+import pivm.engine.manager.ActionFollowUp;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.Request;
-import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.rails.Hold;
 
 /**
@@ -32,6 +31,7 @@ public final class GuestMigrateCommand implements Command {
   @Override
   public void declare(CommandOptions options) {
     options.parameters("GUEST NODE", 2, Integer.MAX_VALUE, "the guests, then the target node");
+    MannerOptions.declare(options);
     ApplyFlow.declare(options).manifest();
   }
 
@@ -41,17 +41,18 @@ public final class GuestMigrateCommand implements Command {
     String node = words.getLast();
     try (ClusterManager manager = followed.acting(call)) {
       SortedSet<Integer> vmids = manager.guests(words.subList(0, words.size() - 1));
-      var request = new Request.Act(vmids, new GuestActionPlanner.Migrate(node));
-      ExitCode exit = new ApplyFlow(call, manager, request).apply();
-      if (exit == ExitCode.DONE) {
-        SortedMap<Integer, List<String>> elsewhere = new TreeMap<>();
-        for (DesiredGuest entry : manager.declared().guests().only(vmids).guests()) {
-          if (entry.node() != null && !entry.node().equals(node)) {
-            elsewhere.put(entry.vmid(), List.of("node=" + node));
-          }
-        }
+      var move = new GuestActionPlanner.Migrate(node);
+      var flow =
+          new ApplyFlow(call, manager, new Request.Act(vmids, move).in(MannerOptions.of(call)));
+      ExitCode exit = flow.apply();
+      SortedSet<Integer> done = exit == ExitCode.DONE ? vmids : flow.outcome().wellDone(vmids);
+      if (!done.isEmpty()) {
         new DoneByHand(call, manager)
-            .declare(followed.proposals(call), Hold.Cause.CHANGED, "moved to " + node, elsewhere);
+            .declare(
+                followed.proposals(call),
+                Hold.Cause.CHANGED,
+                "moved to " + node,
+                ActionFollowUp.fields(manager.declared().guests().only(done), move));
       }
       return exit;
     }

@@ -206,6 +206,11 @@ public final class GuestShowCommand implements Command {
       }
       String set = "pivm guest set " + (declared ? "" : "--direct ") + guest.vmid();
       DiskGrowth.all(guest, load, set).forEach(line -> output.line("          " + line));
+      if (declared && load.full().stream().anyMatch(one -> DiskGrowth.of(guest, one).byAgent())) {
+        output.line(
+            "          Or let PIVM do that with the disk: pivm apply --grow-filesystems "
+                + guest.vmid());
+      }
     }
   }
 

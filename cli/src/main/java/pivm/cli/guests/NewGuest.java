@@ -7,7 +7,9 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.SequencedMap;
 import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -29,6 +31,7 @@ import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.NewGuestNotes;
+import pivm.engine.model.manifest.edit.GuestLikeness;
 import pivm.engine.model.manifest.edit.ManifestChange;
 import pivm.engine.model.settings.SettingKeys;
 import pivm.engine.observe.AddressReader;
@@ -63,7 +66,10 @@ final class NewGuest {
   private final CommandCall call;
   private final @Nullable GitProposals git;
   private final String name;
-  private final GuestType type;
+  private GuestType type;
+
+  /** The fields that are copied from another guest. */
+  private final SequencedMap<String, String> copied = new LinkedHashMap<>();
 
   /**
    * @param git set if the cluster follows git; the guest is then created after the proposal has
@@ -81,7 +87,8 @@ final class NewGuest {
 
   ExitCode make() throws IOException, InterruptedException {
     String image = call.parsed().text("--image");
-    if (image == null) {
+    String like = call.parsed().text("--like");
+    if (image == null && like == null) {
       throw call.parsed().usage("a guest by name needs --image, such as --image debian-13");
     }
     int vmid;
@@ -94,7 +101,15 @@ final class NewGuest {
     try (ClusterManager manager = ClusterManager.open(site, call.caller())) {
       Inventory seen = seen(manager);
       vmid = free(manager, seen);
-      found = manager.image(image, type);
+      String template = like == null ? null : copy(manager, like);
+      if (image != null) {
+        found = manager.image(image, type);
+      } else if (template != null) {
+        found = new FoundImage(template, null);
+      } else {
+        throw call.parsed()
+            .usage("the entry of " + like + " names no image; add one, such as --image debian-13");
+      }
     }
     if (git != null) {
       return propose(git, vmid, found);
@@ -109,6 +124,25 @@ final class NewGuest {
       }
     }
     return exit;
+  }
+
+  /** Takes the fields of another guest, and returns its template; null if it has none. */
+  private @Nullable String copy(ClusterManager manager, String like) {
+    DesiredGuest model = manager.declared().guests().guest(manager.guest(like));
+    if (model == null) {
+      throw call.parsed().usage(like + " is in no manifest; adopt it first: pivm import " + like);
+    }
+    type = model.type();
+    copied.putAll(GuestLikeness.of(model));
+    return copied.remove("template");
+  }
+
+  /** Returns the copied fields, then those that were typed. */
+  private List<String> fields() {
+    List<String> fields = new ArrayList<>();
+    copied.forEach((field, value) -> fields.add(field + "=" + value));
+    fields.addAll(GuestAddCommand.fields(call));
+    return fields;
   }
 
   private ExitCode propose(GitProposals repository, int vmid, FoundImage found)
@@ -130,8 +164,7 @@ final class NewGuest {
     }
     Path file = GuestManifests.of(site).main();
     Set<String> defaults = Files.exists(file) ? defaults(Files.readString(file)) : Set.of();
-    changes.add(
-        new ManifestChange.AddGuest(entry(vmid, image, defaults), GuestAddCommand.fields(call)));
+    changes.add(new ManifestChange.AddGuest(entry(vmid, image, defaults), fields()));
     return changes;
   }
 
@@ -214,11 +247,11 @@ final class NewGuest {
   }
 
   private boolean given(String field) {
-    return GuestAddCommand.fields(call).stream().anyMatch(one -> one.startsWith(field + "="));
+    return fields().stream().anyMatch(one -> one.startsWith(field + "="));
   }
 
   private String user() {
-    return type == GuestType.LXC ? "root" : "admin";
+    return type == GuestType.LXC ? "root" : copied.getOrDefault("cloud_init.user", "admin");
   }
 
   private @Nullable String key() throws IOException {

@@ -31,6 +31,7 @@ public final class ApplyCommand implements Command {
             Integer.MAX_VALUE,
             SelectedResources.EXAMPLES + "; or a saved plan")
         .flag("--dry-run", "only show the plan and the results of the safety rails");
+    MannerOptions.declareAll(options);
     ApplyFlow.declare(options).manifest();
   }
 
@@ -42,7 +43,9 @@ public final class ApplyCommand implements Command {
           plan == null
               ? SelectedResources.toApply(call, manager)
               : SelectedResources.of(call, plan.resources());
-      var flow = new ApplyFlow(call, manager, request).of(plan == null ? null : plan.id());
+      var flow =
+          new ApplyFlow(call, manager, request.in(MannerOptions.of(call)))
+              .of(plan == null ? null : plan.id());
       if (call.parsed().has("--dry-run") || call.settings().flag(SettingKeys.DRY_RUN)) {
         flow.show();
         return flow.shown();

@@ -70,13 +70,17 @@ public final class ClusterManager implements AutoCloseable {
   }
 
   /**
-   * Resolves words to guests: VMIDs, ranges, names, {@code tag:NAME}, {@code pool:NAME}, also
-   * several separated by commas.
+   * Resolves words to guests: VMIDs, ranges, names, {@code tag:NAME}, {@code pool:NAME}, {@code
+   * vlan:20}, addresses, also several separated by commas.
    *
    * @throws PivmException if a word matches no guest, or a name matches several
    */
   public SortedSet<Integer> guests(List<String> all) {
-    List<String> words = all.stream().flatMap(word -> Stream.of(word.split(","))).toList();
+    List<String> words =
+        all.stream()
+            .flatMap(word -> Stream.of(word.split(",")))
+            .flatMap(new GuestSearch(this)::resolved)
+            .toList();
     if (GuestChoice.isPlain(words)) {
       return GuestChoice.plain(words);
     }

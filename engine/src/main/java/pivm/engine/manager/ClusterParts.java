@@ -13,6 +13,7 @@ import pivm.engine.PivmException;
 import pivm.engine.kinds.ResourceKind;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.containerupdate.ContainerPatching;
+import pivm.engine.kinds.filesystem.FileSystemWorker;
 import pivm.engine.kinds.firstboot.DueSetups;
 import pivm.engine.kinds.firstboot.SetupWorker;
 import pivm.engine.kinds.health.HealthWorker;
@@ -25,6 +26,7 @@ import pivm.engine.manager.connection.NodeAccess;
 import pivm.engine.manager.pipeline.PipelineContext;
 import pivm.engine.manager.pipeline.PlanRenewal;
 import pivm.engine.model.manifest.DesiredState;
+import pivm.engine.model.plan.FileSystemGrowth;
 import pivm.engine.model.plan.HealthOperation;
 import pivm.engine.model.plan.HostOperation;
 import pivm.engine.model.plan.MaintenanceOperation;
@@ -108,6 +110,8 @@ final class ClusterParts {
                     shell, new DueSetups(store), script -> SetupScripts.of(site).text(script)),
                 HealthOperation.KIND,
                 new HealthWorker(shell),
+                FileSystemGrowth.KIND,
+                new FileSystemWorker(),
                 PatchOperation.KIND,
                 patching.worker(TimeSource.system().now()),
                 PatchOperation.VM_KIND,

@@ -29,6 +29,7 @@ import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.Finding;
 import pivm.engine.model.manifest.edit.EntryEdit;
 import pivm.engine.model.manifest.edit.EntryFields;
+import pivm.engine.model.manifest.edit.GuestLikeness;
 import pivm.engine.model.manifest.edit.ImageEditor;
 import pivm.engine.model.manifest.edit.ManifestChange;
 import pivm.engine.model.manifest.edit.ManifestEditor;
@@ -141,7 +142,7 @@ public final class ManifestTexts {
     try {
       switch (change) {
         case ManifestChange.SetFields(var vmids, var fields, boolean repeatable) ->
-            set(vmids, fields, repeatable);
+            set(vmids, withKeys(fields), repeatable);
         case ManifestChange.AddGuest added -> add(added);
         case ManifestChange.RemoveGuests(var vmids) -> remove(vmids);
         case ManifestChange.AsItRuns(var vmids, boolean minimal) -> asItRuns(vmids, minimal);
@@ -213,9 +214,18 @@ public final class ManifestTexts {
     } catch (IllegalArgumentException signed) {
       throw refused(ExitCode.BAD_MANIFEST, signed.getMessage() + ".", "");
     }
+    List<String> fields = withKeys(added.fields());
     edit(
         guests.main(),
-        text -> EntryFields.set(ManifestEditor.add(text, added.entry()), vmid, added.fields()));
+        text -> EntryFields.set(ManifestEditor.add(text, added.entry()), vmid, fields));
+  }
+
+  private List<String> withKeys(List<String> fields) throws IOException {
+    List<String> whole = new ArrayList<>();
+    for (String field : fields) {
+      whole.add(GuestLikeness.takesKeys(field) ? GuestLikeness.withKeys(field, desired()) : field);
+    }
+    return whole;
   }
 
   private void remove(SortedSet<Integer> vmids) throws IOException {

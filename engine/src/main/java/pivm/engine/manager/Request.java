@@ -10,6 +10,7 @@ import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.guest.GuestActionPlanner;
 import pivm.engine.kinds.guest.restore.RestoreOptions;
 import pivm.engine.kinds.network.NetworkOptions;
+import pivm.engine.model.plan.RunManner;
 import pivm.engine.model.settings.SettingKeys;
 import pivm.engine.rails.move.StayingGuests;
 import pivm.engine.workspace.Workspace;
@@ -40,6 +41,24 @@ public sealed interface Request {
     };
   }
 
+  /**
+   * Returns the same request, carried out in another manner.
+   *
+   * @throws IllegalArgumentException if this kind of request has only the usual one
+   */
+  default Request in(RunManner manner) {
+    if (manner.equals(RunManner.USUAL)) {
+      return this;
+    }
+    if (this instanceof Reconcile(var resources, var guests, var network, boolean reset, _)) {
+      return new Reconcile(resources, guests, network, reset, manner);
+    }
+    if (this instanceof Act(var vmids, var action, _)) {
+      return new Act(vmids, action, manner);
+    }
+    throw new IllegalArgumentException("only changes, power and moves of guests can go one by one");
+  }
+
   /** True if it must be done completely or not at all. */
   default boolean atomic() {
     return switch (this) {
@@ -61,13 +80,23 @@ public sealed interface Request {
    *
    * @param guests selected guests; empty for all
    * @param reset true to also revert power states that users changed manually
+   * @param manner null for the usual one
    */
   record Reconcile(
       SortedSet<ResourceKind<?>> resources,
       SortedSet<Integer> guests,
       NetworkOptions network,
-      boolean reset)
+      boolean reset,
+      @Nullable RunManner manner)
       implements Request {
+    public Reconcile(
+        SortedSet<ResourceKind<?>> resources,
+        SortedSet<Integer> guests,
+        NetworkOptions network,
+        boolean reset) {
+      this(resources, guests, network, reset, null);
+    }
+
     public Reconcile {
       guests = Collections.unmodifiableSortedSet(new TreeSet<>(guests));
       resources = Collections.unmodifiableSortedSet(new TreeSet<>(resources));
@@ -115,8 +144,17 @@ public sealed interface Request {
     }
   }
 
-  /** Performs an action on guests. */
-  record Act(SortedSet<Integer> vmids, GuestActionPlanner action) implements Request {
+  /**
+   * Performs an action on guests.
+   *
+   * @param manner null for the usual one
+   */
+  record Act(SortedSet<Integer> vmids, GuestActionPlanner action, @Nullable RunManner manner)
+      implements Request {
+    public Act(SortedSet<Integer> vmids, GuestActionPlanner action) {
+      this(vmids, action, null);
+    }
+
     public Act {
       vmids = Collections.unmodifiableSortedSet(new TreeSet<>(vmids));
     }

@@ -17,6 +17,7 @@ import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.containerupdate.ContainerPatching;
 import pivm.engine.kinds.containerupdate.PatchScope;
 import pivm.engine.kinds.guest.GuestActionPlanner;
+import pivm.engine.kinds.guest.MannerSteps;
 import pivm.engine.kinds.guest.restore.BackupPlanner;
 import pivm.engine.kinds.guest.restore.CopyPlanner;
 import pivm.engine.kinds.guest.restore.RecreationPlanner;
@@ -42,6 +43,7 @@ import pivm.engine.model.manifest.Origin;
 import pivm.engine.model.manifest.edit.EntryEdit;
 import pivm.engine.model.plan.Plan;
 import pivm.engine.model.plan.Planner;
+import pivm.engine.model.plan.RunManner;
 import pivm.engine.model.plan.UndoRemainder;
 import pivm.engine.model.settings.SettingKeys;
 import pivm.engine.observe.ObservationRequest;
@@ -121,7 +123,10 @@ final class RequestPlanner {
         pipeline.plan(
             request.alone() ? NO_GUESTS : declared.guests(),
             new Pipeline.Scope(
-                request.resources().contains(ResourceKinds.GUESTS), request.guests(), kinds),
+                request.resources().contains(ResourceKinds.GUESTS),
+                request.guests(),
+                kinds,
+                manner(request.manner())),
             request.reset() ? words.resetting(request.guests()) : words,
             look);
     return Proposal.of(request, planned);
@@ -134,7 +139,7 @@ final class RequestPlanner {
         directly(
             vmids,
             answers,
-            (inventory, _) -> {
+            (inventory, all) -> {
               settled.clear();
               var plans = new ArrayList<Plan>();
               for (int vmid : vmids) {
@@ -145,13 +150,18 @@ final class RequestPlanner {
                 }
                 plans.add(request.action().plan(guest, inventory));
               }
-              return plans.size() == 1 ? plans.getFirst() : Planner.together(plans);
+              return new MannerSteps(manner(request.manner()), all, inventory)
+                  .in(plans.size() == 1 ? plans.getFirst() : Planner.together(plans));
             });
     PlanRenewal renewal =
         request.action() instanceof GuestActionPlanner.Rollback(String snapshot)
             ? parts.holding(declared.guests().only(vmids), snapshot)
             : PlanRenewal.none();
     return new Proposal(request, planned, settled, new TreeMap<>(), null, renewal);
+  }
+
+  private static RunManner manner(@Nullable RunManner asked) {
+    return asked == null ? RunManner.USUAL : asked;
   }
 
   private static ObservedGuest seen(Inventory inventory, int vmid) {

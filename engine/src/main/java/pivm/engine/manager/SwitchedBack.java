@@ -45,7 +45,7 @@ record SwitchedBack(AnswerStore consents, PlanningResult planned, SortedSet<Inte
     return switch (request) {
       case Request.Reconcile reconcile ->
           reconcile.reset() && hold.isByHand() && reconcile.guests().contains(vmid);
-      case Request.Act(var vmids, GuestActionPlanner action) when entry != null ->
+      case Request.Act(var vmids, GuestActionPlanner action, _) when entry != null ->
           hold.keepsPower() && vmids.contains(vmid) && isDeclared(action, entry);
       default -> false;
     };

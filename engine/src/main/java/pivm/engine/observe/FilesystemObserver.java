@@ -18,6 +18,7 @@ import pivm.engine.model.inventory.Snapshot;
 import pivm.engine.model.inventory.UnreadPart;
 import pivm.engine.model.inventory.VolumeUses;
 import pivm.engine.model.plan.PlanningNeeds;
+import pivm.proxmox.GuestType;
 import pivm.proxmox.config.ConfigSection;
 import pivm.proxmox.config.GuestConfig;
 import pivm.proxmox.config.GuestConfigFile;
@@ -130,7 +131,10 @@ final class FilesystemObserver implements Observer {
         new TreeSet<>(),
         ha.get(location.serviceId()),
         null,
-        null);
+        null,
+        told == null || !visible || location.type() != GuestType.LXC
+            ? null
+            : ResourceReading.root(orNone(told.diskMax()), orNone(told.diskUsed())));
   }
 
   private static long orNone(@Nullable Long value) {

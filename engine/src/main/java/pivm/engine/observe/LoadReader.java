@@ -7,6 +7,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -66,20 +67,34 @@ public final class LoadReader {
     List<FileSystemUse> files = null;
     if (guest.running() && guest.type() == GuestType.LXC && rows != null) {
       files = root(rows);
-    } else if (guest.running() && guest.config() != null && GuestAgent.on(guest.config())) {
-      files =
-          ClusterAnswers.tolerate(
-              proxmox,
-              ApiCall.get(path + "/agent/get-fsinfo"),
-              "file systems of " + guest.subject(),
-              unread,
-              LoadReader::fileSystems);
+    } else if (guest.type() == GuestType.QEMU) {
+      files = fileSystems(guest, unread);
     }
     List<FileSystemUse> known = files == null ? List.of() : files;
     var load = new GuestLoad(series, guest.maxMemory(), known, null, unread);
     return load.shortages().isEmpty()
         ? load
         : new GuestLoad(series, guest.maxMemory(), known, node(guest.node(), "hour"), unread);
+  }
+
+  /**
+   * Asks a VM's guest agent for its file systems; empty if it has none, or doesn't run.
+   *
+   * @param unread receives the reason if the agent doesn't answer
+   */
+  public List<FileSystemUse> fileSystems(ObservedGuest guest, List<UnreadPart> unread) {
+    if (!guest.running() || guest.config() == null || !GuestAgent.on(guest.config())) {
+      return List.of();
+    }
+    String path = new GuestLocation(guest.type(), guest.vmid(), guest.node()).path();
+    List<FileSystemUse> found =
+        ClusterAnswers.tolerate(
+            proxmox,
+            ApiCall.get(path + "/agent/get-fsinfo"),
+            "file systems of " + guest.subject(),
+            unread,
+            LoadReader::fileSystems);
+    return found == null ? List.of() : found;
   }
 
   /** Reads the last 24 hours of a node, and its running tasks. */
@@ -110,6 +125,18 @@ public final class LoadReader {
       }
     }
     return tasks;
+  }
+
+  /** Reads the share of its cores that each running guest uses now, by VMID, with one call. */
+  public Map<Integer, Double> cpus() {
+    var shares = new TreeMap<Integer, Double>();
+    for (Json.Obj row : proxmox.call(GuestLookup.LIST).objects()) {
+      Double cpu = row.decimal("cpu");
+      if (cpu != null && row.text("status", "").equals("running")) {
+        shares.put((int) row.integer("vmid", 0), cpu);
+      }
+    }
+    return shares;
   }
 
   /** Reads the last hour of several nodes, with one call for each. */

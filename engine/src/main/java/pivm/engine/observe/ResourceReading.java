@@ -94,13 +94,13 @@ final class ResourceReading {
         ha.get((type == GuestType.QEMU ? "vm:" : "ct:") + vmid),
         null,
         null,
-        type == GuestType.LXC && visible ? root(row) : null);
+        type == GuestType.LXC && visible
+            ? root(row.integer("maxdisk", 0), row.integer("disk", 0))
+            : null);
   }
 
   /** For VMs, Proxmox reports 0 bytes in use. */
-  private static @Nullable FileSystemUse root(Json.Obj row) {
-    long total = row.integer("maxdisk", 0);
-    long used = row.integer("disk", 0);
+  static @Nullable FileSystemUse root(long total, long used) {
     return total <= 0 || used <= 0 ? null : new FileSystemUse("/", total, used);
   }
 

@@ -1,7 +1,6 @@
 package pivm.engine.report;
 
 import java.util.List;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import pivm.engine.model.inventory.FileSystemUse;
@@ -19,11 +18,6 @@ public record DiskGrowth(ObservedGuest guest, FileSystemUse full, List<GuestDisk
 
   /** A VM's disks, without those that hold firmware settings. */
   private static final Pattern DATA = Pattern.compile("(?:scsi|virtio|sata|ide)\\d+");
-
-  private static final Pattern PARTITION =
-      Pattern.compile("(/dev/(?:[a-z]+|nvme\\d+n\\d+(?=p)))p?(\\d+)");
-
-  private static final Pattern PLAIN_PATH = Pattern.compile("/[A-Za-z0-9._/-]*");
 
   public DiskGrowth {
     disks = List.copyOf(disks);
@@ -89,7 +83,7 @@ public record DiskGrowth(ObservedGuest guest, FileSystemUse full, List<GuestDisk
     if (guest.type() == GuestType.LXC) {
       return "The file system grows along.";
     }
-    String commands = commands();
+    String commands = full.growCommands();
     boolean restart = full.path().equals("/") && !full.device().isEmpty() && hasCloudInit();
     return restart
         ? "cloud-init enlarges the file system when the VM next starts"
@@ -99,29 +93,21 @@ public record DiskGrowth(ObservedGuest guest, FileSystemUse full, List<GuestDisk
             : "Then enlarge the file system, in the VM: " + commands;
   }
 
+  /** Returns true if PIVM can enlarge the file system in a VM, through the guest agent. */
+  public boolean byAgent() {
+    return guest.type() == GuestType.QEMU && disks.size() == 1 && !full.growCommands().isEmpty();
+  }
+
+  /** Returns true if the file system is known to be on this disk. */
+  public boolean isOn(String disk) {
+    return disks.size() == 1 && disks.getFirst().key().equals(disk);
+  }
+
   private boolean hasCloudInit() {
     return guest.config() != null
         && guest.config().values().entrySet().stream()
             .anyMatch(one ->
                 DATA.matcher(one.getKey()).matches() && one.getValue().contains("cloudinit"));
-  }
-
-  /** Returns the shell commands that enlarge partition and file system; empty if not known. */
-  private String commands() {
-    Matcher partition = PARTITION.matcher(full.device());
-    if (!partition.matches() || !PLAIN_PATH.matcher(full.path()).matches()) {
-      return "";
-    }
-    String enlarge =
-        switch (full.type()) {
-          case "ext2", "ext3", "ext4" -> "resize2fs " + full.device();
-          case "xfs" -> "xfs_growfs " + full.path();
-          case "btrfs" -> "btrfs filesystem resize max " + full.path();
-          default -> "";
-        };
-    return enlarge.isEmpty()
-        ? ""
-        : "growpart " + partition.group(1) + " " + partition.group(2) + " && " + enlarge;
   }
 
   /** Manifests have a field for the first disk, and the others in the options. */

@@ -292,6 +292,8 @@ final class PlanLines {
 
   private List<String> harmless(Change change, ChangeImpact happening, List<StepLine> steps) {
     List<String> notes = new ArrayList<>(protection(steps));
+    MannerNotes.of(change, steps.stream().map(StepLine::step).toList())
+        .forEach(note -> notes.add(PrintableText.line(note)));
     change.notes().stream()
         .filter(note -> GuestHealth.isPromise(note) || NewGuestNotes.isTold(note))
         .map(NewGuestNotes::ofSeveral)

@@ -48,7 +48,8 @@ public final class StatusFile {
       @Nullable Double cpu,
       @Nullable Long memoryMax,
       @Nullable Long memoryUsed,
-      @Nullable Long diskMax) {}
+      @Nullable Long diskMax,
+      @Nullable Long diskUsed) {}
 
   /** Capacity and usage of a storage on one node, in bytes. */
   public record StorageStatus(@Nullable Long total, @Nullable Long used) {}
@@ -106,7 +107,8 @@ public final class StatusFile {
             decimal(fields, 6),
             whole(fields, 7),
             whole(fields, 8),
-            whole(fields, 9));
+            whole(fields, 9),
+            whole(fields, 10));
   }
 
   /** Returns the status of a storage on a node; null if unknown. */

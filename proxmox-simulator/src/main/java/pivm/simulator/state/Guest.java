@@ -16,6 +16,7 @@ public final class Guest {
   private boolean paused;
   private boolean cooperative = true;
   private boolean full;
+  private long unusedDisk;
   private @Nullable Strain strain;
   private @Nullable String fileLock;
   private @Nullable ContainerSystem system;
@@ -151,6 +152,15 @@ public final class Guest {
 
   public void full(boolean on) {
     full = on;
+  }
+
+  /** Returns the bytes of a VM's boot disk that its file system doesn't use yet. */
+  public long unusedDisk() {
+    return unusedDisk;
+  }
+
+  public void unusedDisk(long bytes) {
+    unusedDisk = bytes;
   }
 
   /** Additional load; null if there is none. */

@@ -102,7 +102,7 @@ final class PageRequests {
     String guest = "/vms" + (request.object().isEmpty() ? "" : "/" + vmid(request));
     String node = "/nodes" + (request.object().isEmpty() ? "" : "/" + request.object());
     switch (request(request)) {
-      case Request.Act(_, var action) -> {
+      case Request.Act(_, var action, _) -> {
         List<String> privileges = action.privileges();
         need(
             seesGuest(request, rights)
@@ -184,7 +184,7 @@ final class PageRequests {
   /** True if git declares another power state, so that the guest must be held to keep this one. */
   static boolean against(PageRequest request, @Nullable DesiredGuest entry) {
     DesiredGuest.Power power =
-        request(request) instanceof Request.Act(_, var action) ? action.power() : null;
+        request(request) instanceof Request.Act(_, var action, _) ? action.power() : null;
     return entry != null
         && power != null
         && entry.power() != power

@@ -16,7 +16,7 @@ import pivm.engine.run.work.WorkEnd;
 import pivm.proxmox.TimeSource;
 import pivm.proxmox.command.NodeShell;
 
-/** Waits until newly created guests are healthy. */
+/** Waits until guests are healthy. */
 public final class HealthWorker implements OperationWorker {
   private static final Duration PAUSE = Duration.ofSeconds(2);
 
@@ -42,10 +42,7 @@ public final class HealthWorker implements OperationWorker {
         }
         if (!context.now().isBefore(until)) {
           return WorkEnd.failed(
-              "it is set up, but is not healthy after "
-                  + look.health().within().toSeconds()
-                  + " s: "
-                  + fault);
+              "it is not healthy after " + look.health().within().toSeconds() + " s: " + fault);
         }
         context.waiting(fault);
         context.pause(PAUSE);

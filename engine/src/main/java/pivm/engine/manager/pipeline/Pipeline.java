@@ -15,6 +15,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.firstboot.DueSetups;
 import pivm.engine.kinds.guest.GuestPlanner;
+import pivm.engine.kinds.guest.MannerSteps;
 import pivm.engine.manager.approval.DeclaredStore;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.Inventory;
@@ -29,6 +30,7 @@ import pivm.engine.model.plan.Plan;
 import pivm.engine.model.plan.PlanOptions;
 import pivm.engine.model.plan.Planner;
 import pivm.engine.model.plan.PlanningNeeds;
+import pivm.engine.model.plan.RunManner;
 import pivm.engine.model.plan.Step;
 import pivm.engine.model.plan.Work;
 import pivm.engine.observe.Observer;
@@ -112,7 +114,12 @@ public final class Pipeline {
    * @param guests selected guests; empty for all
    * @param kinds the other kinds
    */
-  public record Scope(boolean withGuests, SortedSet<Integer> guests, List<KindObserver> kinds) {
+  public record Scope(
+      boolean withGuests, SortedSet<Integer> guests, List<KindObserver> kinds, RunManner manner) {
+    public Scope(boolean withGuests, SortedSet<Integer> guests, List<KindObserver> kinds) {
+      this(withGuests, guests, kinds, RunManner.USUAL);
+    }
+
     public Scope {
       kinds = List.copyOf(kinds);
     }
@@ -154,7 +161,8 @@ public final class Pipeline {
         inventory -> {
           Plan plan =
               draft.needs().isEmpty() ? draft.plan() : planner.plan(desired, inventory, options);
-          return scope.guests().isEmpty() ? plan : plan.ofSome();
+          return new MannerSteps(scope.manner(), all, inventory)
+              .in(scope.guests().isEmpty() ? plan : plan.ofSome());
         },
         words);
   }

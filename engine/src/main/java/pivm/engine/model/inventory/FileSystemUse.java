@@ -1,5 +1,8 @@
 package pivm.engine.model.inventory;
 
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
 /**
  * The usage of a file system in a guest.
  *
@@ -14,12 +17,46 @@ public record FileSystemUse(
     String path, long total, long used, String type, String device, String disk) {
   private static final int FULL = 90;
 
+  private static final Pattern PARTITION =
+      Pattern.compile("/dev/((?:[a-z]+|nvme\\d+n\\d+(?=p)))p?(\\d+)");
+
+  private static final Pattern PLAIN_PATH = Pattern.compile("/[A-Za-z0-9._/-]*");
+
   public FileSystemUse(String path, long total, long used) {
     this(path, total, used, "", "", "");
   }
 
   public int percent() {
     return (int) Math.min(100, 100 * used / total);
+  }
+
+  /** Returns the shell commands that enlarge partition and file system; empty if not known. */
+  public String growCommands() {
+    Matcher partition = PARTITION.matcher(device);
+    if (!partition.matches() || !PLAIN_PATH.matcher(path).matches()) {
+      return "";
+    }
+    String enlarge =
+        switch (type) {
+          case "ext2", "ext3", "ext4" -> "resize2fs " + device;
+          case "xfs" -> "xfs_growfs " + path;
+          case "btrfs" -> "btrfs filesystem resize max " + path;
+          default -> "";
+        };
+    return enlarge.isEmpty()
+        ? ""
+        : "growpart /dev/" + partition.group(1) + " " + partition.group(2) + " && " + enlarge;
+  }
+
+  /**
+   * Returns {@link #growCommands} as a script for a full disk: growpart needs temporary files, and
+   * Linux may not have noticed the new size yet.
+   */
+  public String growScript() {
+    return "export TMPDIR=/run PATH=$PATH:/usr/sbin:/sbin\n"
+        + "for one in /sys/class/block/*/device/rescan; do echo 1 >\"$one\"; done 2>/dev/null\n"
+        + growCommands()
+        + "\n";
   }
 
   /** True from 90 %: the rest is often reserved for root. */

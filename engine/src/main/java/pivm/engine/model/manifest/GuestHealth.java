@@ -39,6 +39,9 @@ public record GuestHealth(
     if (http != null) {
       return "it serves " + http;
     }
-    return command != null ? "'" + command + "' succeeds in it" : "its guest agent answers";
+    if (command != null) {
+      return "'" + command + "' succeeds in it";
+    }
+    return agent ? "its guest agent answers" : "it runs";
   }
 }

@@ -6,6 +6,7 @@ import java.util.Locale;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 import pivm.proxmox.GuestType;
+import pivm.proxmox.config.GuestConfig;
 import pivm.proxmox.config.PropertyString;
 import pivm.proxmox.config.Subnet;
 import pivm.proxmox.schema.GuestKey;
@@ -20,13 +21,22 @@ import pivm.proxmox.schema.GuestKeys;
  *     isn't connected
  * @param networks its static addresses
  * @param gateways the gateways for these addresses
+ * @param bridge also of a disconnected card
+ * @param vlan its tag; null for an untagged card
  */
 public record NetworkCard(
     String key,
     @Nullable String mac,
     @Nullable String segment,
+    @Nullable String bridge,
+    @Nullable String vlan,
     List<Subnet> networks,
     List<String> gateways) {
+
+  /** Returns the network cards of a guest; empty if its configuration wasn't read. */
+  public static List<NetworkCard> of(@Nullable GuestConfig config) {
+    return config == null ? List.of() : of(config.type(), config.values());
+  }
 
   /** Returns the network cards in a guest's settings. */
   public static List<NetworkCard> of(GuestType type, SortedMap<String, String> settings) {
@@ -67,7 +77,13 @@ public record NetworkCard(
       }
     }
     return new NetworkCard(
-        name, mac == null ? null : mac.toLowerCase(Locale.ROOT), segment(card), networks, gateways);
+        name,
+        mac == null ? null : mac.toLowerCase(Locale.ROOT),
+        segment(card),
+        card.get("bridge"),
+        card.get("tag"),
+        networks,
+        gateways);
   }
 
   /** Returns the name of the part that contains the MAC address. */

@@ -1,6 +1,7 @@
 package pivm.engine.model.plan;
 
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,6 +27,12 @@ public record Change(
   public Change {
     fields = List.copyOf(fields);
     notes = List.copyOf(notes);
+  }
+
+  /** Returns a copy with another field. */
+  public Change with(FieldChange field) {
+    List<FieldChange> all = Stream.concat(fields.stream(), Stream.of(field)).toList();
+    return new Change(kind, subject, vmid, node, action, reason, all, notes);
   }
 
   /**

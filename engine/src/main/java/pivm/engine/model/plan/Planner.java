@@ -128,6 +128,20 @@ public final class Planner {
         basis);
   }
 
+  /** Returns a plan with other changes and steps, and an id of its own. */
+  public static Plan revised(Plan plan, List<Change> changes, List<Step> steps) {
+    List<Step> ordered = ordered(steps);
+    return new Plan(
+        id(List.of(plan.id()), ordered, plan.basis()),
+        changes,
+        ordered,
+        plan.obstacles(),
+        plan.foreign(),
+        plan.unknown(),
+        plan.coverage(),
+        plan.basis());
+  }
+
   /** Combines several plans that don't depend on each other. */
   public static Plan together(List<Plan> plans) {
     var basis = new TreeMap<Integer, PlanBasis>();

@@ -12,7 +12,8 @@ import pivm.proxmox.GuestType;
  * worker.
  */
 public sealed interface Work extends Operation
-    permits HealthOperation,
+    permits FileSystemGrowth,
+        HealthOperation,
         HostOperation,
         ImageOperation,
         MaintenanceOperation,
@@ -73,6 +74,7 @@ public sealed interface Work extends Operation
   /** Returns the operations of all kinds by their names in journals. */
   static Map<String, Class<? extends Record>> journalWords() {
     var words = new HashMap<String, Class<? extends Record>>();
+    words.putAll(FileSystemGrowth.JOURNAL_WORDS);
     words.putAll(HealthOperation.JOURNAL_WORDS);
     words.putAll(HostOperation.JOURNAL_WORDS);
     words.putAll(ImageOperation.JOURNAL_WORDS);

@@ -37,7 +37,6 @@ class SetUpGuestWorksTest {
     assertThat(run.succeeded()).isFalse();
     assertThat(run.steps().getLast().message())
         .isEqualTo(
-            "it is set up, but is not healthy after 30 s: port 8080 doesn't answer: Connection"
-                + " refused");
+            "it is not healthy after 30 s: port 8080 doesn't answer: Connection" + " refused");
   }
 }

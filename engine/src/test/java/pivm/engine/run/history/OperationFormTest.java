@@ -21,6 +21,7 @@ import pivm.engine.model.manifest.GuestHealth;
 import pivm.engine.model.manifest.HighAvailability;
 import pivm.engine.model.manifest.SecretReference;
 import pivm.engine.model.manifest.Setting;
+import pivm.engine.model.plan.FileSystemGrowth;
 import pivm.engine.model.plan.HealthOperation;
 import pivm.engine.model.plan.HostOperation;
 import pivm.engine.model.plan.ImageOperation;
@@ -134,6 +135,7 @@ class OperationFormTest {
         new SetupOperation(GuestType.LXC, 1, List.of("nginx"), "setup/web.sh", "ab12", true),
         new SetupHandOver(1, "local", List.of("nginx"), null, ""),
         new SetupTakeBack(1),
+        new FileSystemGrowth(1, "scsi0"),
         new HealthOperation(
             GuestType.QEMU, 1, new GuestHealth(80, null, true, null, Duration.ofMinutes(1))));
   }

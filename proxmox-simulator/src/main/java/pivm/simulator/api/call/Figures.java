@@ -10,6 +10,7 @@ import pivm.simulator.state.Cluster;
 import pivm.simulator.state.Guest;
 import pivm.simulator.state.Node;
 import pivm.simulator.state.Statistics;
+import pivm.simulator.state.Strain;
 
 /** Usage statistics of guests and nodes, derived only from their identity and uptime. */
 public final class Figures {
@@ -33,6 +34,11 @@ public final class Figures {
 
   private static double cpu(int vmid) {
     return (1 + vmid % 17) / 200.0;
+  }
+
+  private static double current(Guest guest) {
+    var strain = guest.strain();
+    return strain != null && strain.resource() == Strain.Resource.CPU ? 0.98 : cpu(guest.vmid());
   }
 
   /** Network traffic of a guest since its start, in bytes. */
@@ -158,7 +164,7 @@ public final class Figures {
     long memory = memory(guest.vmid(), report);
     doc.put("name", report.name()).put("status", report.status());
     doc.put("template", report.template() ? 1 : 0);
-    doc.put("maxcpu", report.cpus()).put("cpu", report.isRunning() ? cpu(guest.vmid()) : 0);
+    doc.put("maxcpu", report.cpus()).put("cpu", report.isRunning() ? current(guest) : 0);
     doc.put("maxmem", report.maxMemory()).put("mem", memory);
     doc.put("memhost", guest.kind() == Kind.QEMU ? memory : 0);
     doc.put("maxdisk", guest.bootDiskSize()).put("disk", disk(guest));

@@ -108,7 +108,7 @@ final class AgentApi {
 
   /** Returns the root file system, and an image that is always full, as snap mounts them. */
   private static List<Doc> fileSystems(Guest guest) {
-    long total = guest.bootDiskSize() * 95 / 100;
+    long total = (guest.bootDiskSize() - guest.unusedDisk()) * 95 / 100;
     var root = new Doc().put("name", "sda1").put("mountpoint", "/").put("type", "ext4");
     root.put("total-bytes", total).put("used-bytes", guest.isFull() ? total : total / 4);
     var image =

@@ -30,6 +30,10 @@ final class AgentExec {
   }
 
   private static Supplier<@Nullable Doc> process(Cluster cluster, Guest guest, String input) {
+    if (guest.unusedDisk() > 0 && input.contains("growpart /dev/sda 1 && resize2fs /dev/sda1")) {
+      guest.unusedDisk(0);
+      guest.full(false);
+    }
     int line = input.indexOf(UPGRADE);
     if (line < 0) {
       Doc ended = ended(0, input.contains("== systemd") ? guest.system().listing() : "");

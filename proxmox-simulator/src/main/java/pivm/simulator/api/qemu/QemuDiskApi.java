@@ -55,6 +55,9 @@ public final class QemuDiskApi {
             task.after(
                 Pace.QUICK,
                 t -> {
+                  if (key.equals(guest.bootDisk())) {
+                    guest.unusedDisk(guest.unusedDisk() + wanted - volume.size());
+                  }
                   volume.size(wanted);
                   guest.config().put(key, drive.with("size", Sizes.format(wanted)).print());
                   call.cluster().changed();

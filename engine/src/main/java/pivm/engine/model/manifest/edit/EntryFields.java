@@ -9,6 +9,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.MemoryKeys;
 import pivm.engine.model.manifest.Size;
 import pivm.engine.model.manifest.schema.FieldShape;
@@ -20,7 +21,7 @@ import pivm.proxmox.schema.GuestKeys;
 
 /**
  * Applies fields as users type them: {@code memory=2048} sets a value, {@code memory=+256} adds to
- * the declared one, and {@code memory=} removes the field.
+ * the declared one, {@code net0.tag=20} sets a part, and {@code memory=} removes the field.
  */
 public final class EntryFields {
 
@@ -33,7 +34,7 @@ public final class EntryFields {
     String edited = text;
     for (String field : fields) {
       int equals = field.indexOf('=');
-      if (equals < 1 || field.endsWith("=") || vmids.size() == 1) {
+      if (equals < 1 || field.endsWith("=") || vmids.size() == 1 || FieldPart.isPart(field)) {
         for (int vmid : vmids) {
           edited = set(edited, vmid, List.of(field));
         }
@@ -73,6 +74,30 @@ public final class EntryFields {
                 + ": a new guest has nothing to add to; write the whole value, without the sign");
       }
     }
+  }
+
+  /**
+   * Replaces relative amounts by their sums, so that the fields can be applied more than once.
+   *
+   * @throws IllegalArgumentException if the guest declares nothing to add to
+   */
+  public static List<String> whole(DesiredGuest guest, List<String> fields) {
+    List<String> whole = new ArrayList<>();
+    for (String field : fields) {
+      RelativeAmount addition = addition(field);
+      whole.add(
+          addition == null
+              ? field
+              : String.join(".", addition.path())
+                  + "="
+                  + addition.sum(guest, guest.vmid()).asText());
+    }
+    return whole;
+  }
+
+  /** Returns true if a field is a relative amount. */
+  public static boolean isRelative(String field) {
+    return addition(field) != null;
   }
 
   private static @Nullable RelativeAmount addition(String field) {
@@ -116,7 +141,8 @@ public final class EntryFields {
    */
   public static String set(String text, int vmid, List<String> fields) {
     String edited = text;
-    for (String field : fields) {
+    for (String typed : fields) {
+      String field = FieldPart.whole(edited, vmid, typed);
       int equals = field.indexOf('=');
       if (equals < 1) {
         throw new IllegalArgumentException(field + " is not FIELD=VALUE");

@@ -51,7 +51,10 @@ record RelativeAmount(List<String> path, String amount) {
    * @throws IllegalArgumentException if there is no declared amount, or the result isn't positive
    */
   Json sum(String text, int vmid) {
-    DesiredGuest guest = ManifestReader.read("", text).value().guest(vmid);
+    return sum(ManifestReader.read("", text).value().guest(vmid), vmid);
+  }
+
+  Json sum(@Nullable DesiredGuest guest, int vmid) {
     String said = guest == null ? null : DeclaredField.says(guest, path);
     if (guest == null || said == null || said.isEmpty()) {
       throw refused(vmid, "declares none");

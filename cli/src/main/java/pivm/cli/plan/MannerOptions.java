@@ -1,0 +1,30 @@
+package pivm.cli.plan;
+
+import pivm.cli.terminal.CommandCall;
+import pivm.cli.terminal.CommandOptions;
+import pivm.engine.model.plan.RunManner;
+
+/** The options that select a {@link RunManner}. */
+public final class MannerOptions {
+  private static final String ONE_BY_ONE = "--one-by-one";
+  private static final String GROW = "--grow-filesystems";
+
+  /** Declares the options for an action on guests. */
+  public static void declare(CommandOptions options) {
+    options.flag(
+        ONE_BY_ONE, "one guest at a time; stop at the first one that isn't healthy afterwards");
+  }
+
+  /** Declares the options for applying manifests. */
+  static void declareAll(CommandOptions options) {
+    declare(options);
+    options.flag(
+        GROW, "after a VM's disk has grown, enlarge its file system through the guest agent");
+  }
+
+  public static RunManner of(CommandCall call) {
+    return new RunManner(call.parsed().has(ONE_BY_ONE), call.parsed().has(GROW));
+  }
+
+  private MannerOptions() {}
+}

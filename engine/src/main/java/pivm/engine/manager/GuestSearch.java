@@ -1,0 +1,94 @@
+package pivm.engine.manager;
+
+import java.util.List;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.ExitCode;
+import pivm.engine.PivmException;
+import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.manifest.NetworkQuery;
+import pivm.engine.observe.AddressReader;
+import pivm.engine.observe.GuestFinder;
+import pivm.engine.observe.LoadReader;
+import pivm.engine.observe.ObservationRequest;
+import pivm.engine.observe.Observer;
+import pivm.engine.report.GuestAspect;
+import pivm.proxmox.Proxmox;
+
+/** Searches the guests of a cluster, for the lists of the command line and of assistants. */
+public record GuestSearch(ClusterManager manager) {
+  /**
+   * The guests that were found.
+   *
+   * @param aspect null if none was requested, and no word is about networks
+   */
+  public record Listing(GuestFinder.Found found, @Nullable GuestAspect aspect) {
+    /** Returns the guests in the order of the aspect. */
+    public List<ObservedGuest> guests() {
+      return aspect == null
+          ? found.guests()
+          : found.guests().stream().sorted(aspect.order()).toList();
+    }
+  }
+
+  /**
+   * Finds the guests that match all words.
+   *
+   * @param show one of {@link GuestAspect#WORDS}; empty for none
+   */
+  public Listing list(Inventory listed, List<String> words, String show) {
+    boolean networks = words.stream().anyMatch(word -> NetworkQuery.of(word) != null);
+    String aspect = show.isEmpty() && networks ? "network" : show;
+    Proxmox proxmox = manager.connection().proxmox();
+    GuestFinder.Found found =
+        new GuestFinder(proxmox, manager.connection().observer())
+            .find(listed, words, aspect.equals("network") || aspect.equals("start"));
+    return new Listing(
+        found,
+        switch (aspect) {
+          case "network" ->
+              new GuestAspect.Network(new AddressReader(proxmox).read(found.guests()));
+          case "load" -> new GuestAspect.Load(new LoadReader(proxmox).cpus());
+          case "start" -> new GuestAspect.Start();
+          default -> null;
+        });
+  }
+
+  /**
+   * Replaces a {@link NetworkQuery} by the VMIDs of its guests; returns other words unchanged.
+   *
+   * @throws PivmException if it matches no guest
+   */
+  Stream<String> resolved(String word) {
+    if (NetworkQuery.of(word) == null) {
+      return Stream.of(word);
+    }
+    Observer observer = manager.connection().observer();
+    GuestFinder.Found found =
+        new GuestFinder(manager.connection().proxmox(), observer)
+            .find(observer.observe(ObservationRequest.of(new TreeSet<>())), List.of(word), false);
+    found
+        .unread()
+        .forEach(part ->
+            manager
+                .site()
+                .remark(
+                    "warning: not searched for "
+                        + word
+                        + ": "
+                        + part.subject()
+                        + ", "
+                        + part.reason()));
+    if (found.guests().isEmpty()) {
+      throw new PivmException(
+          ExitCode.FAILED,
+          List.of(
+              "There is no guest " + word + ". Nothing was changed.",
+              "All guests: pivm guest list --show network"),
+          null);
+    }
+    return found.guests().stream().map(guest -> String.valueOf(guest.vmid()));
+  }
+}

@@ -1,0 +1,42 @@
+package pivm.engine.model.inventory;
+
+import java.util.Comparator;
+import java.util.Objects;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import pivm.proxmox.config.BooleanText;
+import pivm.proxmox.config.GuestConfig;
+
+/**
+ * A guest's place in the start of its node. Proxmox starts guests by their order, then those
+ * without one, each by VMID, and leaves HA resources to HA (pve-manager, PVE/API2/Nodes.pm {@code
+ * startall}).
+ *
+ * @param order {@link #LAST} if the guest has none
+ * @param pause seconds before the next guest starts
+ */
+public record StartOrder(boolean onBoot, int order, int pause) {
+  public static final int LAST = Integer.MAX_VALUE;
+
+  /** Sorts guests as their node starts them. */
+  public static final Comparator<ObservedGuest> GUESTS =
+      Comparator.<ObservedGuest>comparingInt(guest -> of(guest).order())
+          .thenComparingInt(ObservedGuest::vmid);
+
+  private static final Pattern ORDER = Pattern.compile("(?:^|,)(?:order=)?(\\d{1,9})(?:,|$)");
+  private static final Pattern PAUSE = Pattern.compile("(?:^|,)up=(\\d{1,9})(?:,|$)");
+
+  /** Reads a guest's configuration; without one, the guest has no order and doesn't start. */
+  public static StartOrder of(ObservedGuest guest) {
+    GuestConfig config = guest.config();
+    String startup = config == null ? "" : Objects.requireNonNullElse(config.value("startup"), "");
+    return new StartOrder(
+        config != null && BooleanText.isOn(config.value("onboot")),
+        number(ORDER.matcher(startup), LAST),
+        number(PAUSE.matcher(startup), 0));
+  }
+
+  private static int number(Matcher part, int usual) {
+    return part.find() ? Integer.parseInt(part.group(1)) : usual;
+  }
+}

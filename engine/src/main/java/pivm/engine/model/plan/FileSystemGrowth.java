@@ -1,0 +1,69 @@
+package pivm.engine.model.plan;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import pivm.proxmox.GuestType;
+
+/**
+ * Enlarges the last partition of a running VM's disk and its file system, through the guest agent.
+ *
+ * @param disk the config key of the disk that has grown
+ */
+public record FileSystemGrowth(int vmid, String disk) implements Work {
+  public static final ObjectKind KIND =
+      new ObjectKind("file_system", "file system", "guest", ObjectKind.Made.CREATED, false);
+
+  /** The names in journals, which must never change. */
+  public static final Map<String, Class<? extends Record>> JOURNAL_WORDS =
+      Map.of("grow-file-system", FileSystemGrowth.class);
+
+  @Override
+  public GuestType type() {
+    return GuestType.QEMU;
+  }
+
+  @Override
+  public ObjectKind kind() {
+    return KIND;
+  }
+
+  @Override
+  public WorkDescription description() {
+    return new WorkDescription(
+        "enlarging its file system",
+        "",
+        List.of(),
+        null,
+        Set.of(WorkDescription.Trait.CHANGES_GUEST));
+  }
+
+  @Override
+  public List<RequiredPrivileges> privileges(String node, boolean byCommit) {
+    return List.of(
+        RequiredPrivileges.on(
+            "/vms/" + vmid, "enlarge its file system", "VM.GuestAgent.Unrestricted"));
+  }
+
+  @Override
+  public String subject() {
+    return "the file system on " + disk + " of vm " + vmid;
+  }
+
+  @Override
+  public @Nullable String consent() {
+    return null;
+  }
+
+  @Override
+  public boolean needsShell() {
+    return false;
+  }
+
+  @Override
+  public List<String> commands(String node) {
+    return List.of(
+        "qm guest exec " + vmid + " -- sh -c 'growpart DISK NUMBER && resize2fs PARTITION'");
+  }
+}

@@ -1,0 +1,133 @@
+package pivm.engine.report;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import pivm.engine.model.inventory.FileSystemUse;
+import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.inventory.StartOrder;
+import pivm.engine.model.manifest.NetworkCard;
+import pivm.engine.rails.SpelledNumbers;
+import pivm.proxmox.config.Subnet;
+
+/** A fact that lists can show for each guest, with the order that suits it. */
+public sealed interface GuestAspect {
+  /** The names that users select them by. */
+  List<String> WORDS = List.of("network", "load", "start");
+
+  /** Returns the fact about a guest. */
+  String text(ObservedGuest guest);
+
+  Comparator<ObservedGuest> order();
+
+  /**
+   * Bridges, VLANs and addresses.
+   *
+   * @param reported the addresses that running guests report, by VMID
+   */
+  record Network(Map<Integer, List<String>> reported) implements GuestAspect {
+    @Override
+    public String text(ObservedGuest guest) {
+      if (guest.config() == null) {
+        return "unknown";
+      }
+      List<String> others = new ArrayList<>(reported.getOrDefault(guest.vmid(), List.of()));
+      List<String> parts = new ArrayList<>();
+      for (NetworkCard card : NetworkCard.of(guest.config())) {
+        card.networks()
+            .forEach(own -> others.removeIf(one -> own.address().equals(Subnet.address(one))));
+        parts.add(card(card));
+      }
+      List<String> valid =
+          others.stream().filter(one -> Subnet.address(one) != null).limit(4).toList();
+      if (!valid.isEmpty()) {
+        parts.add("reports " + String.join(" ", valid));
+      }
+      return parts.isEmpty() ? "no network" : String.join("; ", parts);
+    }
+
+    private static String card(NetworkCard card) {
+      List<String> words = new ArrayList<>(List.of(card.key()));
+      words.add(Objects.requireNonNullElse(card.segment(), "disconnected"));
+      card.networks().forEach(own -> words.add(own.toString()));
+      card.gateways().forEach(gateway -> words.add("gw " + gateway));
+      if (card.mac() != null) {
+        words.add(card.mac());
+      }
+      return String.join(" ", words);
+    }
+
+    @Override
+    public Comparator<ObservedGuest> order() {
+      return Comparator.comparingInt(ObservedGuest::vmid);
+    }
+  }
+
+  /**
+   * The current load; guests that are closest to a limit come first.
+   *
+   * @param cpus the share of their cores that running guests use, by VMID
+   */
+  record Load(Map<Integer, Double> cpus) implements GuestAspect {
+    @Override
+    public String text(ObservedGuest guest) {
+      if (!guest.running()) {
+        return guest.power().name().toLowerCase(Locale.ROOT);
+      }
+      Double cpu = cpus.get(guest.vmid());
+      FileSystemUse root = guest.root();
+      return "CPU "
+          + (cpu == null ? "?" : Math.round(cpu * 100) + " %")
+          + ", memory "
+          + memory(guest)
+          + " % of "
+          + SpelledNumbers.memory(guest.maxMemory())
+          + (root == null ? "" : ", disk " + root.percent() + " %");
+    }
+
+    private static long memory(ObservedGuest guest) {
+      return guest.maxMemory() == 0 ? 0 : 100 * guest.usedMemory() / guest.maxMemory();
+    }
+
+    private double highest(ObservedGuest guest) {
+      FileSystemUse root = guest.root();
+      double cpu = 100 * cpus.getOrDefault(guest.vmid(), 0.0);
+      return guest.running()
+          ? Math.max(cpu, (double) Math.max(memory(guest), root == null ? 0 : root.percent()))
+          : -1;
+    }
+
+    @Override
+    public Comparator<ObservedGuest> order() {
+      return Comparator.comparingDouble(this::highest).reversed();
+    }
+  }
+
+  /** The start at a node's boot, in the order of each node. */
+  record Start() implements GuestAspect {
+    @Override
+    public String text(ObservedGuest guest) {
+      StartOrder start = StartOrder.of(guest);
+      if (guest.byHa() || guest.config() == null) {
+        return guest.byHa() ? "left to HA" : "unknown";
+      }
+      if (!start.onBoot() || guest.template()) {
+        return "not at boot";
+      }
+      return (start.order() == StartOrder.LAST
+              ? "at boot, no order"
+              : "at boot, order " + start.order())
+          + (start.pause() == 0 ? "" : ", then " + start.pause() + " s pause");
+    }
+
+    @Override
+    public Comparator<ObservedGuest> order() {
+      return Comparator.comparing(ObservedGuest::node)
+          .thenComparing(guest -> guest.byHa() || !StartOrder.of(guest).onBoot())
+          .thenComparing(StartOrder.GUESTS);
+    }
+  }
+}
