@@ -56,7 +56,7 @@ install -m 755 packaging/make-cache "$lib/make-cache"
 install -m 755 packaging/pivm "$stage/usr/bin/pivm"
 
 # The tree as `pivm setup` and `pivm init` lay it.
-for part in variables.json GEMINI.md setup.sh uninstall.sh compute storage network; do
+for part in variables.json GEMINI.md setup.sh uninstall.sh compute storage network cluster; do
   [[ ! -e $part ]] || cp -r "$part" "$stage/usr/share/pivm/"
 done
 rm -rf "$stage/usr/share/pivm"/*/*/update-logs

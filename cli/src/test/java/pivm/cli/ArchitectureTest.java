@@ -25,6 +25,7 @@ class ArchitectureTest {
     "pivm.engine.rails..",
     "pivm.engine.kinds.guest..",
     "pivm.engine.kinds.image",
+    "pivm.engine.kinds.collection",
     "pivm.engine.kinds.network",
     "pivm.engine.report",
     "pivm.engine.model.settings..",

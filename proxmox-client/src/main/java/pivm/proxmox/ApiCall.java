@@ -1,6 +1,7 @@
 package pivm.proxmox;
 
 import java.util.Collections;
+import java.util.List;
 import java.util.SequencedMap;
 import java.util.TreeMap;
 
@@ -61,6 +62,18 @@ public record ApiCall(Method method, String path, SequencedMap<String, String> p
 
   public ApiCall with(String name, boolean value) {
     return with(name, value ? "1" : "0");
+  }
+
+  /**
+   * True for a parameter that is a list in Proxmox's schema. Its value has an element in each line.
+   */
+  public static boolean isRepeated(String name) {
+    return name.equals("exclude-path");
+  }
+
+  /** Splits the value of a parameter into those that are sent, each under its name. */
+  public static List<String> elements(String name, String value) {
+    return isRepeated(name) ? value.lines().toList() : List.of(value);
   }
 
   /** Returns true if the call only reads, so that it can safely be repeated. */

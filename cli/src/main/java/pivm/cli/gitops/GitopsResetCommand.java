@@ -1,10 +1,18 @@
 package pivm.cli.gitops;
 
+import java.util.ArrayList;
+import java.util.List;
+import java.util.TreeSet;
 import pivm.cli.plan.ApplyFlow;
 import pivm.cli.terminal.Command;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
 import pivm.engine.ExitCode;
+import pivm.engine.kinds.ResourceKind;
+import pivm.engine.kinds.ResourceKinds;
+import pivm.engine.kinds.collection.ClusterCollection;
+import pivm.engine.kinds.collection.ClusterCollections;
+import pivm.engine.kinds.network.NetworkOptions;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.Request;
 import pivm.gitops.agent.FollowedManifests;
@@ -15,7 +23,8 @@ public final class GitopsResetCommand implements Command {
 
   @Override
   public void declare(CommandOptions options) {
-    options.parameters("GUEST", 1, Integer.MAX_VALUE, "web-1, 401-410, tag:web");
+    options.parameters(
+        "GUEST|KIND", 1, Integer.MAX_VALUE, "web-1, 401-410, tag:web; storages, backup-jobs");
     ApplyFlow.declare(options);
   }
 
@@ -25,8 +34,18 @@ public final class GitopsResetCommand implements Command {
     try (ClusterManager manager =
         ClusterManager.open(
             FollowedManifests.site(cluster.settings(), cluster.store()), call.caller())) {
+      var kinds = new TreeSet<ResourceKind<?>>();
+      List<String> guests = new ArrayList<>();
+      for (String word : call.parsed().parameters()) {
+        ClusterCollection row = ClusterCollections.find(word);
+        kinds.add(row == null ? ResourceKinds.GUESTS : ResourceKinds.of(row));
+        if (row == null) {
+          guests.add(word);
+        }
+      }
       // A reset also reverts a power state that the user changed manually.
-      Request reset = Request.Reconcile.reset(manager.guests(call.parsed().parameters()));
+      Request reset =
+          new Request.Reconcile(kinds, manager.guests(guests), NetworkOptions.DEFAULT, true);
       return new ApplyFlow(call, manager, reset).apply();
     }
   }

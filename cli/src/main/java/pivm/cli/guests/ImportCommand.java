@@ -21,11 +21,14 @@ import pivm.cli.terminal.CommandOptions;
 import pivm.cli.terminal.VisibilityNote;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
+import pivm.engine.kinds.collection.ClusterCollection;
+import pivm.engine.kinds.collection.ClusterCollections;
 import pivm.engine.kinds.guest.adopt.EntryUpdate;
 import pivm.engine.kinds.guest.adopt.GuestAdoption;
 import pivm.engine.kinds.guest.adopt.GuestImport;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.ManifestTexts;
+import pivm.engine.manager.ObjectAdoption;
 import pivm.engine.manager.approval.DeclaredStore;
 import pivm.engine.manager.connection.NewerKeys;
 import pivm.engine.model.inventory.DiskKeeper;
@@ -40,7 +43,10 @@ import pivm.engine.workspace.ManifestEditLock;
 import pivm.engine.workspace.Workspace;
 import pivm.gitops.proposal.GitProposals;
 
-/** {@code pivm import}: adds existing guests to a manifest. Changes nothing on Proxmox. */
+/**
+ * {@code pivm import}: adds existing guests and other objects to manifests. Changes nothing on
+ * Proxmox.
+ */
 public final class ImportCommand implements Command {
   private final FollowedCluster followed;
 
@@ -52,10 +58,15 @@ public final class ImportCommand implements Command {
   public void declare(CommandOptions options) {
     options
         .parameters(
-            "GUEST",
+            "GUEST|KIND",
             0,
             Integer.MAX_VALUE,
-            "guests to import or update (default: all that aren't in a manifest)")
+            "guests or kinds to import or update (default: all guests that aren't in a manifest)")
+        .flag(
+            ObjectsImport.ALL,
+            "also import "
+                + String.join(
+                    ", ", ClusterCollections.ALL.stream().map(ClusterCollection::word).toList()))
         .flag("--minimal", "only write identity and sizes")
         .flag("--print", "only print the entries")
         .value(
@@ -69,6 +80,7 @@ public final class ImportCommand implements Command {
   @Override
   public ExitCode run(CommandCall call) throws IOException, InterruptedException {
     TerraformHandover terraform = TerraformHandover.of(call);
+    ObjectsImport objects = ObjectsImport.of(call);
     GitProposals git = call.parsed().has("--print") ? null : followed.proposals(call);
     if (git != null) {
       if (terraform != null || call.parsed().has("--minimal")) {
@@ -79,7 +91,7 @@ public final class ImportCommand implements Command {
                     + " push what it writes."),
             null);
       }
-      return propose(call, git);
+      return propose(call, git, objects);
     }
     // Check the manifests first: guests in an invalid manifest would otherwise be imported again.
     call.declared();
@@ -89,17 +101,25 @@ public final class ImportCommand implements Command {
     Inventory inventory;
     Store store;
     SortedSet<Integer> named;
+    ObjectAdoption found;
     try (ClusterManager manager = call.manager()) {
       store = manager.around().store();
-      SortedSet<Integer> words = manager.guests(call.parsed().parameters());
+      found = objects.read(manager);
+      SortedSet<Integer> words = manager.guests(objects.guestWords());
       inventory = manager.connection().observer().observe(ObservationRequest.everything());
       VisibilityNote.warn(call, inventory, manager.connection().user());
       named = terraform == null ? words : terraform.guests(inventory);
     }
     var report = new ImportReport();
-    ExitCode exit =
-        ManifestEditLock.alone(
-            call.workspace(), () -> adopt(call, store, inventory, named, report));
+    ExitCode exit = objects.write(found, report);
+    if (objects.withGuests()) {
+      exit =
+          ExitCode.of(
+              List.of(
+                  exit,
+                  ManifestEditLock.alone(
+                      call.workspace(), () -> adopt(call, store, inventory, named, report))));
+    }
     if (call.parsed().has("--print")) {
       return exit;
     }
@@ -111,16 +131,21 @@ public final class ImportCommand implements Command {
   }
 
   /** If the cluster follows git, changes are possible only through the repository. */
-  private static ExitCode propose(CommandCall call, GitProposals git)
+  private static ExitCode propose(CommandCall call, GitProposals git, ObjectsImport objects)
       throws IOException, InterruptedException {
     Workspace newest = git.newest();
     var guests = new TreeSet<Integer>();
+    List<ManifestChange.DeclareObjects> others;
     try (ClusterManager manager = ClusterManager.open(newest, call.caller())) {
-      SortedSet<Integer> named = manager.guests(call.parsed().parameters());
+      others = objects.read(manager).changes();
+      SortedSet<Integer> named = manager.guests(objects.guestWords());
       Inventory inventory =
           manager.connection().observer().observe(ObservationRequest.everything());
       VisibilityNote.warn(call, inventory, manager.connection().user());
-      for (ObservedGuest guest : chosen(inventory, GuestListCommand.declared(newest), named)) {
+      for (ObservedGuest guest :
+          objects.withGuests()
+              ? chosen(inventory, GuestListCommand.declared(newest), named)
+              : List.<ObservedGuest>of()) {
         String reason = notNow(guest);
         if (reason == null) {
           guests.add(guest.vmid());
@@ -129,17 +154,23 @@ public final class ImportCommand implements Command {
         }
       }
     }
-    if (guests.isEmpty()) {
+    if (guests.isEmpty() && others.isEmpty()) {
       call.output().line("Nothing to import: every visible guest is in git.");
       return ExitCode.DONE;
     }
     call.say("This cluster follows git, so the import is proposed there:");
-    String title = "Import " + CountedNouns.of(guests.size(), "guest");
-    return new ProposalPrinter(call)
-        .send(
-            git,
-            git.draft(
-                List.of(new ManifestChange.AsItRuns(guests)), title, Actors.of(call.shell())));
+    List<ManifestChange> changes = new ArrayList<>(others);
+    List<String> counts = new ArrayList<>();
+    if (!guests.isEmpty()) {
+      changes.add(new ManifestChange.AsItRuns(guests));
+      counts.add(CountedNouns.of(guests.size(), "guest"));
+    }
+    others.forEach(one ->
+        counts.add(
+            CountedNouns.of(
+                one.entries().size(), ClusterCollections.get(one.collection()).kind().noun())));
+    String title = "Import " + String.join(", ", counts);
+    return new ProposalPrinter(call).send(git, git.draft(changes, title, Actors.of(call.shell())));
   }
 
   /** Reads the manifests again, because another import may have finished in the meantime. */

@@ -3,6 +3,8 @@ package pivm.cli.guests;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.guest.adopt.EntryUpdate;
 import pivm.engine.model.inventory.ObservedGuest;
@@ -14,6 +16,7 @@ final class ImportReport {
   private final List<Json> imported = new ArrayList<>();
   private final List<Json> updated = new ArrayList<>();
   private final List<Json> left = new ArrayList<>();
+  private final SortedMap<String, List<String>> objects = new TreeMap<>();
 
   void imported(Path file, List<ObservedGuest> guests) {
     manifest = file;
@@ -28,6 +31,10 @@ final class ImportReport {
             .put("changed", texts(result.changed()))
             .put("differs", texts(result.left()))
             .build());
+  }
+
+  void objects(String collection, List<String> ids) {
+    objects.put(collection, ids);
   }
 
   void left(int vmid, String reason) {
@@ -47,6 +54,7 @@ final class ImportReport {
     form.put("imported", Json.array(imported))
         .put("updated", Json.array(updated))
         .put("left", Json.array(left));
+    objects.forEach((collection, ids) -> form.put(collection, texts(ids)));
     if (terraform != null) {
       form.put("terraform", terraform);
     }

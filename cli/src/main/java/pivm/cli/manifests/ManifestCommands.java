@@ -23,6 +23,8 @@ public final class ManifestCommands {
             () -> new ImportCommand(followed),
             "pivm import",
             "all guests that aren't in a manifest",
+            "pivm import --all",
+            "also storages, pools and backup jobs",
             "pivm import 105 106",
             "these two",
             "pivm import --print --minimal",

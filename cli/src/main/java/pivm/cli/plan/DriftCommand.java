@@ -200,7 +200,7 @@ public final class DriftCommand implements Command {
   private static String is(ChangeAction action) {
     return switch (action) {
       case CREATE, GONE -> "missing";
-      case DESTROY -> "there";
+      case DESTROY, REPORT -> "there";
       default -> "";
     };
   }
@@ -209,6 +209,7 @@ public final class DriftCommand implements Command {
     return switch (action) {
       case CREATE, GONE -> "declared";
       case DESTROY -> "absent";
+      case REPORT -> "not declared";
       default -> action.word();
     };
   }

@@ -17,7 +17,7 @@ import pivm.engine.model.manifest.schema.SchemaFields;
  *
  * @param reader reads the files, with all errors
  * @param none the value where there is no manifest
- * @param fields the fields of an entry, for the documentation in tools
+ * @param entry the fields of an entry, for the documentation in tools
  * @param schemaName the name of the JSON schema: {@code pivm schema images}, {@code
  *     schemas/images.json}
  * @param schema the text of the JSON schema
@@ -28,12 +28,16 @@ import pivm.engine.model.manifest.schema.SchemaFields;
 public record ManifestFormat<T>(
     Reader<T> reader,
     Supplier<T> none,
-    SchemaFields fields,
+    Supplier<SchemaFields> entry,
     String schemaName,
     Supplier<String> schema,
     String list,
     String identity,
     @Nullable ToIntFunction<T> count) {
+
+  public SchemaFields fields() {
+    return entry.get();
+  }
 
   /** Reads the files of a manifest. */
   @FunctionalInterface

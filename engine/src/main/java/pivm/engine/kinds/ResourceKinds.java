@@ -4,7 +4,13 @@ import java.util.Collection;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.kinds.collection.ClusterCollection;
+import pivm.engine.kinds.collection.ClusterCollections;
+import pivm.engine.kinds.collection.CollectionReader;
+import pivm.engine.kinds.collection.CollectionSchema;
+import pivm.engine.kinds.collection.DesiredObjects;
 import pivm.engine.model.manifest.ContainerUpdates;
 import pivm.engine.model.manifest.DesiredImages;
 import pivm.engine.model.manifest.DesiredNetwork;
@@ -47,7 +53,7 @@ public final class ResourceKinds {
                   ScriptDigests.add(
                       NeedsCheck.add(ManifestReader.read(files, context.keys())), context.files()),
               () -> new DesiredState(List.of()),
-              SchemaFields.ENTRY,
+              () -> SchemaFields.ENTRY,
               "guest",
               () -> GuestSchema.text(KnownKeys.builtIn()),
               "guests",
@@ -64,7 +70,7 @@ public final class ResourceKinds {
           new ManifestFormat<>(
               ManifestFormat.single(ImageReader::read),
               () -> DesiredImages.NONE,
-              ImageFields.ENTRY,
+              () -> ImageFields.ENTRY,
               "images",
               ImageSchema::text,
               "images",
@@ -82,7 +88,7 @@ public final class ResourceKinds {
           new ManifestFormat<>(
               ManifestFormat.single(NetworkReader::read),
               () -> DesiredNetwork.NONE,
-              NetworkFields.INTERFACE_FIELDS,
+              () -> NetworkFields.INTERFACE_FIELDS,
               "network",
               NetworkSchema::text,
               "nodes",
@@ -103,7 +109,7 @@ public final class ResourceKinds {
           new ManifestFormat<>(
               ManifestFormat.single(UpdateReader::containers),
               () -> UpdateReader.containers("defaults", "{}").value(),
-              UpdateFields.CONTAINERS,
+              () -> UpdateFields.CONTAINERS,
               "containers",
               UpdateSchema::containers,
               "",
@@ -124,7 +130,7 @@ public final class ResourceKinds {
           new ManifestFormat<>(
               ManifestFormat.single(UpdateReader::hosts),
               () -> UpdateReader.hosts("defaults", "{}").value(),
-              UpdateFields.HOSTS,
+              () -> UpdateFields.HOSTS,
               "hosts",
               UpdateSchema::hosts,
               "",
@@ -134,8 +140,36 @@ public final class ResourceKinds {
           RequiredPrivileges.on("/nodes", "see nodes", "Sys.Audit"),
           ResourceKind.Apply.NEVER);
 
+  /** The kinds that are rows of {@link ClusterCollections}. */
+  public static final List<ResourceKind<DesiredObjects>> COLLECTIONS =
+      ClusterCollections.ALL.stream().map(ResourceKinds::of).toList();
+
+  public static final ResourceKind<DesiredObjects> BACKUP_JOBS = of(ClusterCollections.BACKUP_JOBS);
+
   public static final List<ResourceKind<?>> ALL =
-      List.of(GUESTS, IMAGES, NETWORK, CONTAINER_UPDATES, HOST_UPDATES);
+      Stream.<ResourceKind<?>>concat(
+              Stream.of(GUESTS, IMAGES, NETWORK, CONTAINER_UPDATES, HOST_UPDATES),
+              COLLECTIONS.stream())
+          .toList();
+
+  /** Returns the kind of a collection. */
+  public static ResourceKind<DesiredObjects> of(ClusterCollection row) {
+    return new ResourceKind<>(
+        row.kind(),
+        ManifestLocation.file(row.manifest(), null),
+        new ManifestFormat<>(
+            ManifestFormat.single((file, text) -> CollectionReader.read(row, file, text)),
+            () -> DesiredObjects.NONE,
+            () -> CollectionSchema.fields(row),
+            row.word(),
+            () -> CollectionSchema.text(row),
+            row.list(),
+            "",
+            declared -> declared.objects().size()),
+        "docs/datacenter.md",
+        row.toSee(),
+        ResourceKind.Apply.ALWAYS);
+  }
 
   /** The kinds that {@code pivm plan} compares. */
   public static List<ResourceKind<?>> planned() {

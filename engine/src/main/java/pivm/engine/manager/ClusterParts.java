@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
@@ -63,6 +64,7 @@ final class ClusterParts {
   private final PipelineContext around;
   private final ImageParts images;
   private final NetworkParts networks;
+  private final CollectionParts collections;
   private final NetworkWorker network;
   private final ContainerPatching patching;
   private final HostUpdate hostUpdate;
@@ -98,10 +100,14 @@ final class ClusterParts {
             policy,
             new GuestRoles(null, machine)::runsPivm,
             site.settings().whole(SettingKeys.PARALLEL));
+    this.collections = new CollectionParts(site, connection.proxmox(), secrets(site, store));
     this.kinds =
-        List.of(
-            new PlannedKind(ResourceKinds.IMAGES, images::observer, images.worker()),
-            new PlannedKind(ResourceKinds.NETWORK, networks::observer, network));
+        Stream.concat(
+                Stream.of(
+                    new PlannedKind(ResourceKinds.IMAGES, images::observer, images.worker()),
+                    new PlannedKind(ResourceKinds.NETWORK, networks::observer, network)),
+                collections.kinds().stream())
+            .toList();
     var workers =
         new HashMap<ObjectKind, OperationWorker>(
             Map.of(
@@ -229,6 +235,10 @@ final class ClusterParts {
       }
     }
     return kinds.stream().filter(kind -> wanted.contains(kind.kind())).toList();
+  }
+
+  CollectionParts collections() {
+    return collections;
   }
 
   ImageParts images() {

@@ -18,6 +18,9 @@ import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.kinds.ResourceKind;
 import pivm.engine.kinds.ResourceKinds;
+import pivm.engine.kinds.collection.ClusterCollection;
+import pivm.engine.kinds.collection.ClusterCollections;
+import pivm.engine.kinds.collection.CollectionImport;
 import pivm.engine.kinds.guest.adopt.EntryUpdate;
 import pivm.engine.kinds.guest.adopt.GuestAdoption;
 import pivm.engine.kinds.guest.adopt.GuestImport;
@@ -156,6 +159,13 @@ public final class ManifestTexts {
         case ManifestChange.SetNetwork(String id, var fields) ->
             edit(ResourceKinds.NETWORK, NETWORKS, text -> NetworkEditor.set(text, id, fields));
         case ManifestChange.SetUpdates(boolean nodes, var fields) -> updates(nodes, fields);
+        case ManifestChange.DeclareObjects(String word, var entries, boolean update) -> {
+          ClusterCollection row = ClusterCollections.get(word);
+          edit(
+              ResourceKinds.of(row),
+              CollectionImport.empty(row),
+              text -> CollectionImport.into(row, text, entries, update));
+        }
       }
     } catch (IllegalArgumentException wrong) {
       throw refused(ExitCode.WRONG_USAGE, wrong.getMessage() + ".", "");

@@ -118,6 +118,10 @@ final class RequestPlanner {
         kinds.add(observer);
       }
     }
+    KindObserver jobs = parts.collections().jobsOfGuests(request, declared);
+    if (jobs != null) {
+      kinds.add(jobs);
+    }
     Pipeline.Consents words = answers.with(new TreeSet<>());
     PlanningResult planned =
         pipeline.plan(

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.plan.ObjectKind;
 
 /** Exports metrics in Prometheus's text format. */
 public final class MetricsText {
@@ -46,7 +47,7 @@ public final class MetricsText {
    */
   public void add(PlanReport plan, @Nullable Instant oldest, @Nullable LastRun run, Instant now) {
     reached(1);
-    long declared = plan.coverage().declared();
+    long declared = plan.coverage().byKind().getOrDefault(ObjectKind.GUESTS, 0);
     long differ =
         plan.changes().stream()
             .filter(change -> change.vmid() != null && !change.waits())

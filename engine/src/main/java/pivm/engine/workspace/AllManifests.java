@@ -2,8 +2,11 @@ package pivm.engine.workspace;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.ResourceKind;
+import pivm.engine.kinds.ResourceKinds;
+import pivm.engine.kinds.collection.BackupJobMembers;
 import pivm.engine.model.manifest.Finding;
 import pivm.engine.model.manifest.read.ReadManifest;
 import pivm.engine.model.manifest.schema.KnownKeys;
@@ -57,6 +60,10 @@ public record AllManifests(List<Manifest<?>> manifests) {
 
   /** Returns all errors and warnings. */
   public List<Finding> findings() {
-    return manifests.stream().flatMap(one -> one.read().findings().stream()).toList();
+    return Stream.concat(
+            manifests.stream().flatMap(one -> one.read().findings().stream()),
+            BackupJobMembers.faults(value(ResourceKinds.GUESTS), value(ResourceKinds.BACKUP_JOBS))
+                .stream())
+        .toList();
   }
 }

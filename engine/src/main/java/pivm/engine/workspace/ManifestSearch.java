@@ -145,6 +145,13 @@ record ManifestSearch(Workspace site, ResourceKind<?> kind, boolean alone) {
     String stem = ManifestFile.stem(file);
     return !stem.equals(SETTINGS)
         && ResourceKinds.ALL.stream()
-            .noneMatch(other -> !other.equals(kind) && other.location().stem().equals(stem));
+            .filter(other -> !other.equals(kind) && other.location().stem().equals(stem))
+            .noneMatch(other -> isOf(other, file));
+  }
+
+  /** A manifest of guests may have a name as plain as {@code pools.json}. */
+  private boolean isOf(ResourceKind<?> other, Path file) {
+    return !ResourceKinds.COLLECTIONS.contains(other)
+        || other.equals(ResourceKinds.recognize("", ManifestFile.text(site, file)));
   }
 }

@@ -84,7 +84,6 @@ class ResourceKindsTest {
             ResourceKind::word,
             ResourceKind::entry,
             ResourceKind::path,
-            ResourceKind::docs,
             kind -> kind.location().stem(),
             kind -> kind.format().schemaName());
     for (var name : names) {

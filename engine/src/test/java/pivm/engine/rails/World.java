@@ -22,6 +22,7 @@ import pivm.engine.model.inventory.Storage;
 import pivm.engine.model.inventory.VolumeUses;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DesiredState;
+import pivm.engine.model.manifest.NamedBackupJob;
 import pivm.engine.model.manifest.NeededGuests;
 import pivm.engine.model.manifest.Origin;
 import pivm.engine.model.manifest.Place;
@@ -320,7 +321,8 @@ public final class World {
             backedUp,
             null,
             null,
-            NeededGuests.NONE));
+            NeededGuests.NONE,
+            NamedBackupJob.NONE));
     return this;
   }
 

@@ -40,6 +40,17 @@ record CommitDifference(
         resources.add(kind);
       }
     }
+    for (int vmid : guests) {
+      // The job that a guest named before may lose it.
+      DesiredGuest was = before.guest(vmid);
+      DesiredGuest is = now.guest(vmid);
+      if (was != null
+          && is != null
+          && !was.backupJob().id().isEmpty()
+          && !was.backupJob().equals(is.backupJob())) {
+        resources.add(ResourceKinds.BACKUP_JOBS);
+      }
+    }
     return new CommitDifference(guests, resources, (int) dropped);
   }
 

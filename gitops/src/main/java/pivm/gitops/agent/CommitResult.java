@@ -11,6 +11,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.ResourceKinds;
+import pivm.engine.kinds.collection.ClusterCollections;
 import pivm.engine.manager.ApplyOutcome;
 import pivm.engine.manager.pipeline.PlanningResult;
 import pivm.engine.model.inventory.UnreadPart;
@@ -56,12 +57,18 @@ record CommitResult(
     for (Obstacle obstacle : now.plan().obstacles()) {
       if (obstacle.vmid() != null) {
         guests.add(obstacle.vmid());
+      } else {
+        ClusterCollections.ALL.stream()
+            .filter(row -> row.isSubject(obstacle.subject()))
+            .forEach(row -> resources.add(row.word()));
       }
     }
     for (Change change : now.plan().changes()) {
       if (change.action() == ChangeAction.GONE && change.vmid() != null) {
         guests.add(change.vmid());
-      } else if (change.vmid() == null && !change.waits()) {
+      } else if (change.vmid() == null
+          && !change.waits()
+          && change.action() != ChangeAction.REPORT) {
         resources.add(change.kind().word());
       }
     }

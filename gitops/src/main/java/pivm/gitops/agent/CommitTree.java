@@ -7,7 +7,9 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
+import pivm.engine.kinds.ResourceKind;
 import pivm.engine.kinds.ResourceKinds;
+import pivm.engine.kinds.collection.DesiredObjects;
 import pivm.engine.kinds.guest.EntryErrors;
 import pivm.engine.manager.connection.NewerKeys;
 import pivm.engine.model.inventory.Inventory;
@@ -47,6 +49,13 @@ record CommitTree(Commit commit, Path folder, Workspace site) {
    */
   DesiredState declared() throws CommitRefusal {
     return declared(NewerKeys.of(site));
+  }
+
+  /** Returns the collections of which it declares anything. */
+  List<ResourceKind<DesiredObjects>> declaredCollections() {
+    return ResourceKinds.COLLECTIONS.stream()
+        .filter(kind -> !ManifestFile.of(site, kind).read(KnownKeys.builtIn()).value().isEmpty())
+        .toList();
   }
 
   /**

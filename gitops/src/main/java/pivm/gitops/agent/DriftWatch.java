@@ -14,8 +14,10 @@ import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.pipeline.PlanningResult;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.plan.Change;
+import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.model.plan.FieldChange;
+import pivm.engine.model.plan.Plan;
 import pivm.engine.model.settings.SettingKeys;
 import pivm.engine.report.DateText;
 import pivm.engine.run.history.DriftLog;
@@ -41,12 +43,15 @@ record DriftWatch(CommitRun runs, Store store) {
     declared.guests().forEach(guest -> compared.add(guest.vmid()));
     compared.removeAll(state.left().guests());
     Instant now = runs.time().now();
-    if (compared.isEmpty()) {
+    var kinds = new TreeSet<ResourceKind<?>>(tree.declaredCollections());
+    kinds.removeIf(kind -> state.left().resources().contains(kind.word()));
+    if (!compared.isEmpty()) {
+      kinds.add(ResourceKinds.GUESTS);
+    }
+    if (kinds.isEmpty()) {
       return state.compared(state.outcome(), now);
     }
-    var all =
-        new CommitDifference(
-            compared, new TreeSet<ResourceKind<?>>(List.of(ResourceKinds.GUESTS)), 0);
+    var all = new CommitDifference(compared, kinds, 0);
     PlanningResult planned;
     SortedSet<Integer> corrected;
     SortedSet<Field> differ;
@@ -74,7 +79,7 @@ record DriftWatch(CommitRun runs, Store store) {
       var guests = new TreeSet<Integer>();
       back.forEach(field -> guests.add(field.vmid()));
       // The waiting part keeps waiting.
-      CommitDifference both = new CommitDifference(guests, all.resources(), 0).and(state.left());
+      CommitDifference both = new CommitDifference(guests, new TreeSet<>(), 0).and(state.left());
       return runs.apply(tree, both, state, ending).comparedAt(now);
     }
     return state.compared(status(tree, planned, since, state, now), now);
@@ -103,6 +108,21 @@ record DriftWatch(CommitRun runs, Store store) {
     List<String> details = new ArrayList<>();
     var guests = new TreeSet<Integer>();
     since.keySet().forEach(field -> guests.add(field.vmid()));
+    List<String> objects = objects(planned.plan(), state);
+    if (guests.isEmpty() && !objects.isEmpty()) {
+      return SyncStatus.of(
+          SyncStatus.State.DIFFERS,
+          StatusSentence.of(
+                  CountedNouns.of(objects.size(), "object differs", "objects differ")
+                      + " from git, changed manually.")
+              .typed(
+                  " Details: "
+                      + command("drift")
+                      + ". Reset to git: "
+                      + command("gitops reset KIND")),
+          objects.stream().limit(MOST_DETAILS).toList(),
+          now);
+    }
     if (guests.isEmpty()) {
       return state.outcome().state() == SyncStatus.State.DIFFERS
           ? SyncStatus.of(
@@ -115,6 +135,7 @@ record DriftWatch(CommitRun runs, Store store) {
         details.add(change.subject() + ": " + values(change, since, dates));
       }
     }
+    details.addAll(objects);
     String vmids = String.join(" ", guests.stream().limit(8).map(String::valueOf).toList());
     return SyncStatus.of(
         SyncStatus.State.DIFFERS,
@@ -128,6 +149,17 @@ record DriftWatch(CommitRun runs, Store store) {
                     + command("drift")),
         details.stream().limit(MOST_DETAILS).toList(),
         now);
+  }
+
+  /** Describes the storages, pools and other objects that differ, unless they wait for a commit. */
+  private static List<String> objects(Plan plan, AgentState state) {
+    return plan.changes().stream()
+        .filter(change ->
+            change.vmid() == null
+                && change.action() != ChangeAction.REPORT
+                && !state.left().resources().contains(change.kind().word()))
+        .map(Change::sentence)
+        .toList();
   }
 
   private String command(String words) {

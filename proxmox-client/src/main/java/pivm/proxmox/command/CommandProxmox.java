@@ -93,7 +93,7 @@ public final class CommandProxmox implements Proxmox {
   @Override
   public Answer answer(ApiCall call, Consumer<String> lines) {
     NodeCommand command = command(call);
-    if (NodeCommand.hasSecret(call) && command.input() == null) {
+    if (command.exposesSecret(call)) {
       throw ProxmoxErrors.of(
           call,
           501,

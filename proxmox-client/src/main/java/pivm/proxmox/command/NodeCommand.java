@@ -34,6 +34,10 @@ public final class NodeCommand {
    */
   private static final Set<String> SECRETS = Set.of("password", "cipassword");
 
+  /** Secrets for which no command prompts. */
+  private static final Set<String> UNPROMPTED =
+      Set.of("token", "keyring", "encryption-key", "master-pubkey");
+
   /** The direct commands read these values from files; {@code pvesh} takes them as arguments. */
   private static final Set<String> FILES = Set.of("sshkeys", "ssh-public-keys");
 
@@ -62,6 +66,12 @@ public final class NodeCommand {
   /** Returns true if the call contains a secret, which must not appear in a command's arguments. */
   static boolean hasSecret(ApiCall call) {
     return call.parameters().keySet().stream().anyMatch(SECRETS::contains);
+  }
+
+  /** True if the command for a call would have a secret in its arguments. */
+  boolean exposesSecret(ApiCall call) {
+    return (hasSecret(call) && input.isEmpty())
+        || call.parameters().keySet().stream().anyMatch(UNPROMPTED::contains);
   }
 
   /** Returns the {@code pvesh} command for a call, which works on any node of the cluster. */
@@ -242,16 +252,18 @@ public final class NodeCommand {
   }
 
   private NodeCommand options() {
-    left.forEach((name, value) -> {
-      String option = "--" + name;
-      if (value.startsWith("-")) {
-        // A value that starts with a dash would be parsed as an option (pve-common,
-        // src/PVE/JSONSchema.pm get_options).
-        option(name, option + "=" + value);
-      } else {
-        option(name, option, value);
-      }
-    });
+    left.forEach((name, all) ->
+        ApiCall.elements(name, all)
+            .forEach(value -> {
+              String option = "--" + name;
+              if (value.startsWith("-")) {
+                // A value that starts with a dash would be parsed as an option (pve-common,
+                // src/PVE/JSONSchema.pm get_options).
+                option(name, option + "=" + value);
+              } else {
+                option(name, option, value);
+              }
+            }));
     return this;
   }
 

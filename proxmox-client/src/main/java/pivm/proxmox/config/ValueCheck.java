@@ -58,7 +58,8 @@ public final class ValueCheck {
     return null;
   }
 
-  private static @Nullable String problem(ValueConstraint constraint, String value) {
+  /** Variant for a value that is no property string, such as a parameter of a call. */
+  public static @Nullable String problem(ValueConstraint constraint, String value) {
     if (constraint.kind() == ValueKind.BOOLEAN && BooleanText.parse(value) == null) {
       return "is '" + value + "', which is neither true nor false";
     }

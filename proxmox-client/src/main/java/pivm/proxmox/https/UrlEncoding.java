@@ -3,6 +3,7 @@ package pivm.proxmox.https;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import java.util.Map;
+import pivm.proxmox.ApiCall;
 
 /** URL encoding of paths, queries and forms. */
 final class UrlEncoding {
@@ -21,12 +22,14 @@ final class UrlEncoding {
    */
   static String form(Map<String, String> parameters) {
     var form = new StringBuilder();
-    parameters.forEach((name, value) -> {
-      if (!form.isEmpty()) {
-        form.append('&');
-      }
-      form.append(encode(name, "-_.~")).append('=').append(encode(value, "-_.~"));
-    });
+    parameters.forEach((name, all) ->
+        ApiCall.elements(name, all)
+            .forEach(value -> {
+              if (!form.isEmpty()) {
+                form.append('&');
+              }
+              form.append(encode(name, "-_.~")).append('=').append(encode(value, "-_.~"));
+            }));
     return form.toString();
   }
 

@@ -3,9 +3,9 @@ package pivm.server.manager;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
-import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.manager.approval.AnswerStore;
 import pivm.engine.manager.pipeline.PlanningResult;
 import pivm.engine.model.plan.Change;
@@ -13,6 +13,7 @@ import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.Obstacle;
 import pivm.engine.model.plan.Plan;
 import pivm.engine.model.plan.Step;
+import pivm.engine.model.plan.Work;
 import pivm.engine.rails.Answer;
 import pivm.engine.report.PlanReport;
 import pivm.engine.store.Store;
@@ -40,8 +41,9 @@ record NextChanges(
     }
     SortedSet<Integer> manual = guests(all.request().plan());
     manual.removeAll(state.left().guests());
-    boolean images = state.left().resources().contains(ResourceKinds.IMAGES.word());
-    PlanningResult planned = all.without(others(all.request().plan(), manual, images), manual);
+
+    PlanningResult planned =
+        all.without(others(all.request().plan(), manual, state.left().resources()), manual);
     return new NextChanges(planned, report(planned), manual, declines);
   }
 
@@ -79,15 +81,18 @@ record NextChanges(
   /**
    * Returns the steps that no commit requests.
    *
-   * @param images true if a commit changes images; otherwise, only images needed by guests are
-   *     downloaded
+   * @param kinds the other kinds that a commit changes; of the rest, only objects needed by guests
+   *     are downloaded
    */
-  private static SortedSet<String> others(Plan plan, SortedSet<Integer> manual, boolean images) {
+  private static SortedSet<String> others(Plan plan, SortedSet<Integer> manual, Set<String> kinds) {
     var others = new TreeSet<String>();
     var needed = new HashSet<String>();
     for (Step step : plan.steps().reversed()) {
       boolean own =
-          step.onGuest() ? !manual.contains(step.vmid()) : images || needed.contains(step.id());
+          step.onGuest()
+              ? !manual.contains(step.vmid())
+              : (step.operation() instanceof Work work && kinds.contains(work.kind().word()))
+                  || needed.contains(step.id());
       if (own) {
         needed.addAll(step.after());
       } else {

@@ -7,9 +7,13 @@ import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import pivm.engine.kinds.collection.ClusterCollections;
 import pivm.engine.manager.pipeline.PlanningResult;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.manifest.DesiredGuest;
+import pivm.engine.model.plan.Plan;
+import pivm.engine.rails.ReviewRequest;
+import pivm.engine.rails.review.Rails;
 import pivm.engine.report.PlanGroup;
 
 /**
@@ -36,9 +40,12 @@ final class PlanFilter {
   private final AccessRights rights;
   private final Set<Integer> hidden = new HashSet<>();
   private final Set<String> names = new HashSet<>();
+  private final boolean allObjects;
 
   PlanFilter(PlanningResult plan, AccessRights rights) {
     this.rights = rights;
+    this.allObjects =
+        rights.everything() || plan.plan().withoutObjects(this::hides).equals(plan.plan());
     if (!rights.everything()) {
       Set<String> known = new HashSet<>();
       plan.inventory().guests().values().forEach(guest -> note(guest.vmid(), guest.name(), known));
@@ -59,18 +66,33 @@ final class PlanFilter {
     }
   }
 
-  /** True if they may see every guest. */
+  /** True if they may see every guest, and every other object of the plan. */
   boolean whole() {
-    return hidden.isEmpty();
+    return hidden.isEmpty() && allObjects;
   }
 
   boolean sees(int vmid) {
     return GuestOverview.sees(rights, vmid);
   }
 
-  /** Returns the plan without guests that the user may not see. */
+  /** Returns the plan without guests and other objects that the user may not see. */
   PlanningResult of(PlanningResult whole) {
-    return whole.without(List.of(), hidden);
+    PlanningResult guests = whole.without(List.of(), hidden);
+    Plan plan = guests.request().plan();
+    Plan visible = plan.withoutObjects(this::hides);
+    if (visible.equals(plan)) {
+      return guests;
+    }
+    ReviewRequest rest = guests.request().withPlan(visible);
+    return guests.judged(rest, Rails.review(rest));
+  }
+
+  /** True for a storage, pool or other object of a collection that they may not see. */
+  private boolean hides(String subject) {
+    return ClusterCollections.ALL.stream()
+        .anyMatch(row ->
+            row.isSubject(subject)
+                && !row.toSee(subject.substring(subject.lastIndexOf(' ') + 1)).holds(rights));
   }
 
   /** Filters the groups of a plan with all their texts. */

@@ -16,7 +16,7 @@ import pivm.engine.model.plan.Step;
 /**
  * Reports a kind that could not be read, and plans nothing for it. Other kinds are not affected.
  */
-record UnseenKind(ObjectKind kind, String reason) implements KindPlanner {
+public record UnseenKind(ObjectKind kind, String reason) implements KindPlanner {
 
   /** The exact number is unknown, but at least one is declared. */
   @Override

@@ -34,6 +34,9 @@ public record Cluster(
    */
   public static final String MAINTENANCE_POOL = "pivm-maintenance-";
 
+  /** The start of the names of pools that PIVM uses as its lock. */
+  public static final String LOCK_POOLS = "pivm-lock-";
+
   public Cluster {
     claims = Collections.unmodifiableSortedMap(new TreeMap<>(claims));
     haRules = Collections.unmodifiableSortedMap(new TreeMap<>(haRules));
@@ -61,6 +64,13 @@ public record Cluster(
         .filter(pool -> pool.startsWith(MAINTENANCE_POOL) && !pool.contains("/"))
         .map(pool -> pool.substring(MAINTENANCE_POOL.length()))
         .toList();
+  }
+
+  /** Returns a copy with one more pool. */
+  public Cluster withPool(String pool) {
+    var more = new TreeSet<>(pools);
+    more.add(pool);
+    return new Cluster(name, version, quorate, claims, haRules, more, forbiddenTags, haSeen);
   }
 
   /** Returns the names of the HA rules for a service ID. */

@@ -57,6 +57,10 @@ public record Inventory(
     return storages.get(id);
   }
 
+  public Inventory withCluster(Cluster other) {
+    return new Inventory(other, nodes, guests, storages, rights, unknown, uses);
+  }
+
   public Inventory withNodes(SortedMap<String, Node> others) {
     return new Inventory(cluster, others, guests, storages, rights, unknown, uses);
   }

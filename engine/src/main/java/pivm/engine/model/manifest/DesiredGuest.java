@@ -68,7 +68,8 @@ public record DesiredGuest(
     BackedUp backedUp,
     @Nullable GuestSetup setup,
     @Nullable GuestHealth health,
-    NeededGuests needs) {
+    NeededGuests needs,
+    NamedBackupJob backupJob) {
   private static final Place NOWHERE = new Place("", 0, 0);
 
   /** The declared power state, or existence, of a guest. */
@@ -184,7 +185,8 @@ public record DesiredGuest(
         backedUp,
         setup,
         health,
-        needs);
+        needs,
+        backupJob);
   }
 
   /**
@@ -238,7 +240,8 @@ public record DesiredGuest(
         backedUp,
         setup,
         health,
-        needs);
+        needs,
+        backupJob);
   }
 
   /** Returns a copy with another setup. */
@@ -268,7 +271,8 @@ public record DesiredGuest(
         backedUp,
         other,
         health,
-        needs);
+        needs,
+        backupJob);
   }
 
   /** The name in messages: {@code lxc 210 proxy-01}. */

@@ -26,6 +26,12 @@ public record DestructiveAction(Kind kind, String words) {
     TEMPLATE(false),
     DELETE_IMAGE(true),
     APPLY_NETWORK(false),
+    /**
+     * Removes an object of the cluster's configuration, or changes it so that something is lost.
+     */
+    WITHDRAW_OBJECT(false),
+    /** Any other change of such an object. It affects all guests, so assistants need approval. */
+    CONFIGURE_CLUSTER(false),
     REBOOT_NODE(true),
     /**
      * The author of the script gets root access to the guest, so a person must approve scripts by
@@ -43,7 +49,7 @@ public record DestructiveAction(Kind kind, String words) {
 
     /** True if it destroys nothing, and only needs approval if an assistant requests it. */
     public boolean ofAssistants() {
-      return this == RUN_SCRIPT;
+      return this == RUN_SCRIPT || this == CONFIGURE_CLUSTER;
     }
 
     /** True if data of a guest is lost that only a backup can restore. */

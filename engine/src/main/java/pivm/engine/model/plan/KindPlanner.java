@@ -31,7 +31,24 @@ public interface KindPlanner {
     return false;
   }
 
+  /**
+   * Returns the inventory with the objects that its steps create, for kinds that build on others.
+   */
+  default Inventory provide(Inventory inventory) {
+    return inventory;
+  }
+
   Fragment plan(DesiredState desired, Inventory inventory, PlanOptions options);
+
+  /** Plans again with the steps of all other kinds known, if its own depend on them. */
+  default Fragment revise(Fragment draft, Inventory inventory, List<Step> others) {
+    return draft;
+  }
+
+  /** True if a step of another kind has to wait for one of its own. */
+  default boolean precedes(Step own, Step other) {
+    return false;
+  }
 
   /**
    * The facts that are missing in the first inventory and needed for an exact plan and review.
@@ -66,6 +83,10 @@ public interface KindPlanner {
         SortedMap<Integer, PlanBasis> basis,
         List<String> declared) {
       this(changes, steps, obstacles, foreign, unknown, basis, declared, IncomingImages.NOTHING);
+    }
+
+    Fragment withSteps(List<Step> others) {
+      return new Fragment(changes, others, obstacles, foreign, unknown, basis, declared, incoming);
     }
 
     public Fragment {

@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import pivm.engine.model.inventory.UnreadPart;
 
 /**
@@ -100,6 +101,30 @@ public record Plan(
         changes.stream().filter(change -> isLeft(change, guests, rest)).toList(),
         rest,
         hindered,
+        foreign,
+        unknown,
+        coverage,
+        basis);
+  }
+
+  /**
+   * Returns a copy without any word of some objects other than guests, selected by their subjects.
+   */
+  public Plan withoutObjects(Predicate<String> subjects) {
+    Plan rest =
+        without(
+            steps.stream()
+                .filter(step ->
+                    step.operation() instanceof ObjectOperation write
+                        && subjects.test(write.subject()))
+                .map(Step::id)
+                .toList(),
+            List.of());
+    return new Plan(
+        id,
+        rest.changes.stream().filter(one -> !subjects.test(one.subject())).toList(),
+        rest.steps,
+        rest.obstacles.stream().filter(one -> !subjects.test(one.subject())).toList(),
         foreign,
         unknown,
         coverage,

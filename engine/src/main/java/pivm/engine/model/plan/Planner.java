@@ -10,6 +10,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.IntStream;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.TextDigest;
 import pivm.engine.model.inventory.UnreadPart;
@@ -65,13 +66,45 @@ public final class Planner {
       }
     }
     Inventory then = incoming.in(inventory);
+    for (KindPlanner kind : kinds) {
+      then = kind.provide(then);
+    }
     PlanOptions building = options.with(incoming);
-    return kinds.stream()
-        .map(kind -> {
-          KindPlanner.Fragment fragment = planned.get(kind);
-          return fragment == null ? kind.plan(desired, then, building) : fragment;
-        })
+    List<KindPlanner.Fragment> drafts = new ArrayList<>();
+    for (KindPlanner kind : kinds) {
+      KindPlanner.Fragment fragment = planned.get(kind);
+      drafts.add(fragment == null ? kind.plan(desired, then, building) : fragment);
+    }
+    // A kind is listed after those that it refers to, whose removals wait for its steps.
+    for (int i = kinds.size() - 1; i >= 0; i--) {
+      drafts.set(i, kinds.get(i).revise(drafts.get(i), then, stepsBesides(i, drafts)));
+    }
+    return IntStream.range(0, kinds.size()).mapToObj(i -> waiting(i, drafts)).toList();
+  }
+
+  private static List<Step> stepsBesides(int kind, List<KindPlanner.Fragment> fragments) {
+    return IntStream.range(0, fragments.size())
+        .filter(i -> i != kind)
+        .boxed()
+        .flatMap(i -> fragments.get(i).steps().stream())
         .toList();
+  }
+
+  /** Lets the steps of a kind wait for those of other kinds that they need. */
+  private KindPlanner.Fragment waiting(int kind, List<KindPlanner.Fragment> fragments) {
+    List<Step> steps = new ArrayList<>();
+    for (Step step : fragments.get(kind).steps()) {
+      var after = new TreeSet<>(step.after());
+      for (int i = 0; i < kinds.size(); i++) {
+        for (Step first : i == kind ? List.<Step>of() : fragments.get(i).steps()) {
+          if (kinds.get(i).precedes(first, step)) {
+            after.add(first.id());
+          }
+        }
+      }
+      steps.add(step.withAfter(after));
+    }
+    return fragments.get(kind).withSteps(steps);
   }
 
   private static Plan plan(

@@ -18,6 +18,7 @@ public sealed interface Work extends Operation
         ImageOperation,
         MaintenanceOperation,
         NetworkOperation,
+        ObjectOperation,
         PatchOperation,
         SetupHandOver,
         SetupOperation,
@@ -80,6 +81,7 @@ public sealed interface Work extends Operation
     words.putAll(ImageOperation.JOURNAL_WORDS);
     words.putAll(MaintenanceOperation.JOURNAL_WORDS);
     words.putAll(NetworkOperation.JOURNAL_WORDS);
+    words.putAll(ObjectOperation.JOURNAL_WORDS);
     words.putAll(PatchOperation.JOURNAL_WORDS);
     words.putAll(SetupOperation.JOURNAL_WORDS);
     return words;

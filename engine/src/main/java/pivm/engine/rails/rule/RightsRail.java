@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.manifest.DesiredGuest;
+import pivm.engine.model.plan.ImageOperation;
 import pivm.engine.model.plan.RequiredPrivileges;
 import pivm.engine.model.plan.Step;
 import pivm.engine.model.plan.Work;
@@ -114,7 +115,7 @@ public final class RightsRail implements RailRule {
 
   /** If a file can't be replaced or deleted, the rest of the plan isn't affected. */
   private static Rail rail(RequiredPrivileges missing, Step step) {
-    return step.operation() instanceof Work && missing.privileges().contains(ALLOCATE)
+    return step.operation() instanceof ImageOperation && missing.privileges().contains(ALLOCATE)
         ? Rail.FILE_RIGHTS
         : Rail.RIGHTS;
   }

@@ -6,6 +6,7 @@ import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import pivm.engine.model.inventory.Cluster;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.Proxmox;
 import pivm.proxmox.ProxmoxException;
@@ -17,7 +18,7 @@ import pivm.proxmox.ProxmoxException;
  * PVE/API2/Pool.pm}).
  */
 final class LockPools {
-  private static final String PREFIX = "pivm-lock-";
+  private static final String PREFIX = Cluster.LOCK_POOLS;
   private static final Pattern NAME = Pattern.compile(PREFIX + "(\\d{1,15})(?:/(.+))?");
 
   /** The result of creating a pool. */

@@ -81,7 +81,8 @@ public final class RandomEntry {
         DesiredGuest.BackedUp.ALL,
         null,
         null,
-        NeededGuests.NONE);
+        NeededGuests.NONE,
+        NamedBackupJob.NONE);
   }
 
   private boolean shortDisk() {

@@ -17,18 +17,22 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import pivm.engine.kinds.collection.ClusterCollections;
 import pivm.engine.model.manifest.GuestHealth;
 import pivm.engine.model.manifest.HighAvailability;
 import pivm.engine.model.manifest.SecretReference;
 import pivm.engine.model.manifest.Setting;
+import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.FileSystemGrowth;
 import pivm.engine.model.plan.HealthOperation;
 import pivm.engine.model.plan.HostOperation;
 import pivm.engine.model.plan.ImageOperation;
 import pivm.engine.model.plan.MaintenanceOperation;
 import pivm.engine.model.plan.NetworkOperation;
+import pivm.engine.model.plan.ObjectOperation;
 import pivm.engine.model.plan.Operation;
 import pivm.engine.model.plan.PatchOperation;
+import pivm.engine.model.plan.RequiredPrivileges;
 import pivm.engine.model.plan.SetupHandOver;
 import pivm.engine.model.plan.SetupOperation;
 import pivm.engine.model.plan.SetupTakeBack;
@@ -136,6 +140,15 @@ class OperationFormTest {
         new SetupHandOver(1, "local", List.of("nginx"), null, ""),
         new SetupTakeBack(1),
         new FileSystemGrowth(1, "scsi0"),
+        new ObjectOperation(
+            ClusterCollections.POOLS.kind(),
+            "a/b",
+            ChangeAction.CHANGE,
+            ApiCall.put("/pools").with("poolid", "a/b"),
+            settings,
+            "ab",
+            List.of(RequiredPrivileges.on("/pool", "change pools", "Pool.Allocate")),
+            List.of(new ObjectOperation.Risk("harm {}", "it"))),
         new HealthOperation(
             GuestType.QEMU, 1, new GuestHealth(80, null, true, null, Duration.ofMinutes(1))));
   }

@@ -40,7 +40,7 @@ final class BackupApi {
     return switch (name) {
       case "performance", "fleecing", "prune-backups" ->
           table.propertyStringOf("POST", "/cluster/backup", name).read(value);
-      case "exclude-path" -> List.of(value.split(","));
+      case "exclude-path" -> List.of(value.split("[,\n]"));
       default -> {
         var method = table.method("POST", "/cluster/backup");
         yield method == null ? value : method.typed(name, value);
@@ -135,6 +135,9 @@ final class BackupApi {
     var id = call.take("id");
     call.cluster().checkWritable("", "jobs_cfg");
     String name = id == null ? call.cluster().random().uuid() : id;
+    if (call.cluster().backupJobs().containsKey(name)) {
+      throw ApiError.die("Job '" + name + "' already exists");
+    }
     var job = new TreeMap<>(call.rest());
     job.putIfAbsent("enabled", "1");
     call.cluster().backupJobs().put(name, job);

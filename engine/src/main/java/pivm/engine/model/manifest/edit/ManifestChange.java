@@ -148,6 +148,19 @@ public sealed interface ManifestChange {
     }
   }
 
+  /**
+   * Declares existing objects of a collection.
+   *
+   * @param collection its word: {@code storages}
+   * @param update true to also change the entries that are there
+   */
+  record DeclareObjects(String collection, List<Json.Obj> entries, boolean update)
+      implements ManifestChange {
+    public DeclareObjects {
+      entries = List.copyOf(entries);
+    }
+  }
+
   /** Changes the settings for container or host updates. */
   record SetUpdates(boolean nodes, List<String> fields) implements ManifestChange {
     public SetUpdates {

@@ -11,6 +11,7 @@ import pivm.engine.model.manifest.DiskSetting;
 import pivm.engine.model.manifest.GuestHealth;
 import pivm.engine.model.manifest.GuestSetup;
 import pivm.engine.model.manifest.HighAvailability;
+import pivm.engine.model.manifest.NamedBackupJob;
 import pivm.engine.model.manifest.NeededGuests;
 import pivm.engine.model.manifest.Origin;
 import pivm.engine.model.manifest.SecretReference;
@@ -118,7 +119,13 @@ final class EntryReader {
         "disks-only".equals(snapshot) ? DesiredGuest.BackedUp.DISKS : DesiredGuest.BackedUp.ALL,
         setup,
         health,
-        needs());
+        needs(),
+        backupJob());
+  }
+
+  private NamedBackupJob backupJob() {
+    String id = isNull("backup_job") ? null : reader.text(fields.get("backup_job"));
+    return id == null ? NamedBackupJob.NONE : new NamedBackupJob(id);
   }
 
   private NeededGuests needs() {

@@ -211,6 +211,11 @@ public final class SchemaFields {
             "pin: running on another node is a difference; pack: create guests on the node with the"
                 + " most free memory, even if all go to the same one")
         .nullable("pool", new FieldShape.Pattern(POOL_NAME, "a pool's name"), BOTH, "Resource pool")
+        .nullable(
+            "backup_job",
+            new FieldShape.Pattern("[A-Za-z0-9][A-Za-z0-9._:+-]*", "the id of a backup job"),
+            BOTH,
+            "Backup job that includes this guest")
         .nullable("ha", new FieldShape.Group(HIGH_AVAILABILITY), BOTH, "High availability")
         .add(
             "restart",

@@ -1,0 +1,91 @@
+package pivm.cli.guests;
+
+import java.io.IOException;
+import java.util.List;
+import pivm.cli.terminal.CommandCall;
+import pivm.engine.ExitCode;
+import pivm.engine.kinds.collection.ClusterCollection;
+import pivm.engine.kinds.collection.ClusterCollections;
+import pivm.engine.kinds.collection.CollectionImport;
+import pivm.engine.manager.ClusterManager;
+import pivm.engine.manager.ManifestTexts;
+import pivm.engine.manager.ObjectAdoption;
+import pivm.engine.model.manifest.edit.ManifestChange;
+import pivm.engine.model.plan.CountedNouns;
+import pivm.proxmox.json.Json;
+
+/**
+ * The part of {@code pivm import} that adds storages, pools and the other collections.
+ *
+ * @param named the collections that the command names; their entries are updated too
+ * @param guestWords the other words of the command
+ */
+record ObjectsImport(CommandCall call, List<ClusterCollection> named, List<String> guestWords) {
+  static final String ALL = "--all";
+
+  static ObjectsImport of(CommandCall call) {
+    List<String> words = call.parsed().parameters();
+    return new ObjectsImport(
+        call,
+        ClusterCollections.ALL.stream().filter(row -> words.contains(row.word())).toList(),
+        words.stream().filter(word -> ClusterCollections.find(word) == null).toList());
+  }
+
+  private List<ClusterCollection> rows() {
+    return call.parsed().has(ALL) ? ClusterCollections.ALL : named;
+  }
+
+  /** True if the command is about guests too. */
+  boolean withGuests() {
+    return named.isEmpty() || !guestWords.isEmpty() || call.parsed().has(ALL);
+  }
+
+  /** Reads the objects, and reports those that can't be read. */
+  ObjectAdoption read(ClusterManager manager) {
+    ObjectAdoption found =
+        rows().isEmpty()
+            ? new ObjectAdoption(List.of(), List.of())
+            : ObjectAdoption.of(manager, rows(), named);
+    found
+        .unread()
+        .forEach(part ->
+            call.shell().err().println("left out: " + part.subject() + ": " + part.reason()));
+    return found;
+  }
+
+  /** Writes the objects into their manifests, or prints their entries. */
+  ExitCode write(ObjectAdoption found, ImportReport report) throws IOException {
+    boolean print = call.parsed().has("--print");
+    if (!print && !found.changes().isEmpty()) {
+      ManifestTexts.write(call.workspace(), found.changes());
+    }
+    for (ManifestChange.DeclareObjects change : found.changes()) {
+      ClusterCollection row = ClusterCollections.get(change.collection());
+      report.objects(
+          row.word(), change.entries().stream().map(entry -> entry.text("id", "")).toList());
+      if (print) {
+        call.output()
+            .text(CollectionImport.into(row, CollectionImport.empty(row), change.entries(), false));
+      } else if (!call.output().json()) {
+        call.output()
+            .line(
+                "Imported "
+                    + CountedNouns.of(change.entries().size(), row.kind().noun())
+                    + " into "
+                    + row.manifest()
+                    + ".");
+      }
+    }
+    if (found.changes().isEmpty() && found.unread().isEmpty() && !withGuests()) {
+      call.say("Nothing to import.");
+    }
+    if (found.changes().stream()
+        .flatMap(change -> change.entries().stream())
+        .flatMap(entry -> entry.members().values().stream())
+        .anyMatch(Json.Obj.class::isInstance)) {
+      call.say(
+          "note: secrets are written as references. They are only read to create an object again, or to change its user.");
+    }
+    return found.unread().isEmpty() ? ExitCode.DONE : ExitCode.PARTLY_DONE;
+  }
+}

@@ -1,0 +1,147 @@
+package pivm.engine.kinds.collection;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.model.manifest.DesiredGuest;
+import pivm.engine.model.manifest.DesiredState;
+import pivm.engine.model.manifest.Finding;
+import pivm.engine.model.manifest.Setting;
+
+/** Joins the guests that a backup job's entry lists with those whose own entries name the job. */
+public final class BackupJobMembers {
+
+  /** Returns the guests that name a job, by its id. */
+  public static SortedMap<String, List<DesiredGuest>> named(DesiredState guests) {
+    var named = new TreeMap<String, List<DesiredGuest>>();
+    for (DesiredGuest guest : guests.guests()) {
+      if (!guest.backupJob().id().isEmpty() && guest.power() != DesiredGuest.Power.ABSENT) {
+        named.computeIfAbsent(guest.backupJob().id(), _ -> new ArrayList<>()).add(guest);
+      }
+    }
+    return named;
+  }
+
+  /** Returns an error for each guest about which its own entry and that of its job both speak. */
+  public static List<Finding> faults(DesiredState guests, DesiredObjects jobs) {
+    List<Finding> faults = new ArrayList<>();
+    named(guests)
+        .forEach((id, members) -> {
+          DesiredObject job = jobs.objects().get(id);
+          for (DesiredGuest guest : members) {
+            String other = job == null ? null : contradiction(job, guest);
+            if (job != null && other != null) {
+              faults.add(
+                  new Finding(
+                      Finding.Severity.ERROR,
+                      guest.place(),
+                      guest.subject(),
+                      "backup_job is "
+                          + id
+                          + ", and the job's entry at "
+                          + job.place()
+                          + " "
+                          + other
+                          + "; say it in one place"));
+            }
+          }
+        });
+    return faults;
+  }
+
+  private static @Nullable String contradiction(DesiredObject job, DesiredGuest guest) {
+    String vmid = Integer.toString(guest.vmid());
+    if (job.absent()) {
+      return "removes the job";
+    }
+    return Stream.of("vmid", "exclude")
+        .filter(field -> CollectionField.words(job.value(field)).contains(vmid))
+        .map(field -> "has " + vmid + " in " + field)
+        .findFirst()
+        .orElse(null);
+  }
+
+  /** Returns the entries of all jobs that are declared or named, each with its whole selection. */
+  static SortedMap<String, DesiredObject> complete(
+      SortedMap<String, DesiredObject> declared, DesiredState guests, ObjectFacts facts) {
+    SortedMap<String, List<DesiredGuest>> named = named(guests);
+    var jobs = new TreeMap<>(declared);
+    named.forEach((id, members) ->
+        jobs.putIfAbsent(
+            id, new DesiredObject(members.getFirst().place(), id, false, new TreeMap<>())));
+    jobs.replaceAll(
+        (id, job) -> job.absent() ? job : complete(job, named.getOrDefault(id, List.of()), facts));
+    return jobs;
+  }
+
+  private static DesiredObject complete(
+      DesiredObject declared, List<DesiredGuest> named, ObjectFacts facts) {
+    Map<String, String> seen = facts.objects().getOrDefault(declared.id(), new TreeMap<>());
+    DesiredObject job = exclusive(declared);
+    List<String> vmids = named.stream().map(guest -> Integer.toString(guest.vmid())).toList();
+    if ("1".equals(effective(job, seen, "all"))) {
+      SortedSet<String> excluded = CollectionField.words(effective(job, seen, "exclude"));
+      excluded.removeAll(vmids);
+      return with(job, "exclude", excluded, seen, facts);
+    }
+    if (effective(job, seen, "pool") != null) {
+      return job;
+    }
+    SortedSet<String> listed = CollectionField.words(effective(job, seen, "vmid"));
+    listed.addAll(vmids);
+    return with(job, "vmid", listed, seen, facts);
+  }
+
+  /** One way to select guests replaces the others, as in Proxmox. */
+  private static DesiredObject exclusive(DesiredObject job) {
+    var none = new Setting.Unset();
+    if (job.value("pool") != null) {
+      return job.with("all", none).with("exclude", none).with("vmid", none);
+    } else if ("1".equals(job.value("all")) || job.value("exclude") != null) {
+      return job.with("all", Setting.of("1")).with("pool", none).with("vmid", none);
+    } else if (job.settings().containsKey("vmid")) {
+      return job.with("all", none).with("exclude", none).with("pool", none);
+    }
+    return job.settings().containsKey("all") ? job.with("exclude", none) : job;
+  }
+
+  private static @Nullable String effective(
+      DesiredObject job, Map<String, String> seen, String field) {
+    return job.settings().containsKey(field) ? job.value(field) : seen.get(field);
+  }
+
+  /**
+   * Adds no VMID without a guest: Proxmox takes a destroyed guest out of its jobs, and a VMID in a
+   * job isn't free for a new guest.
+   */
+  private static DesiredObject with(
+      DesiredObject job,
+      String field,
+      SortedSet<String> vmids,
+      Map<String, String> seen,
+      ObjectFacts facts) {
+    Set<String> present = CollectionField.words(seen.get(field));
+    vmids.removeIf(word -> {
+      int vmid = Integer.parseInt(word);
+      return !present.contains(word)
+          && facts.inventory().guest(vmid) == null
+          && facts.inventory().wouldShow(vmid)
+          && creating(vmid, facts).isEmpty();
+    });
+    return job.with(
+        field, vmids.isEmpty() ? new Setting.Unset() : Setting.of(CollectionField.set(vmids)));
+  }
+
+  /** Returns the steps that create a guest. */
+  static List<String> creating(int vmid, ObjectFacts facts) {
+    return facts.steps(one -> one.vmid() == vmid && one.makesGuest());
+  }
+
+  private BackupJobMembers() {}
+}

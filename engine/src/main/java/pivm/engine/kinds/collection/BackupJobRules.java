@@ -1,0 +1,173 @@
+package pivm.engine.kinds.collection;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import pivm.engine.model.backup.BackupSelection;
+import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.inventory.Storage;
+import pivm.engine.model.manifest.DesiredGuest;
+import pivm.engine.model.manifest.DesiredState;
+import pivm.engine.model.manifest.Setting;
+import pivm.engine.model.plan.ChangeAction;
+import pivm.engine.model.plan.RequiredPrivileges;
+
+/**
+ * Asks before a guest loses its only backup job, and checks what Proxmox accepts without a check.
+ */
+final class BackupJobRules implements CollectionRules {
+  private static final List<String> FOR_ALL_GUESTS = List.of("all", "exclude");
+
+  @Override
+  public List<String> faults(DesiredObject entry) {
+    boolean all = "1".equals(entry.value("all")) || entry.value("exclude") != null;
+    long ways =
+        Stream.of(all, entry.value("pool") != null, entry.value("vmid") != null)
+            .filter(way -> way)
+            .count();
+    if (ways > 1) {
+      return List.of(
+          "it selects guests in several ways; write one of: all with exclude, pool, vmid");
+    }
+    return "0".equals(entry.value("all")) && all
+        ? List.of("exclude needs \"all\": true")
+        : List.of();
+  }
+
+  @Override
+  public void dropDerived(String id, SortedMap<String, String> values, DesiredState guests) {
+    for (DesiredGuest guest : BackupJobMembers.named(guests).getOrDefault(id, List.of())) {
+      for (String field : List.of("vmid", "exclude")) {
+        values.computeIfPresent(
+            field,
+            (_, listed) -> {
+              SortedSet<String> others = CollectionField.words(listed);
+              others.remove(Integer.toString(guest.vmid()));
+              return CollectionField.set(others);
+            });
+      }
+    }
+    // Proxmox prefers the pool (pve-manager, get_included_guests in PVE/VZDump.pm).
+    if (values.containsKey("pool")) {
+      values.keySet().removeAll(FOR_ALL_GUESTS);
+    }
+  }
+
+  @Override
+  public SortedMap<String, DesiredObject> complete(
+      SortedMap<String, DesiredObject> declared, DesiredState guests, ObjectFacts facts) {
+    return BackupJobMembers.complete(declared, guests, facts);
+  }
+
+  @Override
+  public List<String> unmet(DesiredState guests, ObjectFacts then) {
+    List<String> unmet = new ArrayList<>();
+    BackupJobMembers.named(guests)
+        .forEach((id, members) -> {
+          String pool = then.objects().getOrDefault(id, new TreeMap<>()).get("pool");
+          for (DesiredGuest guest : members) {
+            ObservedGuest seen = then.inventory().guest(guest.vmid());
+            if (pool != null
+                && !pool.equals(
+                    guest.pool() != null || seen == null ? guest.pool() : seen.pool())) {
+              unmet.add(
+                  guest.subject()
+                      + " names the backup job "
+                      + id
+                      + ", which only backs up the pool "
+                      + pool
+                      + "; give the guest this pool, or name another job");
+            }
+          }
+        });
+    return unmet;
+  }
+
+  @Override
+  public void review(ObjectDifference change, ObjectFacts facts, ObjectReview review) {
+    SortedMap<String, String> after = change.after();
+    if (!change.removes()) {
+      targets(change, facts, review);
+      Stream.of("vmid", "exclude")
+          .flatMap(field -> CollectionField.words(after.get(field)).stream())
+          .forEach(vmid ->
+              review.after().addAll(BackupJobMembers.creating(Integer.parseInt(vmid), facts)));
+      BackupRetention.review(change, review);
+    }
+    BackupSelection before = selection(change.before());
+    Collection<SortedMap<String, String>> jobs = facts.after(change).objects().values();
+    List<BackupSelection> then = jobs.stream().map(BackupJobRules::selection).toList();
+    for (ObservedGuest guest : facts.inventory().guests().values()) {
+      if (before.covers(guest) && then.stream().noneMatch(job -> job.covers(guest))) {
+        review.risk("leave {} without a backup job", guest.subject());
+      }
+    }
+    if (!facts.inventory().rights().hasBelow("/vms", "VM.Audit")
+        && change.action() != ChangeAction.CREATE
+        && !selection(after).includes(before)) {
+      review.risk("perhaps leave {} without a backup job", "guests that PIVM can't see");
+    }
+  }
+
+  private static BackupSelection selection(Map<String, String> job) {
+    return BackupSelection.of(job::get);
+  }
+
+  private static void targets(ObjectDifference change, ObjectFacts facts, ObjectReview review) {
+    SortedMap<String, String> after = change.after();
+    Inventory inventory = facts.inventory();
+    if (!"1".equals(after.get("all")) && !after.containsKey("pool") && !after.containsKey("vmid")) {
+      review.block(
+          "it would back up no existing guest, which Proxmox refuses; write all, pool or vmid, or name it as a guest's backup_job");
+    }
+    if (change.written().get("storage") instanceof Setting.Value(String id)
+        && ClusterCollections.STORAGES.toSee(id).holds(inventory.rights())) {
+      Storage storage = inventory.storage(id);
+      if (storage == null || !storage.content().contains("backup")) {
+        review.block(
+            storage == null
+                ? "there is no storage " + id
+                : "storage " + id + " doesn't have backup in its content");
+      }
+    }
+    if (change.written().get("pool") instanceof Setting.Value(String id)
+        && ClusterCollections.POOLS.toSee(id).holds(inventory.rights())
+        && !inventory.cluster().pools().contains(id)) {
+      review.block("there is no pool " + id);
+    }
+    if (change.written().get("node") instanceof Setting.Value(String node)
+        && inventory.node(node) == null) {
+      review.block("there is no node " + node);
+    }
+  }
+
+  /**
+   * From {@code assert_param_permission_update} and its callers in pve-manager, PVE/API2/Backup.pm.
+   */
+  @Override
+  public List<RequiredPrivileges> privileges(ObjectDifference change) {
+    if (change.removes()) {
+      return List.of();
+    }
+    List<RequiredPrivileges> needs = new ArrayList<>();
+    (change.action() == ChangeAction.CREATE
+            ? Stream.of(change.after())
+            : Stream.of(change.before(), change.after()))
+        .map(job -> job.getOrDefault("storage", "local"))
+        .distinct()
+        .forEach(id ->
+            needs.add(
+                RequiredPrivileges.on(
+                    "/storage/" + id, "let a backup job use it", "Datastore.Allocate")));
+    if (change.written().get("pool") instanceof Setting.Value(String pool)) {
+      needs.add(RequiredPrivileges.on("/pool/" + pool, "back up its guests", "VM.Backup"));
+    }
+    return needs;
+  }
+}

@@ -1,0 +1,37 @@
+package pivm.engine.kinds.collection;
+
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** Reviews changes of {@code prune-backups}, which storages and backup jobs both have. */
+final class BackupRetention {
+  private static final String FIELD = "prune-backups";
+
+  /** Asks if the next backup may delete older ones that are kept now. */
+  static void review(ObjectDifference change, ObjectReview review) {
+    if (change.changes(FIELD)
+        && !keepsAsMany(change.before().get(FIELD), change.after().get(FIELD))) {
+      review.risk(
+          "let the next backups delete older ones ({})",
+          FIELD + " " + change.after().getOrDefault(FIELD, "not set"));
+    }
+  }
+
+  /** Without a value, that of the storage or the node counts, which may be any. */
+  private static boolean keepsAsMany(@Nullable String before, @Nullable String after) {
+    if (after == null) {
+      return false;
+    }
+    Map<String, String> then = CollectionField.parts(after);
+    return "1".equals(then.get("keep-all"))
+        || (before != null
+            && CollectionField.parts(before).entrySet().stream()
+                .allMatch(one -> count(then.get(one.getKey())) >= count(one.getValue())));
+  }
+
+  private static int count(@Nullable String text) {
+    return text != null && text.matches("\\d{1,9}") ? Integer.parseInt(text) : 0;
+  }
+
+  private BackupRetention() {}
+}

@@ -1,0 +1,309 @@
+package pivm.engine.kinds.collection;
+
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SequencedMap;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.model.plan.ObjectKind;
+import pivm.engine.model.plan.RequiredPrivileges;
+import pivm.proxmox.ApiCall;
+import pivm.proxmox.json.Json;
+import pivm.proxmox.schema.ApiTable;
+
+/**
+ * A row of {@link ClusterCollections}: a collection of objects that Proxmox lists, creates, changes
+ * and removes. Its fields and their types are the parameters in {@code api-calls.tsv}; the row adds
+ * the facts that the API's schema lacks. Only the table calls the methods that set them.
+ */
+public final class ClusterCollection {
+
+  /** The ways in which calls name an object. */
+  enum Addressing {
+    /** Created by a call to the collection; changed and removed at {@code COLLECTION/ID}. */
+    PATH,
+    /** All calls go to {@code COLLECTION/ID}. */
+    PATH_ALWAYS,
+    /** All calls go to the collection, with the id as a parameter. */
+    PARAMETER
+  }
+
+  /**
+   * A field that Proxmox never returns.
+   *
+   * @param used tells from the other fields if an object has it, for an import
+   * @param sentWith fields whose change sends it again
+   */
+  record Secret(Predicate<Json.Obj> used, List<String> sentWith) {}
+
+  private final ObjectKind kind;
+  private final String path;
+  private final String idParameter;
+  private Addressing addressing = Addressing.PATH;
+  private boolean listedBriefly;
+  private String newIds = "[A-Za-z][A-Za-z0-9_-]+";
+  private RequiredPrivileges toSee;
+  private RequiredPrivileges toChange;
+  private CollectionRules rules = new CollectionRules() {};
+  private @Nullable SequencedMap<String, CollectionField> fields;
+
+  final SequencedMap<String, String> descriptions = new LinkedHashMap<>();
+  final Map<String, Secret> secrets = new TreeMap<>();
+  final Map<String, String> firstParts = new TreeMap<>();
+  final Map<String, List<String>> variants = new TreeMap<>();
+  final Map<String, ClusterCollection> references = new TreeMap<>();
+  final Set<String> alwaysSet = new TreeSet<>();
+  final Set<String> needed = new TreeSet<>();
+  final Set<String> leftOut = new TreeSet<>();
+  final Set<String> onlyRoot = new TreeSet<>();
+
+  /**
+   * @param noun in the singular: {@code backup job}
+   * @param path of the collection in the API
+   * @param idParameter the name of an object's id in the API; manifests always call it {@code id}
+   */
+  ClusterCollection(String noun, String path, String idParameter) {
+    this.kind =
+        new ObjectKind(
+            noun.replace(' ', '-') + "s",
+            noun,
+            noun.replace(' ', '_'),
+            ObjectKind.Made.CREATED,
+            false);
+    this.path = path;
+    this.idParameter = idParameter;
+    this.toSee = RequiredPrivileges.on("/", "see " + noun + "s", "Sys.Audit");
+    this.toChange = RequiredPrivileges.on("/", "change " + noun + "s", "Sys.Modify");
+  }
+
+  ClusterCollection addressed(Addressing way) {
+    addressing = way;
+    return this;
+  }
+
+  /** The list lacks fields, so each object is read by itself. */
+  ClusterCollection listedBriefly() {
+    listedBriefly = true;
+    return this;
+  }
+
+  /**
+   * Sets the privileges to see an object, of which one is enough; the path may end in {@code {id}}.
+   */
+  ClusterCollection seenWith(String on, String... anyOf) {
+    toSee = RequiredPrivileges.on(on, toSee.what(), anyOf);
+    return this;
+  }
+
+  ClusterCollection changedWith(String on, String... anyOf) {
+    toChange = RequiredPrivileges.on(on, toChange.what(), anyOf);
+    return this;
+  }
+
+  /**
+   * Sets the pattern for the ids of new objects. Existing ones may be older than Proxmox's rule.
+   */
+  ClusterCollection newIds(String pattern) {
+    newIds = pattern;
+    return this;
+  }
+
+  /** Describes a field for users. Described fields come first, in this order. */
+  ClusterCollection field(String name, String description) {
+    descriptions.put(name, description);
+    return this;
+  }
+
+  ClusterCollection secret(
+      String name, String description, Predicate<Json.Obj> used, String... sentWith) {
+    secrets.put(name, new Secret(used, List.of(sentWith)));
+    return field(name, description);
+  }
+
+  /**
+   * Marks a field as a property string.
+   *
+   * @param first the part that may be written without its name; empty if there is none
+   */
+  ClusterCollection parts(String name, String first) {
+    firstParts.put(name, first);
+    return this;
+  }
+
+  /** Names the fields that objects of a {@code type} need, and that can't change afterwards. */
+  ClusterCollection variant(String type, String... fixed) {
+    variants.put(type, List.of(fixed));
+    return this;
+  }
+
+  /** Names fields that can't be unset. */
+  ClusterCollection alwaysSet(String... names) {
+    alwaysSet.addAll(List.of(names));
+    return this;
+  }
+
+  /** Names fields that a new object needs, although the schema calls them optional. */
+  ClusterCollection needed(String... names) {
+    needed.addAll(List.of(names));
+    return this;
+  }
+
+  /** Names parameters that are no fields, such as outdated spellings of others. */
+  ClusterCollection without(String... names) {
+    leftOut.addAll(List.of(names));
+    return this;
+  }
+
+  /** Names fields that only root@pam may set. They are compared, but never written. */
+  ClusterCollection onlyRoot(String... names) {
+    onlyRoot.addAll(List.of(names));
+    return this;
+  }
+
+  /** A field holds the id of another object, which is created before it and can't be removed. */
+  ClusterCollection refers(String name, ClusterCollection other) {
+    references.put(name, other);
+    return this;
+  }
+
+  ClusterCollection rules(CollectionRules own) {
+    rules = own;
+    return this;
+  }
+
+  public ObjectKind kind() {
+    return kind;
+  }
+
+  /** The word on the command line, and the name of its manifest: {@code backup-jobs}. */
+  public String word() {
+    return kind.word();
+  }
+
+  /** The member of the manifest that lists the objects: {@code backup_jobs}. */
+  public String list() {
+    return kind.entry() + "s";
+  }
+
+  public String manifest() {
+    return "cluster/" + word() + ".json";
+  }
+
+  public String subject(String id) {
+    return kind.noun() + " " + id;
+  }
+
+  /** True if a subject in a plan is one of its objects, or all of them. */
+  public boolean isSubject(String subject) {
+    return subject.startsWith(kind.noun() + " ") || subject.equals(kind.noun() + "s");
+  }
+
+  public CollectionRules rules() {
+    return rules;
+  }
+
+  public boolean isListedBriefly() {
+    return listedBriefly;
+  }
+
+  boolean allowsNew(String id) {
+    return id.matches(newIds);
+  }
+
+  /** The pattern of all ids. One that is a part of paths can't lead to another path. */
+  String ids() {
+    return addressing == Addressing.PARAMETER
+        ? "[A-Za-z0-9._-]+(/[A-Za-z0-9._-]+){0,2}"
+        : "[A-Za-z0-9][A-Za-z0-9._:+-]*";
+  }
+
+  /** The privileges to see all objects. */
+  public RequiredPrivileges toSee() {
+    return on(toSee, "");
+  }
+
+  public RequiredPrivileges toSee(String id) {
+    return on(toSee, "/" + id);
+  }
+
+  public RequiredPrivileges toChange(String id) {
+    return on(toChange, "/" + id);
+  }
+
+  private static RequiredPrivileges on(RequiredPrivileges needed, String below) {
+    return new RequiredPrivileges(
+        List.of(needed.paths().getFirst().replace("/{id}", below)),
+        needed.privileges(),
+        needed.what());
+  }
+
+  public ApiCall listing() {
+    return ApiCall.get(path);
+  }
+
+  public String id(Json.Obj listed) {
+    return listed.text(idParameter, "");
+  }
+
+  /** Returns a call about one object, without its fields. */
+  public ApiCall call(ApiCall.Method method, String id) {
+    boolean inPath =
+        addressing == Addressing.PATH_ALWAYS
+            || (addressing == Addressing.PATH && method != ApiCall.Method.POST);
+    var call = new ApiCall(method, inPath ? path + "/" + id : path, new TreeMap<>());
+    return inPath ? call : call.with(idParameter, id);
+  }
+
+  /** Returns the parameters of a method, without the id. */
+  public Map<String, ApiTable.Parameter> parameters(ApiCall.Method method) {
+    String at = call(method, "id").path();
+    var parameters =
+        new TreeMap<>(
+            Objects.requireNonNull(
+                    ApiTable.find(method, at), () -> "api-calls.tsv lacks " + method + " " + at)
+                .parameters());
+    parameters.remove(idParameter);
+    return parameters;
+  }
+
+  /**
+   * Returns the fields by name. They are read at first use, so that other commands start faster.
+   */
+  public synchronized SequencedMap<String, CollectionField> fields() {
+    SequencedMap<String, CollectionField> known = fields;
+    if (known == null) {
+      known = Collections.unmodifiableSequencedMap(CollectionField.of(this));
+      fields = known;
+    }
+    return known;
+  }
+
+  CollectionField field(String name) {
+    return Objects.requireNonNull(fields().get(name), name);
+  }
+
+  /** Returns the fields of an object from Proxmox in their normal form, without secrets. */
+  public SortedMap<String, String> values(Json.Obj seen) {
+    var values = new TreeMap<String, String>();
+    for (CollectionField field : fields().values()) {
+      String value =
+          field.form() == CollectionField.Form.SECRET ? "" : field.normal(seen.get(field.name()));
+      if (!value.isEmpty()) {
+        values.put(field.name(), value);
+      }
+    }
+    return values;
+  }
+
+  @Override
+  public String toString() {
+    return word();
+  }
+}

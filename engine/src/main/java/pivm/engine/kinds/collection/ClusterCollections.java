@@ -1,0 +1,125 @@
+package pivm.engine.kinds.collection;
+
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The table of collections that manifests declare. Everything else about them is derived from their
+ * rows: see "Adding a kind" in {@code docs/architecture.md}. A row follows those that it refers to.
+ */
+public final class ClusterCollections {
+
+  /**
+   * From pve-storage, {@code src/PVE/API2/Storage/Config.pm} and {@code options} of each plugin.
+   */
+  public static final ClusterCollection STORAGES =
+      new ClusterCollection("storage", "/storage", "storage")
+          .seenWith("/storage/{id}", "Datastore.Audit", "Datastore.AllocateSpace")
+          .changedWith("/storage", "Datastore.Allocate")
+          .newIds("[A-Za-z][A-Za-z0-9._-]*[A-Za-z0-9]")
+          .field("type", "Kind of storage")
+          .field(
+              "content",
+              "Content that it may hold: images, rootdir, vztmpl, iso, backup, snippets, import")
+          .field("nodes", "Nodes that have it; all if not set")
+          .field("path", "Folder of a dir or btrfs storage")
+          .field("server", "Address of an nfs, cifs or pbs server")
+          .field("export", "Path on the nfs server")
+          .field("datastore", "Datastore on the pbs server")
+          .field("username", "User on the server")
+          .field("shared", "true: all nodes see the same content")
+          .field("disable", "true: nothing can use it")
+          .field("prune-backups", "Backups to keep: keep-daily=7,keep-weekly=4")
+          .secret("password", "Password of that user", StorageRules::hasPassword, "username")
+          .secret(
+              "encryption-key",
+              "Key for encrypted backups on pbs",
+              seen -> seen.has("encryption-key"))
+          .secret(
+              "master-pubkey",
+              "Public key that encrypts a copy of that key",
+              seen -> seen.has("master-pubkey"))
+          .secret(
+              "keyring",
+              "Keyring of an external Ceph cluster",
+              seen -> seen.has("monhost"),
+              "username")
+          .parts("prune-backups", "")
+          .parts("bwlimit", "")
+          .alwaysSet("content")
+          .variant("dir", "path")
+          .variant("btrfs", "path")
+          .variant("nfs", "server", "export")
+          .variant("cifs", "server", "share")
+          .variant("pbs", "server", "datastore")
+          .variant("lvm", "vgname")
+          .variant("lvmthin", "vgname", "thinpool")
+          .variant("zfspool", "pool")
+          .variant("iscsi", "portal", "target")
+          .variant("iscsidirect", "portal", "target")
+          .variant("zfs", "portal", "target", "pool", "blocksize", "iscsiprovider")
+          .rules(new StorageRules());
+
+  /** From pve-manager, {@code PVE/API2/Pool.pm}. Guests name their pool in their own entries. */
+  public static final ClusterCollection POOLS =
+      new ClusterCollection("pool", "/pools", "poolid")
+          .addressed(ClusterCollection.Addressing.PARAMETER)
+          .seenWith("/pool/{id}", "Pool.Audit")
+          .changedWith("/pool/{id}", "Pool.Allocate")
+          .newIds("([A-Za-z0-9._-]+/){0,2}[A-Za-z][A-Za-z0-9._-]*")
+          .field("comment", "Description")
+          .rules(new PoolRules());
+
+  /** From pve-manager, {@code PVE/API2/Backup.pm}. */
+  public static final ClusterCollection BACKUP_JOBS =
+      new ClusterCollection("backup job", "/cluster/backup", "id")
+          .seenWith("/", "Sys.Audit")
+          .changedWith("/", "Sys.Modify")
+          .field("schedule", "Times at which it runs: 02:00, sat 03:00")
+          .field("storage", "Storage for the backups")
+          .field("all", "true: backs up all guests")
+          .field("exclude", "VMIDs that all leaves out")
+          .field("pool", "Backs up the guests of this pool")
+          .field("vmid", "Backs up these guests, and those whose entries name the job")
+          .field("node", "Only backs up guests on this node")
+          .field("enabled", "false: the job doesn't run")
+          .field("mode", "State of a guest during its backup")
+          .field("compress", "Compression")
+          .field(
+              "prune-backups",
+              "Backups to keep: keep-daily=7,keep-weekly=4; the storage's setting if not set")
+          .field("exclude-path", "Files of containers to leave out")
+          .field("comment", "Description")
+          .parts("prune-backups", "")
+          .parts("performance", "")
+          .parts("fleecing", "enabled")
+          .alwaysSet("schedule")
+          .needed("schedule")
+          .without("dow", "starttime")
+          .onlyRoot("script", "dumpdir", "tmpdir")
+          .refers("storage", STORAGES)
+          .refers("pool", POOLS)
+          .rules(new BackupJobRules());
+
+  public static final List<ClusterCollection> ALL = List.of(STORAGES, POOLS, BACKUP_JOBS);
+
+  /** Finds a collection by its word, such as {@code backup-jobs}; null if not found. */
+  public static @Nullable ClusterCollection find(String word) {
+    return ALL.stream().filter(one -> one.word().equals(word)).findFirst().orElse(null);
+  }
+
+  /**
+   * Returns a collection by its word.
+   *
+   * @throws IllegalArgumentException if there is none
+   */
+  public static ClusterCollection get(String word) {
+    ClusterCollection found = find(word);
+    if (found == null) {
+      throw new IllegalArgumentException("there is no collection " + word);
+    }
+    return found;
+  }
+
+  private ClusterCollections() {}
+}

@@ -1,0 +1,135 @@
+package pivm.engine.kinds.collection;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.SortedMap;
+import pivm.engine.model.manifest.DesiredState;
+import pivm.engine.model.manifest.read.ReadManifest;
+import pivm.engine.text.JsonTree;
+import pivm.engine.text.JsonTreeReader;
+import pivm.engine.text.TextEdit;
+import pivm.proxmox.json.Json;
+
+/** Writes existing objects of a collection into its manifest, and keeps the rest of the text. */
+public final class CollectionImport {
+
+  /** Returns the text of a manifest that declares nothing. */
+  public static String empty(ClusterCollection row) {
+    return "{\n  \"$schema\": \"../schemas/"
+        + row.word()
+        + ".json\",\n  \""
+        + row.list()
+        + "\": []\n}\n";
+  }
+
+  /**
+   * Returns the entries for objects, with references in the place of secrets.
+   *
+   * @param seen the objects as Proxmox returns them, by id
+   * @param guests members that name an object themselves aren't listed again
+   */
+  public static List<Json.Obj> entries(
+      ClusterCollection row, SortedMap<String, Json.Obj> seen, DesiredState guests) {
+    List<Json.Obj> entries = new ArrayList<>();
+    seen.forEach((id, object) -> {
+      if (!row.rules().isOwn(id) && id.matches(row.ids())) {
+        entries.add(entry(row, id, object, guests));
+      }
+    });
+    return entries;
+  }
+
+  private static Json.Obj entry(
+      ClusterCollection row, String id, Json.Obj object, DesiredState guests) {
+    SortedMap<String, String> values = row.values(object);
+    row.rules().dropDerived(id, values, guests);
+    Json.Builder entry = Json.object().put("id", id);
+    for (CollectionField field : row.fields().values()) {
+      String value = values.get(field.name());
+      ClusterCollection.Secret secret = row.secrets.get(field.name());
+      if (secret != null && secret.used().test(object)) {
+        String variable =
+            (row.subject(id) + " " + field.name())
+                .toUpperCase(Locale.ROOT)
+                .replaceAll("[^A-Z0-9]", "_");
+        entry.put(field.name(), Json.object().put("secret", "env:" + variable).build());
+      } else if (value != null && field.problem(value) == null) {
+        // Anything else is left alone, like a word that only a newer Proxmox knows.
+        entry.put(field.name(), field.written(value));
+      }
+    }
+    return entry.build();
+  }
+
+  /**
+   * Adds the entries that a manifest lacks. A manifest that was empty is complete then, and reports
+   * objects that are added later.
+   *
+   * @param update true to also set the differing fields of entries that it has
+   * @throws IllegalArgumentException if the manifest has an error
+   */
+  public static String into(
+      ClusterCollection row, String text, List<Json.Obj> entries, boolean update) {
+    DesiredObjects declared = read(row, text);
+    List<Json.Obj> added =
+        entries.stream()
+            .filter(entry -> !declared.objects().containsKey(entry.text("id", "")))
+            .toList();
+    String edited = added.isEmpty() ? text : new TextEdit(text).append(list(row, text), added);
+    if (!added.isEmpty() && declared.isEmpty() && top(edited).find("others") == null) {
+      edited =
+          new TextEdit(edited)
+              .insert(
+                  top(edited),
+                  List.of("$schema", "others", "defaults", row.list())::indexOf,
+                  "others",
+                  Json.of("report"));
+    }
+    // Defaults of the manifest apply to new entries too, and may differ from their objects.
+    DesiredObjects now = read(row, edited);
+    for (Json.Obj entry : update ? entries : added) {
+      DesiredObject object = Objects.requireNonNull(now.objects().get(entry.text("id", "")));
+      SortedMap<String, String> values = row.values(entry);
+      for (var setting : object.settings().entrySet()) {
+        if (!ObjectDifference.isMet(row.field(setting.getKey()), setting.getValue(), values)) {
+          edited = set(row, edited, object.id(), setting.getKey(), entry.get(setting.getKey()));
+        }
+      }
+    }
+    return edited;
+  }
+
+  private static DesiredObjects read(ClusterCollection row, String text) {
+    ReadManifest<DesiredObjects> read = CollectionReader.read(row, row.manifest(), text);
+    if (read.hasErrors()) {
+      throw new IllegalArgumentException(read.findings().getFirst().toString());
+    }
+    return read.value();
+  }
+
+  private static String set(
+      ClusterCollection row, String text, String id, String field, Json value) {
+    for (JsonTree element : list(row, text).elements()) {
+      if (element instanceof JsonTree.Obj entry
+          && id.equals(Objects.requireNonNull(entry.find("id")).value().scalar())) {
+        JsonTree.Member member = entry.find(field);
+        return member == null
+            ? new TextEdit(text).insert(entry, _ -> 0, field, value)
+            : new TextEdit(text).replace(member, value);
+      }
+    }
+    return text;
+  }
+
+  private static JsonTree.Obj top(String text) {
+    return (JsonTree.Obj) JsonTreeReader.parse(text);
+  }
+
+  private static JsonTree.Arr list(ClusterCollection row, String text) {
+    return (JsonTree.Arr) Objects.requireNonNull(top(text).find(row.list())).value();
+  }
+
+  private CollectionImport() {}
+}

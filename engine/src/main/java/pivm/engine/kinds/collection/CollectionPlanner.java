@@ -1,0 +1,289 @@
+package pivm.engine.kinds.collection;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.inventory.UnreadPart;
+import pivm.engine.model.manifest.DesiredGuest;
+import pivm.engine.model.manifest.DesiredState;
+import pivm.engine.model.manifest.SecretReference;
+import pivm.engine.model.manifest.Setting;
+import pivm.engine.model.plan.Change;
+import pivm.engine.model.plan.ChangeAction;
+import pivm.engine.model.plan.ChangeEffect;
+import pivm.engine.model.plan.FieldChange;
+import pivm.engine.model.plan.KindPlanner;
+import pivm.engine.model.plan.ObjectKind;
+import pivm.engine.model.plan.ObjectOperation;
+import pivm.engine.model.plan.Obstacle;
+import pivm.engine.model.plan.PlanOptions;
+import pivm.engine.model.plan.PlanningNeeds;
+import pivm.engine.model.plan.RequiredPrivileges;
+import pivm.engine.model.plan.Step;
+
+/**
+ * Compares the declared objects of a collection with the cluster's.
+ *
+ * @param guests the guests whose entries may name objects
+ * @param seen the state of the collection
+ */
+public record CollectionPlanner(
+    ClusterCollection row, DesiredObjects declared, DesiredState guests, ObjectFacts seen)
+    implements KindPlanner {
+
+  @Override
+  public ObjectKind kind() {
+    return row.kind();
+  }
+
+  @Override
+  public int declares(DesiredState desired, Inventory inventory) {
+    return declared.objects().size();
+  }
+
+  @Override
+  public SortedSet<Integer> managed(DesiredState desired) {
+    return new TreeSet<>();
+  }
+
+  @Override
+  public PlanningNeeds needs(DesiredState desired, Inventory inventory, List<Step> draft) {
+    return PlanningNeeds.nothing();
+  }
+
+  /** Returns the differences that don't depend on other steps. */
+  public List<ObjectDifference> differences() {
+    return differences(seen);
+  }
+
+  private SortedMap<String, DesiredObject> wanted(ObjectFacts facts) {
+    return row.rules().complete(declared.objects(), guests, facts);
+  }
+
+  /**
+   * Returns the differences in the order of their steps: what adds comes before what takes away.
+   */
+  private List<ObjectDifference> differences(ObjectFacts facts) {
+    List<ObjectDifference> found = new ArrayList<>();
+    for (DesiredObject object : wanted(facts).values()) {
+      ObjectDifference difference =
+          isHidden(object.id())
+              ? null
+              : ObjectDifference.of(row, object, facts.objects().get(object.id()));
+      if (difference != null) {
+        found.add(difference);
+      }
+    }
+    if (declared.others() == DesiredGuest.Others.REMOVE) {
+      undeclared(facts)
+          .forEach((id, values) ->
+              found.add(new ObjectDifference(id, ChangeAction.DESTROY, values, new TreeMap<>())));
+    }
+    // An object inside another one has the longer id.
+    found.sort(
+        Comparator.comparing(ObjectDifference::action)
+            .thenComparingInt(one -> one.removes() ? -one.id().length() : 0)
+            .thenComparing(one ->
+                one.action() == ChangeAction.CHANGE
+                    && !ObjectReview.of(row, one, facts).risks().isEmpty()));
+    return found;
+  }
+
+  /** Proxmox leaves objects out of its list that the user may not see. */
+  private boolean isHidden(String id) {
+    return !seen.objects().containsKey(id) && !row.toSee(id).holds(seen.inventory().rights());
+  }
+
+  private SortedMap<String, SortedMap<String, String>> undeclared(ObjectFacts facts) {
+    var others = new TreeMap<>(facts.objects());
+    others.keySet().removeAll(wanted(facts).keySet());
+    others.keySet().removeIf(row.rules()::isOwn);
+    return others;
+  }
+
+  @Override
+  public Inventory provide(Inventory inventory) {
+    Inventory then = inventory;
+    for (Step step : among(inventory, List.of()).steps()) {
+      if (step.operation() instanceof ObjectOperation write
+          && write.action() != ChangeAction.DESTROY) {
+        SortedMap<String, String> before = seen.objects().getOrDefault(write.id(), new TreeMap<>());
+        then =
+            row.rules()
+                .provide(
+                    new ObjectDifference(write.id(), write.action(), before, write.values()), then);
+      }
+    }
+    return then;
+  }
+
+  @Override
+  public boolean buildsOnOthers() {
+    return true;
+  }
+
+  @Override
+  public Fragment plan(DesiredState desired, Inventory inventory, PlanOptions options) {
+    return among(inventory, List.of());
+  }
+
+  @Override
+  public Fragment revise(Fragment draft, Inventory inventory, List<Step> others) {
+    return among(inventory, others);
+  }
+
+  @Override
+  public boolean precedes(Step own, Step other) {
+    if (!(own.operation() instanceof ObjectOperation write)
+        || write.action() == ChangeAction.DESTROY) {
+      return false;
+    }
+    if (other.operation() instanceof ObjectOperation user) {
+      return ClusterCollections.get(user.kind().word()).references.entrySet().stream()
+          .anyMatch(one ->
+              one.getValue().equals(row)
+                  && Setting.of(write.id()).equals(user.values().get(one.getKey())));
+    }
+    return row.rules().isNeededBy(write.id(), other.operation());
+  }
+
+  private Fragment among(Inventory inventory, List<Step> others) {
+    var now = new ObjectFacts(inventory, seen.objects(), seen.answers(), seen.refusals(), others);
+    List<Change> changes = new ArrayList<>();
+    List<Step> steps = new ArrayList<>();
+    List<Obstacle> obstacles = new ArrayList<>();
+    ObjectFacts then = now;
+    for (ObjectDifference difference : differences(now)) {
+      ObjectReview review = ObjectReview.of(row, difference, then);
+      if (!review.hindrances().isEmpty()) {
+        obstacles.add(
+            new Obstacle(null, row.subject(difference.id()), hindrance(difference, review)));
+        continue;
+      }
+      if (!review.equals(ObjectReview.of(row, difference, now))) {
+        // The review relies on earlier changes of this collection.
+        steps.forEach(earlier -> review.after().add(earlier.id()));
+      }
+      steps.add(step(difference, review, inventory));
+      changes.add(change(difference));
+      then = then.after(difference);
+    }
+    row.rules()
+        .unmet(guests, then)
+        .forEach(message -> obstacles.add(new Obstacle(null, kind().noun() + "s", message)));
+    if (declared.others() == DesiredGuest.Others.REPORT) {
+      undeclared(now)
+          .keySet()
+          .forEach(id ->
+              changes.add(
+                  new Change(
+                      kind(),
+                      row.subject(id),
+                      null,
+                      null,
+                      ChangeAction.REPORT,
+                      "undeclared",
+                      List.of(),
+                      List.of("it is not in " + row.manifest() + "; pivm import --all adds it"))));
+    }
+    return new Fragment(
+        changes, steps, obstacles, List.of(), unknown(now), new TreeMap<>(), List.of());
+  }
+
+  private static String hindrance(ObjectDifference difference, ObjectReview review) {
+    return (difference.removes() ? "it is not removed: " : "")
+        + String.join("; ", review.hindrances());
+  }
+
+  private List<UnreadPart> unknown(ObjectFacts facts) {
+    List<UnreadPart> unknown = new ArrayList<>();
+    wanted(facts).keySet().stream()
+        .filter(this::isHidden)
+        .forEach(id -> unknown.add(unseen(row.subject(id), row.toSee(id))));
+    if (declared.others() != DesiredGuest.Others.IGNORE
+        && !row.toSee().holds(seen.inventory().rights())) {
+      unknown.add(unseen("undeclared " + kind().noun() + "s", row.toSee()));
+    }
+    return unknown;
+  }
+
+  private static UnreadPart unseen(String subject, RequiredPrivileges missing) {
+    return new UnreadPart(
+        subject,
+        "can't be seen without "
+            + missing.privileges().getFirst()
+            + " on "
+            + missing.paths().getFirst());
+  }
+
+  private Step step(ObjectDifference difference, ObjectReview review, Inventory inventory) {
+    List<RequiredPrivileges> needs = new ArrayList<>(List.of(row.toChange(difference.id())));
+    needs.addAll(row.rules().privileges(difference));
+    var operation =
+        new ObjectOperation(
+            kind(),
+            difference.id(),
+            difference.action(),
+            difference.call(row),
+            difference.written(),
+            difference.basis(),
+            needs,
+            review.risks());
+    String node =
+        inventory.nodes().keySet().stream().filter(inventory::online).findFirst().orElse("");
+    // All objects of a collection are in one file, and share its digest.
+    return new Step(
+        row.word() + "/" + difference.id() + "/" + difference.action().word(),
+        review.after(),
+        operation,
+        node,
+        ChangeEffect.NONE,
+        0,
+        new TreeSet<>(List.of(row.word())));
+  }
+
+  private Change change(ObjectDifference difference) {
+    List<FieldChange> fields = new ArrayList<>();
+    for (CollectionField field : row.fields().values()) {
+      Setting setting = difference.written().get(field.name());
+      if (setting != null) {
+        String to =
+            switch (setting) {
+              case Setting.Value(String text) -> field.shown(text);
+              case Setting.Secret(SecretReference reference) -> "(" + reference.shown() + ")";
+              case Setting.Unset _ -> null;
+            };
+        fields.add(
+            new FieldChange(
+                field.name(),
+                field.shown(
+                    difference
+                        .before()
+                        .getOrDefault(
+                            field.name(),
+                            difference.action() == ChangeAction.CREATE ? "" : field.unset())),
+                to,
+                ChangeEffect.NONE,
+                ""));
+      }
+    }
+    String reason =
+        !difference.removes()
+            ? (difference.action() == ChangeAction.CREATE ? "declared" : "drift")
+            : declared.objects().containsKey(difference.id()) ? "absent" : "undeclared";
+    return new Change(
+        kind(),
+        row.subject(difference.id()),
+        null,
+        null,
+        difference.action(),
+        reason,
+        fields,
+        List.of());
+  }
+}

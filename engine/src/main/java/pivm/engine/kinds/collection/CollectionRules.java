@@ -1,0 +1,70 @@
+package pivm.engine.kinds.collection;
+
+import java.util.List;
+import java.util.SortedMap;
+import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.manifest.DesiredState;
+import pivm.engine.model.plan.Operation;
+import pivm.engine.model.plan.RequiredPrivileges;
+import pivm.proxmox.ApiCall;
+
+/** The code of a collection, for everything that its row can't say as data. All of it is pure. */
+public interface CollectionRules {
+
+  /**
+   * True for an object that PIVM uses itself. It is never declared, reported, imported or removed.
+   */
+  default boolean isOwn(String id) {
+    return false;
+  }
+
+  /** Returns the errors of an entry whose fields are each valid. */
+  default List<String> faults(DesiredObject entry) {
+    return List.of();
+  }
+
+  /**
+   * Prepares an import: removes values that Proxmox returns but doesn't accept, and those that
+   * entries of guests declare.
+   */
+  default void dropDerived(String id, SortedMap<String, String> values, DesiredState guests) {}
+
+  /**
+   * Returns a sentence for each demand of a guest's entry that the objects don't meet after the
+   * plan.
+   */
+  default List<String> unmet(DesiredState guests, ObjectFacts then) {
+    return List.of();
+  }
+
+  /**
+   * Returns the entries together with the facts that stand elsewhere, such as in entries of guests.
+   */
+  default SortedMap<String, DesiredObject> complete(
+      SortedMap<String, DesiredObject> declared, DesiredState guests, ObjectFacts facts) {
+    return declared;
+  }
+
+  /** Returns the calls whose answers {@link #review} needs. */
+  default List<ApiCall> reads(ObjectDifference change, Inventory inventory) {
+    return List.of();
+  }
+
+  /** Checks a change: for the plan, and again right before it is made. */
+  default void review(ObjectDifference change, ObjectFacts facts, ObjectReview review) {}
+
+  /** Returns the privileges that a change needs besides those of the row. */
+  default List<RequiredPrivileges> privileges(ObjectDifference change) {
+    return List.of();
+  }
+
+  /** Returns the inventory after a change, for planning guests that rely on it. */
+  default Inventory provide(ObjectDifference change, Inventory inventory) {
+    return inventory;
+  }
+
+  /** True if a step of a guest or an image needs the object. */
+  default boolean isNeededBy(String id, Operation operation) {
+    return false;
+  }
+}

@@ -1,0 +1,144 @@
+package pivm.engine.kinds.collection;
+
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.model.manifest.schema.FieldShape;
+import pivm.engine.model.manifest.schema.GuestSchema;
+import pivm.engine.model.manifest.schema.KnownKeys;
+import pivm.engine.model.manifest.schema.SchemaFields;
+import pivm.engine.text.ManifestFormatter;
+import pivm.proxmox.json.Json;
+import pivm.proxmox.schema.ValueConstraint;
+
+/** The fields of a collection's manifest, for assistants and as a JSON Schema (2020-12). */
+public final class CollectionSchema {
+  static final SchemaFields TOP =
+      new SchemaFields()
+          .plain(
+              "others",
+              new FieldShape.Choice(List.of("ignore", "report", "remove")),
+              false,
+              "Treatment of objects that aren't declared; default: ignore");
+
+  private static final String SECRET_FORM = "(env|file|systemd):.+";
+
+  /** Returns the fields of an entry. */
+  public static SchemaFields fields(ClusterCollection row) {
+    var fields =
+        new SchemaFields()
+            .plain(
+                "id",
+                new FieldShape.Pattern(row.ids(), "a name of letters, digits, dots and dashes"),
+                false,
+                "Name of the " + row.kind().noun())
+            .plain(
+                "state",
+                new FieldShape.Choice(List.of("present", "absent")),
+                false,
+                "absent: remove it");
+    for (CollectionField field : row.fields().values()) {
+      fields.plain(field.name(), shape(field), isNullable(row, field), description(row, field));
+    }
+    return fields;
+  }
+
+  static boolean isNullable(ClusterCollection row, CollectionField field) {
+    return !field.needed()
+        && field.form() != CollectionField.Form.SECRET
+        && !row.alwaysSet.contains(field.name());
+  }
+
+  private static String description(ClusterCollection row, CollectionField field) {
+    return (field.description().isEmpty() ? "Proxmox's option of this name" : field.description())
+        + (field.form() == CollectionField.Form.SECRET ? ", as a secret" : "")
+        + (field.fixed() ? "; can't be changed later" : "")
+        + (row.onlyRoot.contains(field.name()) ? "; compared, but never written" : "");
+  }
+
+  private static FieldShape shape(CollectionField field) {
+    ValueConstraint limits = field.constraint();
+    return switch (field.form()) {
+      case FLAG -> new FieldShape.Flag();
+      case WHOLE ->
+          new FieldShape.Whole(
+              limit(limits.minimum(), 0), limit(limits.maximum(), Integer.MAX_VALUE));
+      case SET, LINES -> new FieldShape.Names();
+      case SECRET -> new FieldShape.Secret();
+      case PARTS -> new FieldShape.Pattern(".*", "NAME=VALUE,NAME=VALUE");
+      case TEXT ->
+          limits.words().isEmpty()
+              ? new FieldShape.Pattern(".*", "text")
+              : new FieldShape.Choice(limits.words());
+    };
+  }
+
+  private static long limit(@Nullable String text, long otherwise) {
+    return text == null ? otherwise : Long.parseLong(text);
+  }
+
+  /** Returns the JSON Schema as the text of a file. */
+  public static String text(ClusterCollection row) {
+    var schemas = new GuestSchema(KnownKeys.builtIn());
+    Json.Obj plain = schemas.fields(fields(row));
+    Json.Obj described = plain.get("properties").asObject();
+    Json.Builder properties = described.toBuilder();
+    for (CollectionField field : row.fields().values()) {
+      Json.Obj wider =
+          switch (field.form()) {
+            case SET -> types("array", "string", "integer", "null");
+            case PARTS -> types("object", "string", "null");
+            case FLAG, WHOLE, TEXT, LINES, SECRET -> null;
+          };
+      if (wider != null) {
+        properties.put(field.name(), wider.with("description", Json.of(description(row, field))));
+      }
+    }
+    Json.Obj fields = reference("fields");
+    Json.Obj top = schemas.fields(TOP);
+    Json.Obj members =
+        top.get("properties").asObject().toBuilder()
+            .put("$schema", types("string"))
+            .put("defaults", fields)
+            .put(row.list(), types("array").with("items", fields.with("required", names("id"))))
+            .build();
+    Json.Obj secret =
+        types("object").toBuilder()
+            .put(
+                "properties",
+                Json.object()
+                    .put(
+                        "secret", types("string").with("pattern", Json.of("^" + SECRET_FORM + "$")))
+                    .build())
+            .put("required", names("secret"))
+            .build();
+    Json.Builder root =
+        Json.object()
+            .put("$schema", "https://json-schema.org/draft/2020-12/schema")
+            .put("title", "PIVM " + row.kind().noun() + " manifest");
+    top.members().forEach(root::put);
+    root.put("properties", members)
+        .put("required", names(row.list()))
+        .put(
+            "$defs",
+            Json.object()
+                .put("fields", plain.with("properties", properties.build()))
+                .put("secret", secret)
+                .build());
+    return ManifestFormatter.layOut(root.build(), 1, 0) + "\n";
+  }
+
+  private static Json.Obj types(String... types) {
+    return Json.object().put("type", types.length == 1 ? Json.of(types[0]) : names(types)).build();
+  }
+
+  private static Json names(String... names) {
+    return Json.array(Stream.of(names).map(Json::of).toList());
+  }
+
+  private static Json.Obj reference(String definition) {
+    return Json.object().put("$ref", "#/$defs/" + definition).build();
+  }
+
+  private CollectionSchema() {}
+}

@@ -1,0 +1,131 @@
+package pivm.engine.kinds.collection;
+
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.model.inventory.TextDigest;
+import pivm.engine.model.manifest.Setting;
+import pivm.engine.model.plan.ChangeAction;
+import pivm.proxmox.ApiCall;
+import pivm.proxmox.schema.ApiTable;
+import pivm.proxmox.schema.ValueKind;
+
+/**
+ * The difference between an object and its entry.
+ *
+ * @param action {@code CREATE}, {@code CHANGE} or {@code DESTROY}
+ * @param before its fields now; empty if it doesn't exist
+ * @param written the fields to write
+ */
+public record ObjectDifference(
+    String id,
+    ChangeAction action,
+    SortedMap<String, String> before,
+    SortedMap<String, Setting> written) {
+
+  /**
+   * Compares an object with its entry.
+   *
+   * @param seen null if it doesn't exist
+   * @return null if they are the same
+   */
+  static @Nullable ObjectDifference of(
+      ClusterCollection row, DesiredObject wanted, @Nullable SortedMap<String, String> seen) {
+    if (wanted.absent()) {
+      return seen == null
+          ? null
+          : new ObjectDifference(wanted.id(), ChangeAction.DESTROY, seen, new TreeMap<>());
+    }
+    var written = new TreeMap<>(wanted.settings());
+    if (seen == null) {
+      written.values().removeIf(Setting.Unset.class::isInstance);
+      return new ObjectDifference(wanted.id(), ChangeAction.CREATE, new TreeMap<>(), written);
+    }
+    written.entrySet().removeIf(one -> isMet(row.field(one.getKey()), one.getValue(), seen));
+    // Proxmox can't unset every flag, but the default means the same.
+    written.replaceAll((name, setting) ->
+        setting instanceof Setting.Unset && row.field(name).form() == CollectionField.Form.FLAG
+            ? Setting.of(row.field(name).unset())
+            : setting);
+    row.secrets.forEach((name, secret) -> {
+      Setting declared = wanted.settings().get(name);
+      if (declared != null && secret.sentWith().stream().anyMatch(written::containsKey)) {
+        written.put(name, declared);
+      }
+    });
+    return written.isEmpty()
+        ? null
+        : new ObjectDifference(wanted.id(), ChangeAction.CHANGE, seen, written);
+  }
+
+  static boolean isMet(CollectionField field, Setting setting, Map<String, String> seen) {
+    String present = seen.getOrDefault(field.name(), field.unset());
+    return switch (setting) {
+      case Setting.Secret _ -> true;
+      case Setting.Value(String text) -> text.equals(present);
+      case Setting.Unset _ -> present.equals(field.unset());
+    };
+  }
+
+  /** Returns its fields after the change; empty if it is removed. */
+  public SortedMap<String, String> after() {
+    var after = new TreeMap<>(before);
+    after.keySet().removeIf(name -> removes() || written.containsKey(name));
+    after.putAll(Setting.values(written));
+    return after;
+  }
+
+  /** True if the object already has all values. */
+  public boolean isMade(ClusterCollection row) {
+    return written.entrySet().stream()
+        .allMatch(one -> isMet(row.field(one.getKey()), one.getValue(), before));
+  }
+
+  boolean removes() {
+    return action == ChangeAction.DESTROY;
+  }
+
+  /** True if it changes this field of an existing object. */
+  boolean changes(String field) {
+    return action == ChangeAction.CHANGE && written.containsKey(field);
+  }
+
+  /** Returns the fingerprint of the object before the change; empty if it doesn't exist. */
+  public String basis() {
+    return action == ChangeAction.CREATE ? "" : TextDigest.of(before.toString(), 6);
+  }
+
+  /** Returns the call that makes the change, without secrets. */
+  ApiCall call(ClusterCollection row) {
+    if (removes()) {
+      return row.call(ApiCall.Method.DELETE, id);
+    }
+    ApiCall.Method method =
+        action == ChangeAction.CREATE ? ApiCall.Method.POST : ApiCall.Method.PUT;
+    Map<String, ApiTable.Parameter> known = row.parameters(method);
+    SortedMap<String, String> values = Setting.values(written);
+    // Some calls want a field again although it doesn't change, alone or beside another one.
+    known.values().stream()
+        .map(one ->
+            one.required()
+                ? one.name()
+                : written.get(one.name()) instanceof Setting.Value ? one.requires() : null)
+        .filter(name -> name != null && after().containsKey(name))
+        .forEach(name -> values.put(name, after().get(name)));
+    List<String> unset =
+        written.keySet().stream()
+            .filter(name -> written.get(name) instanceof Setting.Unset)
+            .toList();
+    ApiTable.Parameter delete = known.get("delete");
+    if (delete == null || delete.constraint().kind() == ValueKind.BOOLEAN) {
+      unset.forEach(name -> values.put(name, ""));
+    } else if (!unset.isEmpty()) {
+      values.put("delete", String.join(",", unset));
+    }
+    ApiCall call = row.call(method, id);
+    values.putAll(call.parameters());
+    return new ApiCall(method, call.path(), new TreeMap<>(values));
+  }
+}

@@ -1,0 +1,54 @@
+package pivm.engine.kinds.collection;
+
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.plan.Operation;
+import pivm.engine.model.plan.Step;
+import pivm.proxmox.ApiCall;
+import pivm.proxmox.json.Json;
+
+/**
+ * The facts for the review of a change.
+ *
+ * @param objects the fields of all visible objects of the collection, by id
+ * @param answers to the calls that the review asked for, without the refused ones
+ * @param refusals Proxmox's reasons for the refused calls
+ * @param steps the other steps of the plan; empty right before the change, when they are done
+ */
+public record ObjectFacts(
+    Inventory inventory,
+    SortedMap<String, SortedMap<String, String>> objects,
+    Map<ApiCall, Json> answers,
+    Map<ApiCall, String> refusals,
+    List<Step> steps) {
+
+  /**
+   * Returns the answer to a call. If there is none, the change is blocked, and the answer is empty.
+   */
+  Json answer(ApiCall call, String about, ObjectReview review) {
+    Json answer = answers.get(call);
+    if (answer == null) {
+      review.block(about + " can't be read (" + refusals.getOrDefault(call, "not asked") + ")");
+    }
+    return answer == null ? Json.Null.NULL : answer;
+  }
+
+  /** Returns the facts after a change. */
+  ObjectFacts after(ObjectDifference change) {
+    var then = new TreeMap<>(objects);
+    then.put(change.id(), change.after());
+    if (change.removes()) {
+      then.remove(change.id());
+    }
+    return new ObjectFacts(inventory, then, answers, refusals, steps);
+  }
+
+  /** Returns the ids of the steps whose operations match. */
+  List<String> steps(Predicate<Operation> wanted) {
+    return steps.stream().filter(step -> wanted.test(step.operation())).map(Step::id).toList();
+  }
+}

@@ -1,0 +1,117 @@
+package pivm.engine.kinds.collection;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.plan.ChangeAction;
+import pivm.engine.model.plan.ObjectOperation;
+import pivm.proxmox.ApiCall;
+import pivm.proxmox.json.Json;
+
+/**
+ * The findings about a change of an object.
+ *
+ * @param hindrances the reasons why it must not be made
+ * @param risks the consequences that a person has to approve
+ * @param after the steps that must be done first
+ */
+public record ObjectReview(
+    List<String> hindrances, List<ObjectOperation.Risk> risks, SortedSet<String> after) {
+
+  /** Returns the calls whose answers the review of a change needs. */
+  public static List<ApiCall> reads(
+      ClusterCollection row, ObjectDifference change, Inventory inventory) {
+    List<ApiCall> calls = new ArrayList<>(row.rules().reads(change, inventory));
+    if (change.removes()) {
+      referring(row).forEach(other -> calls.add(other.listing()));
+    }
+    return calls;
+  }
+
+  private static List<ClusterCollection> referring(ClusterCollection row) {
+    return ClusterCollections.ALL.stream()
+        .filter(other -> other.references.containsValue(row))
+        .toList();
+  }
+
+  /** Checks a change by the collection's row and rules. */
+  public static ObjectReview of(ClusterCollection row, ObjectDifference change, ObjectFacts facts) {
+    var review = new ObjectReview(new ArrayList<>(), new ArrayList<>(), new TreeSet<>());
+    if (change.removes()) {
+      referring(row).forEach(other -> review.references(row, change.id(), other, facts));
+    } else {
+      review.fields(row, change);
+    }
+    row.rules().review(change, facts, review);
+    return review;
+  }
+
+  void block(String reason) {
+    hindrances.add(reason);
+  }
+
+  void risk(String effect, String affected) {
+    risks.add(new ObjectOperation.Risk(effect, affected));
+  }
+
+  /** Waits for the steps that remove a hindrance; without any, the change is blocked. */
+  void blockUnless(List<String> steps, String reason) {
+    after.addAll(steps);
+    if (steps.isEmpty()) {
+      block(reason);
+    }
+  }
+
+  private void fields(ClusterCollection row, ObjectDifference change) {
+    SortedMap<String, String> values = change.after();
+    List<String> ofType = row.variants.getOrDefault(values.getOrDefault("type", ""), List.of());
+    boolean created = change.action() == ChangeAction.CREATE;
+    if (created && !row.allowsNew(change.id())) {
+      block(
+          "Proxmox doesn't accept this id for a new "
+              + row.kind().noun()
+              + "; write a letter, followed by letters, digits or dashes");
+    }
+    for (CollectionField field : row.fields().values()) {
+      String name = field.name();
+      if (created
+          && !change.written().containsKey(name)
+          && (field.needed() || ofType.contains(name))) {
+        block("it doesn't exist, and creating it needs the field " + name);
+      } else if (change.changes(name) && (field.fixed() || ofType.contains(name))) {
+        block(
+            name
+                + " is "
+                + change.before().getOrDefault(name, "not set")
+                + ", which Proxmox can't change; keep it, or declare another "
+                + row.kind().noun());
+      } else if (change.written().containsKey(name) && row.onlyRoot.contains(name)) {
+        block(
+            "only root@pam may set "
+                + name
+                + ", so PIVM doesn't; leave it out of the entry, or set it on a node");
+      }
+    }
+  }
+
+  private void references(
+      ClusterCollection row, String id, ClusterCollection other, ObjectFacts facts) {
+    for (Json.Obj user :
+        facts.answer(other.listing(), "the " + other.kind().noun() + "s", this).objects()) {
+      other.references.forEach((field, target) -> {
+        if (target.equals(row) && id.equals(user.text(field))) {
+          blockUnless(
+              facts.steps(one ->
+                  one instanceof ObjectOperation write
+                      && write.subject().equals(other.subject(other.id(user)))
+                      && (write.action() == ChangeAction.DESTROY
+                          || write.values().containsKey(field))),
+              other.subject(other.id(user)) + " uses it");
+        }
+      });
+    }
+  }
+}

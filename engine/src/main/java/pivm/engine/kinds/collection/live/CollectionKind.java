@@ -1,0 +1,52 @@
+package pivm.engine.kinds.collection.live;
+
+import java.util.List;
+import java.util.SortedMap;
+import pivm.engine.kinds.collection.CollectionPlanner;
+import pivm.engine.kinds.collection.DesiredObjects;
+import pivm.engine.kinds.collection.ObjectDifference;
+import pivm.engine.kinds.collection.ObjectFacts;
+import pivm.engine.manager.pipeline.KindObserver;
+import pivm.engine.manager.pipeline.UnseenKind;
+import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.manifest.DesiredState;
+import pivm.engine.model.plan.KindPlanner;
+import pivm.engine.model.plan.ObjectKind;
+import pivm.proxmox.ProxmoxException;
+import pivm.proxmox.json.Json;
+
+/**
+ * Compares the declared objects of a collection with the cluster: one call, and more only for
+ * removals.
+ *
+ * @param guests the guests whose entries may name objects
+ */
+public record CollectionKind(
+    CollectionReading reading, DesiredObjects declared, DesiredState guests)
+    implements KindObserver {
+
+  @Override
+  public ObjectKind kind() {
+    return reading.row().kind();
+  }
+
+  @Override
+  public KindPlanner observe(Inventory inventory) {
+    SortedMap<String, Json.Obj> objects;
+    try {
+      objects = reading.objects();
+    } catch (ProxmoxException refused) {
+      if (refused.concernsAllCalls()) {
+        throw refused;
+      }
+      return new UnseenKind(kind(), String.valueOf(refused.getMessage()).strip());
+    }
+    List<ObjectDifference> differences =
+        planner(reading.facts(inventory, objects, List.of())).differences();
+    return planner(reading.facts(inventory, objects, differences));
+  }
+
+  private CollectionPlanner planner(ObjectFacts facts) {
+    return new CollectionPlanner(reading.row(), declared, guests, facts);
+  }
+}

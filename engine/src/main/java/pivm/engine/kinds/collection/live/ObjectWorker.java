@@ -1,0 +1,125 @@
+package pivm.engine.kinds.collection.live;
+
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.kinds.collection.ClusterCollection;
+import pivm.engine.kinds.collection.ObjectDifference;
+import pivm.engine.kinds.collection.ObjectReview;
+import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.manifest.SecretReader;
+import pivm.engine.model.manifest.SecretReference;
+import pivm.engine.model.manifest.Setting;
+import pivm.engine.model.plan.ChangeAction;
+import pivm.engine.model.plan.ObjectOperation;
+import pivm.engine.model.plan.Step;
+import pivm.engine.observe.ObservationRequest;
+import pivm.engine.run.progress.CallSettlement;
+import pivm.engine.run.work.CutOff;
+import pivm.engine.run.work.OperationWorker;
+import pivm.engine.run.work.WorkContext;
+import pivm.engine.run.work.WorkEnd;
+import pivm.engine.workspace.secret.SecretUnavailable;
+import pivm.proxmox.ApiCall;
+import pivm.proxmox.ProxmoxException;
+import pivm.proxmox.json.Json;
+
+/**
+ * Writes an object of a collection. Most of them have no digest, so it reads the object and reviews
+ * the change again right before the call.
+ */
+public record ObjectWorker(ClusterCollection row, SecretReader secrets) implements OperationWorker {
+
+  @Override
+  public WorkEnd work(Step step, WorkContext context) {
+    var write = (ObjectOperation) step.operation();
+    Inventory inventory = context.observer().observe(ObservationRequest.of(new TreeSet<>()));
+    var reading = new CollectionReading(row, context.proxmox());
+    SortedMap<String, Json.Obj> objects = reading.objects();
+    Json.Obj seen = objects.get(write.id());
+    if (isDone(write, seen) && write.action() != ChangeAction.CREATE) {
+      return WorkEnd.done(write.subject() + " is already as declared");
+    }
+    if (!isUntouched(write, seen)) {
+      return overtaken(write);
+    }
+    ObjectDifference change = difference(write, seen);
+    ObjectReview review =
+        ObjectReview.of(row, change, reading.facts(inventory, objects, List.of(change)));
+    if (!review.hindrances().isEmpty()) {
+      return WorkEnd.refused(
+          write.subject() + " is left as it is: " + String.join("; ", review.hindrances()));
+    }
+    if (!write.risks().containsAll(review.risks())) {
+      return WorkEnd.refused(
+          write.subject()
+              + " is left as it is: the change would now do more harm than the plan showed; plan again");
+    }
+    try {
+      context.proxmox().call(call(write, seen));
+      return WorkEnd.done(write.subject() + " " + write.description().done());
+    } catch (SecretUnavailable missing) {
+      return WorkEnd.refused(write.subject() + " is left as it is: " + missing.getMessage());
+    } catch (ProxmoxException.DigestMismatch changed) {
+      return overtaken(write);
+    }
+  }
+
+  private static WorkEnd overtaken(ObjectOperation write) {
+    return WorkEnd.refused(
+        write.subject() + " was changed by someone else since the plan was made; plan again");
+  }
+
+  private ApiCall call(ObjectOperation write, Json.@Nullable Obj seen) {
+    ApiCall call = write.call();
+    for (var value : write.values().entrySet()) {
+      if (value.getValue() instanceof Setting.Secret(SecretReference reference)) {
+        call = call.with(value.getKey(), secrets.read(reference));
+      }
+    }
+    String digest = seen == null ? null : seen.text("digest");
+    return digest != null && row.parameters(call.method()).containsKey("digest")
+        ? call.with("digest", digest)
+        : call;
+  }
+
+  private ObjectDifference difference(ObjectOperation write, Json.@Nullable Obj seen) {
+    return new ObjectDifference(
+        write.id(),
+        write.action(),
+        seen == null ? new TreeMap<>() : row.values(seen),
+        write.values());
+  }
+
+  private boolean isUntouched(ObjectOperation write, Json.@Nullable Obj seen) {
+    return (seen == null) == (write.action() == ChangeAction.CREATE)
+        && difference(write, seen).basis().equals(write.basis());
+  }
+
+  private boolean isDone(ObjectOperation write, Json.@Nullable Obj seen) {
+    return write.action() == ChangeAction.DESTROY
+        ? seen == null
+        : seen != null && difference(write, seen).isMade(row);
+  }
+
+  @Override
+  public CallSettlement settle(CutOff cutOff, WorkContext context) {
+    var write = (ObjectOperation) cutOff.work();
+    Json.Obj seen;
+    try {
+      seen = new CollectionReading(row, context.proxmox()).objects().get(write.id());
+    } catch (ProxmoxException unread) {
+      return new CallSettlement.OutOfReach(
+          write.subject() + " can't be read: " + unread.getMessage());
+    }
+    if (isDone(write, seen)) {
+      return new CallSettlement.Done(write.subject() + " is as declared", List.of());
+    }
+    // A repetition reads the object first, and is refused if it has changed.
+    return new CallSettlement.NotDone(
+        write.subject()
+            + (isUntouched(write, seen) ? " is unchanged" : " is not as declared; plan again"));
+  }
+}

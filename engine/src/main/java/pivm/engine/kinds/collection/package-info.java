@@ -1,0 +1,8 @@
+/**
+ * Collections of Proxmox that manifests declare, such as storages: one generic kind, and a table
+ * with a row for each. Pure.
+ */
+@NullMarked
+package pivm.engine.kinds.collection;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,67 @@
+package pivm.engine.manager;
+
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.kinds.ResourceKinds;
+import pivm.engine.kinds.collection.BackupJobMembers;
+import pivm.engine.kinds.collection.ClusterCollection;
+import pivm.engine.kinds.collection.ClusterCollections;
+import pivm.engine.kinds.collection.DesiredObjects;
+import pivm.engine.kinds.collection.live.CollectionKind;
+import pivm.engine.kinds.collection.live.CollectionReading;
+import pivm.engine.kinds.collection.live.ObjectWorker;
+import pivm.engine.manager.pipeline.KindObserver;
+import pivm.engine.model.manifest.DesiredState;
+import pivm.engine.model.manifest.SecretReader;
+import pivm.engine.workspace.ManifestFile;
+import pivm.engine.workspace.Workspace;
+import pivm.proxmox.Proxmox;
+
+/** Creates the parts that compare and change the objects of collections. */
+record CollectionParts(Workspace site, Proxmox proxmox, SecretReader secrets) {
+  private static final DesiredState NO_GUESTS = new DesiredState(List.of());
+
+  List<PlannedKind> kinds() {
+    return ClusterCollections.ALL.stream()
+        .map(row ->
+            new PlannedKind(
+                ResourceKinds.of(row),
+                (_, declared) -> observer(row, declared),
+                new ObjectWorker(row, secrets)))
+        .toList();
+  }
+
+  /** Returns null if nothing is declared, so that the collection isn't read. */
+  private @Nullable KindObserver observer(ClusterCollection row, DeclaredResources declared) {
+    DesiredObjects objects = declared.of(ResourceKinds.of(row));
+    return row.equals(ClusterCollections.BACKUP_JOBS)
+        ? jobs(objects, declared.guests(), declared)
+        : objects.isEmpty()
+            ? null
+            : new CollectionKind(new CollectionReading(row, proxmox), objects, NO_GUESTS);
+  }
+
+  /**
+   * Compares only the backup jobs that the requested guests name, for a request that is about
+   * guests but not about jobs; null if there are none.
+   */
+  @Nullable KindObserver jobsOfGuests(Request.Reconcile request, DeclaredResources declared) {
+    boolean alone =
+        request.resources().contains(ResourceKinds.GUESTS)
+            && !request.resources().contains(ResourceKinds.BACKUP_JOBS);
+    return alone
+        ? jobs(DesiredObjects.NONE, declared.guests().only(request.guests()), declared)
+        : null;
+  }
+
+  private @Nullable KindObserver jobs(
+      DesiredObjects jobs, DesiredState guests, DeclaredResources declared) {
+    if (jobs.isEmpty() && BackupJobMembers.named(guests).isEmpty()) {
+      return null;
+    }
+    ManifestFile.check(
+        site, BackupJobMembers.faults(guests, declared.of(ResourceKinds.BACKUP_JOBS)));
+    return new CollectionKind(
+        new CollectionReading(ClusterCollections.BACKUP_JOBS, proxmox), jobs, guests);
+  }
+}

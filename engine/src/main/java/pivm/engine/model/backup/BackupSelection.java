@@ -1,0 +1,58 @@
+package pivm.engine.model.backup;
+
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.model.inventory.ObservedGuest;
+import pivm.proxmox.config.BooleanText;
+
+/**
+ * The guests that a backup job selects (pve-manager, {@code get_included_guests} in PVE/VZDump.pm).
+ *
+ * @param listed with {@code all}, the VMIDs that it leaves out; otherwise those that it backs up
+ * @param node null for all nodes
+ */
+public record BackupSelection(
+    boolean enabled,
+    boolean all,
+    @Nullable String pool,
+    Set<String> listed,
+    @Nullable String node) {
+
+  /** Reads the selection from a job's fields; null for a field that isn't set. */
+  public static BackupSelection of(Function<String, @Nullable String> job) {
+    boolean all = BooleanText.isOn(job.apply("all")) && job.apply("pool") == null;
+    String listed = Objects.requireNonNullElse(job.apply(all ? "exclude" : "vmid"), "");
+    return new BackupSelection(
+        !"0".equals(job.apply("enabled")),
+        all,
+        job.apply("pool"),
+        Stream.of(listed.split("[,;\\s]+"))
+            .filter(vmid -> !vmid.isEmpty())
+            .collect(Collectors.toUnmodifiableSet()),
+        job.apply("node"));
+  }
+
+  public boolean covers(ObservedGuest guest) {
+    return covers(guest.vmid(), guest.pool(), guest.node());
+  }
+
+  /** True if the job backs up a guest in this pool and on this node. */
+  public boolean covers(int vmid, @Nullable String inPool, String onNode) {
+    boolean chosen =
+        pool != null ? pool.equals(inPool) : all != listed.contains(Integer.toString(vmid));
+    return enabled && chosen && (node == null || node.equals(onNode));
+  }
+
+  /** True if it is certain to cover all guests that another selection covers. */
+  public boolean includes(BackupSelection other) {
+    boolean wider =
+        all
+            ? listed.isEmpty() || (other.all && other.listed.containsAll(listed))
+            : !other.all && Objects.equals(pool, other.pool) && listed.containsAll(other.listed);
+    return !other.enabled || (enabled && wider && (node == null || node.equals(other.node)));
+  }
+}

@@ -1,0 +1,15 @@
+package pivm.engine.model.manifest;
+
+/**
+ * The backup job that a guest's entry names.
+ *
+ * @param id empty if the entry names none
+ */
+public record NamedBackupJob(String id) implements RecordText.Added {
+  public static final NamedBackupJob NONE = new NamedBackupJob("");
+
+  @Override
+  public boolean asBefore() {
+    return id.isEmpty();
+  }
+}

@@ -1,0 +1,19 @@
+package pivm.contract;
+
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.condition.EnabledIfEnvironmentVariable;
+
+@EnabledIfEnvironmentVariable(
+    named = "PIVM_E2E_ENDPOINT",
+    matches = ".+",
+    disabledReason = "no real Proxmox VE is named by PIVM_E2E_ENDPOINT")
+class RealCollectionTest extends CollectionContract {
+  @Override
+  Map<String, String> connection() {
+    return Stream.of("ENDPOINT", "TOKEN", "FINGERPRINT")
+        .collect(
+            Collectors.toMap(name -> "PIVM_" + name, name -> System.getenv("PIVM_E2E_" + name)));
+  }
+}
