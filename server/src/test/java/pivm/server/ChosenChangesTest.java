@@ -100,6 +100,20 @@ class ChosenChangesTest {
   }
 
   @Test
+  void allPagesCountTheSameChangesAndOneButtonLeadsToThem() throws Exception {
+    try (var site = new Site(folder, MANY.replace("640", "8192"))) {
+      Site.Person root = site.root();
+      String badge = "<b title=\"need approval\">6</b>";
+      assertThat(root.get("/").body())
+          .contains("<h1>6 changes need your approval", "Needs approval <b>6</b>", badge)
+          .containsOnlyOnce(">Review</a>");
+      assertThat(root.get("/plan").body())
+          .contains("<h1>6 changes need your approval", "Needs your approval <span>6</span>", badge)
+          .containsPattern("pve-\\d</a><span class=\"\">\\d+ → <strong>\\d+ % free");
+    }
+  }
+
+  @Test
   void nothingChosenDoesNothing() throws Exception {
     try (var site = new Site(folder, MANY)) {
       Site.Person root = site.root();

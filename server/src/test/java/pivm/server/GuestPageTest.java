@@ -36,13 +36,11 @@ class GuestPageTest {
   void whatDiffersStandsBesideWhatIsDeclaredAndIsReset() throws Exception {
     Site.Person root = site.root();
     assertThat(root.get("/guests/100").body())
-        .contains("ct100: memory differs from git", "<td>640 MiB</td><td>512 MiB</td>")
+        .contains("ct100: memory differs from git", "<strong>512 MiB</strong><small>git: 640 MiB")
         .contains("Not declared, so not compared:", "Reset to git", "Power off immediately");
     assertThat(root.order(100, "apply", "").headers().firstValue("Location")).hasValue("/run");
     site.await(() -> site.value(100, "memory").equals("640"));
     site.await(() -> root.get("/guests/100").body().contains("ct100: in sync"));
-    assertThat(root.get("/guests/100").body())
-        .containsPattern("<a href=\"/run/[^\"]+\" title=\"Last set by PIVM [^\"]+\">memory</a>");
   }
 
   @Test
@@ -57,7 +55,7 @@ class GuestPageTest {
                 .filter(guest -> guest.vmid() == 101)
                 .forEach(guest -> guest.config().putPending("memory", "4096")));
     assertThat(site.root().get("/guests/101").body())
-        .contains("<td>3072 MiB</td><td>2048 MiB, after a restart 4096 MiB</td>");
+        .contains("2048 MiB, after a restart 4096 MiB</strong><small>git: 3072 MiB");
   }
 
   @Test
@@ -65,7 +63,7 @@ class GuestPageTest {
     Site.Person root = site.root();
     assertThat(root.get("/").body())
         .contains("1 guest differs from git", "memory <strong>512 MiB</strong>", "git: 640 MiB")
-        .contains("seen since", "user not recorded", "Reset to git", "/guests/100#hold");
+        .contains(">since ", "user not recorded", "Reset to git", "/guests/100#hold");
   }
 
   @Test

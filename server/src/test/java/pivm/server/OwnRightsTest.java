@@ -113,8 +113,8 @@ class OwnRightsTest {
     try (var site = new Site(folder, entry.formatted(100) + "," + entry.formatted(104))) {
       Site.Person root = site.root();
       root.post("/apply", root.answers());
-      site.await(() -> root.get("/run").body().contains("<p>Run "));
-      String id = root.get("/run").body().replaceFirst("(?s).*<p>Run ([^<]+)</p>.*", "$1");
+      site.await(() -> root.get("/run").body().contains(">Run <code>"));
+      String id = root.get("/run").body().replaceFirst("(?s).*>Run <code>([^<]+)</code>.*", "$1");
       site.hears(new RunEvent.RunStarted(Instant.now(), "another", "plan", 1));
       assertThat(root.get("/run/" + id).body()).contains("ct104");
       Site.Person mara = mara(site, "/vms/100", "PVEAuditor");

@@ -63,6 +63,7 @@ class PagesTest {
     awaitMemory(102, "gone");
     site.await(() -> root.get("/history").body().contains("ct102 destroyed"));
     assertThat(site.value(100, "memory")).isEqualTo("512");
+    site.awaitIdle();
     site.await(() -> root.post("/apply", root.answers() + "&answer=rest").statusCode() == 303);
     awaitMemory(100, "640");
   }

@@ -328,6 +328,11 @@ final class Site implements AutoCloseable {
     }
   }
 
+  /** Waits until the page's last run has finished everything, including its proposal. */
+  void awaitIdle() throws Exception {
+    await(() -> !desk.isApplying());
+  }
+
   Person root() throws Exception {
     Person person = new Person();
     assertThat(person.login("root@pam", "simulated").statusCode()).isEqualTo(303);

@@ -1,7 +1,6 @@
 package pivm.cli.plan;
 
 import java.io.IOException;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -18,6 +17,7 @@ import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.edit.ManifestChange;
 import pivm.engine.rails.Hold;
 import pivm.gitops.proposal.GitProposals;
+import pivm.gitops.proposal.HeldUntilMerged;
 
 /**
  * A manual change of guests that git declares differently. It is proposed in git, and the agent
@@ -69,17 +69,6 @@ public record DoneByHand(CommandCall call, ClusterManager manager) {
         + (path.length == 1 ? value : "{\"" + path[1] + "\": " + value + "}");
   }
 
-  /** If an earlier change isn't merged yet, it must not be reverted when this one is. */
-  private void hold(DesiredGuest entry, Hold.Cause cause, String reason) {
-    Instant now = manager.around().time().now();
-    Hold before = manager.consents().holds().get(entry.vmid());
-    boolean holdsMore =
-        before != null && before.isByHand() && !before.keepsPower() && before.stands(entry, now);
-    if (!holdsMore) {
-      manager.consents().hold(new Hold(entry.vmid(), now, cause, reason, Hold.entry(entry)));
-    }
-  }
-
   /**
    * Proposes that git declares the guests as they are now, and holds them until that is merged.
    *
@@ -93,17 +82,14 @@ public record DoneByHand(CommandCall call, ClusterManager manager) {
       SortedSet<Integer> guests,
       List<? extends ManifestChange> changes)
       throws InterruptedException {
-    // An empty selection would mean all guests.
-    List<DesiredGuest> entries = manager.declared().guests().only(guests).guests();
-    if (guests.isEmpty() || entries.isEmpty()) {
+    var held = HeldUntilMerged.hold(manager, Actors.of(call.shell()), cause, done, guests);
+    List<DesiredGuest> entries = held.entries();
+    if (entries.isEmpty()) {
       return;
     }
-    String reason = done + " by " + Actors.of(call.shell()).label();
-    entries.forEach(entry -> hold(entry, cause, reason));
-    String all = String.join(", ", entries.stream().map(DesiredGuest::subject).toList());
     call.say(
         "\nGit declares "
-            + all
+            + held.subjects()
             + " otherwise. The agent leaves "
             + (entries.size() == 1 ? "it" : "them")
             + " alone until git says the same, or until pivm guest release "
@@ -111,7 +97,7 @@ public record DoneByHand(CommandCall call, ClusterManager manager) {
             + ".");
     try {
       new ProposalPrinter(call)
-          .send(git, git.draft(changes, all + " " + done, Actors.of(call.shell())));
+          .send(git, git.draft(changes, held.title(), Actors.of(call.shell())));
     } catch (PivmException refused) {
       refused.lines().forEach(call::say);
     }

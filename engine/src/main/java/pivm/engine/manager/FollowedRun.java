@@ -1,6 +1,7 @@
 package pivm.engine.manager;
 
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.manager.pipeline.PipelineContext;
@@ -12,16 +13,17 @@ import pivm.engine.run.progress.RunResult;
 import pivm.engine.store.Store;
 
 /** A run that changes a cluster while a client follows it and can stop it. */
-record FollowedRun(PlanApplier application, ApplyClient face) implements AutoCloseable {
+record FollowedRun(PlanApplier application, ApplyClient face, @Nullable String commit)
+    implements AutoCloseable {
 
   /**
    * Makes sure that nothing else on this machine changes the cluster now.
    *
    * @throws PivmException if another run does
    */
-  static FollowedRun begin(PipelineContext around, ApplyClient face) {
+  static FollowedRun begin(PipelineContext around, ApplyClient face, @Nullable String commit) {
     try {
-      return new FollowedRun(PlanApplier.begin(around, "apply"), face);
+      return new FollowedRun(PlanApplier.begin(around, "apply"), face, commit);
     } catch (Store.Busy busy) {
       throw new PivmException(ExitCode.FAILED, List.of(String.valueOf(busy.getMessage())), busy);
     }
@@ -48,7 +50,8 @@ record FollowedRun(PlanApplier application, ApplyClient face) implements AutoClo
           planned -> {
             answers.use(planned);
             return agreed.renewal().renew(planned);
-          });
+          },
+          agreed.request() instanceof Request.Reconcile ? commit : null);
     } catch (ClusterLock.Busy busy) {
       throw busy(busy);
     }

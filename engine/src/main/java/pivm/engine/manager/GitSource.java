@@ -2,8 +2,10 @@ package pivm.engine.manager;
 
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.settings.SettingKeys;
 import pivm.engine.store.RecordCodec;
 import pivm.engine.store.Store;
+import pivm.engine.workspace.Workspace;
 import pivm.proxmox.json.Json;
 
 /**
@@ -33,6 +35,17 @@ public record GitSource(
   public static @Nullable GitSource of(Store store) {
     Json kept = store.read(DOCUMENT);
     return kept.isNull() ? null : RecordCodec.COMMON.read(GitSource.class, kept.asObject());
+  }
+
+  /**
+   * Returns the commit whose manifests a workspace reads; null if it isn't the agent's copy of a
+   * commit, which is named after it.
+   */
+  static @Nullable String commitOf(Workspace site) {
+    String id = String.valueOf(site.directory().getFileName()).replaceFirst("-.*", "");
+    return id.matches("[0-9a-f]{40,64}") && site.settings().text(SettingKeys.GIT_URL) != null
+        ? id
+        : null;
   }
 
   void keep(Store store) {

@@ -136,7 +136,8 @@ record RequestApplier(
 
   private FollowedRun begin(Request request, ApplyClient face) {
     PipelineContext around = parts.around();
-    return FollowedRun.begin(around.withLimits(parts.limits(request, declared)), face);
+    return FollowedRun.begin(
+        around.withLimits(parts.limits(request, declared)), face, GitSource.commitOf(site));
   }
 
   private EarlierAnswers unanswered() {

@@ -75,13 +75,21 @@ public record LoadText(DateText dates, UnaryOperator<String> path) {
    * Returns a node's shortage now, such as {@code waits for disks 45 % of the time since 09:10}.
    */
   public @Nullable String shortage(NodeLoad load) {
-    LoadSeries series = load.series();
+    return shortage(load.series(), "disks");
+  }
+
+  /** The same for a guest. */
+  public @Nullable String shortage(GuestLoad load) {
+    return shortage(load.series(), "its disk");
+  }
+
+  private @Nullable String shortage(@Nullable LoadSeries series, String disks) {
     return series == null
         ? null
         : series.shortages().stream()
             .filter(one -> one.until() == null)
             .findFirst()
-            .map(one -> ongoing(one, "disks"))
+            .map(one -> ongoing(one, disks))
             .orElse(null);
   }
 

@@ -36,6 +36,18 @@ import pivm.engine.run.progress.StepResult;
  * order.
  */
 public final class Executor {
+  private final @Nullable String commit;
+
+  public Executor() {
+    this(null);
+  }
+
+  /**
+   * @param commit whose manifests the plans apply, for the journal; null if there is none
+   */
+  public Executor(@Nullable String commit) {
+    this.commit = commit;
+  }
 
   /**
    * Runs the steps of a plan, except those that are blocked by a safety rail or need approval. The
@@ -46,7 +58,7 @@ public final class Executor {
    *     then
    */
   public RunResult run(ReviewedPlan plan, RunContext context, RunEventListener listener) {
-    return new Running(plan, context, listener).run();
+    return new Running(plan, context, listener).run(commit);
   }
 
   /** The state of a run. Its fields are used only by the thread that executes it. */
@@ -83,9 +95,9 @@ public final class Executor {
           new StepSchedule(plan.runnable(), context.limits().perNode(), context.limits().total());
     }
 
-    RunResult run() {
+    RunResult run(@Nullable String commit) {
       Instant began = recorder.now();
-      begin();
+      begin(commit);
       while (true) {
         startAll();
         if (schedule.idle()) {
@@ -96,7 +108,7 @@ public final class Executor {
       return finish(began);
     }
 
-    private void begin() {
+    private void begin(@Nullable String commit) {
       recorder.write(
           new JournalRecord.RunStarted(
               recorder.now(),
@@ -107,7 +119,8 @@ public final class Executor {
               context.version(),
               context.cluster(),
               plan.plan().changes().stream().map(Change::sentence).toList(),
-              plan.verdicts()));
+              plan.verdicts(),
+              commit));
       recordPreflights();
       recorder.tell(
           new RunEvent.RunStarted(

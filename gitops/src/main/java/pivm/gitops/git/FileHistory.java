@@ -17,6 +17,7 @@ import pivm.engine.model.manifest.edit.FieldSource;
 public final class FileHistory {
   private static final Duration PATIENCE = Duration.ofMinutes(1);
   private static final int MOST_STEPS = 100;
+  private static final int MOST_TEXTS = 6;
 
   /** Names no commit, for a repository without any. */
   private static final String NO_COMMIT = "0".repeat(40);
@@ -26,6 +27,11 @@ public final class FileHistory {
   private final GitCommand git;
   private final String commit;
   private final String path;
+
+  private final Map<String, Origin> origins = new HashMap<>();
+
+  /** The last few versions that were read; the fields of one entry need the same ones. */
+  private final Map<Version, GitCommand.Result> texts = new HashMap<>();
 
   /** A version of the file. */
   private record Version(String commit, String path) {}
@@ -124,11 +130,18 @@ public final class FileHistory {
   private @Nullable FieldSource find(
       Version version, Function<String, @Nullable FieldSource> reader)
       throws GitException, InterruptedException {
-    GitCommand.Result text =
-        git.run(
-            PATIENCE,
-            NOTHING,
-            List.of("cat-file", "blob", version.commit() + ":" + version.path()));
+    GitCommand.Result text = texts.get(version);
+    if (text == null) {
+      text =
+          git.run(
+              PATIENCE,
+              NOTHING,
+              List.of("cat-file", "blob", version.commit() + ":" + version.path()));
+      if (texts.size() >= MOST_TEXTS) {
+        texts.clear();
+      }
+      texts.put(version, text);
+    }
     try {
       return text.done() ? reader.apply(text.text()) : null;
     } catch (IllegalArgumentException noManifest) {
@@ -208,7 +221,12 @@ public final class FileHistory {
   }
 
   private Origin origin(String id) throws GitException, InterruptedException {
-    return new Origin(commit(id), merge(id));
+    Origin known = origins.get(id);
+    if (known == null) {
+      known = new Origin(commit(id), merge(id));
+      origins.put(id, known);
+    }
+    return known;
   }
 
   private Commit commit(String id) throws GitException, InterruptedException {

@@ -21,10 +21,13 @@ import pivm.engine.rails.Actor;
 import pivm.engine.report.PrintableText;
 import pivm.engine.workspace.Workspace;
 import pivm.gitops.agent.MergePreview;
+import pivm.gitops.agent.RepositorySettings;
 import pivm.gitops.git.Commit;
 import pivm.gitops.git.GitException;
 import pivm.gitops.git.OutgoingCommits;
 import pivm.gitops.git.RepositoryMirror;
+import pivm.gitops.reason.CommitOrigin;
+import pivm.gitops.reason.GuestReasons;
 import pivm.proxmox.TimeSource;
 
 /** Proposes changes in the repository that a cluster follows. */
@@ -73,6 +76,11 @@ public final class GitProposals implements Proposals {
   /** Returns a workspace with the newest manifests of the watched branch. */
   public Workspace newest() throws InterruptedException {
     return use(foresight -> foresight.site(foresight.newest()));
+  }
+
+  @Override
+  public GuestReasons.@Nullable Origin commit(String id) throws InterruptedException {
+    return CommitOrigin.of(RepositorySettings.of(settings), id);
   }
 
   @Override

@@ -9,6 +9,7 @@ import pivm.engine.manager.pipeline.PlanningResult;
 import pivm.engine.model.manifest.edit.ManifestChange;
 import pivm.engine.rails.Actor;
 import pivm.gitops.git.Commit;
+import pivm.gitops.reason.GuestReasons;
 
 /**
  * Changes to the manifests of a followed repository. Any user may propose one; it takes effect
@@ -75,6 +76,12 @@ public interface Proposals {
    */
   Draft draft(List<? extends ManifestChange> changes, String title, Actor by)
       throws InterruptedException;
+
+  /**
+   * Describes a commit that was fetched before, by its id or the start of it; null if it is
+   * unknown.
+   */
+  GuestReasons.@Nullable Origin commit(String id) throws InterruptedException;
 
   /** Returns the proposals that wait to be merged, the newest first. */
   List<Open> open() throws InterruptedException;

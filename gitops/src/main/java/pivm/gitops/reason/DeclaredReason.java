@@ -3,7 +3,9 @@ package pivm.gitops.reason;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.PivmException;
@@ -11,7 +13,6 @@ import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.DeclaredField;
 import pivm.engine.model.manifest.edit.FieldSource;
 import pivm.engine.model.settings.SettingKeys;
-import pivm.engine.rails.Actor;
 import pivm.engine.workspace.GuestManifests;
 import pivm.engine.workspace.Workspace;
 import pivm.gitops.agent.RepositorySettings;
@@ -23,17 +24,32 @@ import pivm.gitops.reason.GuestReasons.Declared;
 import pivm.gitops.reason.GuestReasons.Origin;
 import pivm.proxmox.config.RedactedValue;
 
-/**
- * Finds the manifest line and the commit that declare a guest's field.
- *
- * @param unknown receives what can't be looked up
- */
-record DeclaredReason(Workspace site, ObservedGuest guest, Set<String> unknown) {
+/** Finds the manifest lines and the commits that declare a guest's fields. */
+final class DeclaredReason {
+  private final Workspace site;
+  private final ObservedGuest guest;
+  private final Set<String> unknown;
+
+  // All fields of a guest are in one file, and most come from the same commit.
+  private final Map<String, Origin> origins = new HashMap<>();
+  private @Nullable Path file;
+  private @Nullable FileHistory versions;
+
+  /**
+   * @param unknown receives what can't be looked up
+   */
+  DeclaredReason(Workspace site, ObservedGuest guest, Set<String> unknown) {
+    this.site = site;
+    this.guest = guest;
+    this.unknown = unknown;
+  }
 
   /** Returns the declaration of a field; null if there is none. */
   @Nullable Declared of(String field) throws InterruptedException {
     try {
-      Path file = GuestManifests.of(site).declaring(guest.vmid());
+      if (file == null) {
+        file = GuestManifests.of(site).declaring(guest.vmid());
+      }
       if (file == null) {
         return null;
       }
@@ -65,15 +81,18 @@ record DeclaredReason(Workspace site, ObservedGuest guest, Set<String> unknown) 
         Path place = commits.relativize(file);
         String inside = place.subpath(1, place.getNameCount()).toString();
         name = followed.below().isEmpty() ? inside : followed.below() + "/" + inside;
-        RepositoryMirror mirror = followed.mirror();
-        Commit applied = mirror.known(place.getName(0).toString().replaceFirst("-.*", ""));
-        FileHistory.Origin found = origin(FileHistory.of(mirror, applied, name), source, path);
-        commit =
-            found == null
-                ? null
-                : commit(found, followed.proposed().with(mirror, found.commit(), null));
+        if (versions == null) {
+          RepositoryMirror mirror = followed.mirror();
+          Commit applied = mirror.known(place.getName(0).toString().replaceFirst("-.*", ""));
+          versions = FileHistory.of(mirror, applied, name);
+        }
+        FileHistory.Origin found = origin(versions, source, path);
+        commit = found == null ? null : requested(found, followed);
       } else {
-        FileHistory.Origin found = origin(FileHistory.of(file), source, path);
+        if (versions == null) {
+          versions = FileHistory.of(file);
+        }
+        FileHistory.Origin found = origin(versions, source, path);
         commit = found == null ? null : commit(found, found.commit());
       }
       history = commit == null ? "not committed" : "committed";
@@ -94,6 +113,16 @@ record DeclaredReason(Workspace site, ObservedGuest guest, Set<String> unknown) 
     return history.origin(source.value(), text -> FieldSource.of(text, guest.vmid(), path));
   }
 
+  private Origin requested(FileHistory.Origin found, RepositorySettings followed)
+      throws GitException, InterruptedException {
+    Origin known = origins.get(found.commit().id());
+    if (known == null) {
+      known = commit(found, followed.proposed().with(followed.mirror(), found.commit(), null));
+      origins.put(found.commit().id(), known);
+    }
+    return known;
+  }
+
   private static Origin commit(FileHistory.Origin found, Commit commit) {
     Commit merge = found.merge();
     return new Origin(
@@ -101,7 +130,7 @@ record DeclaredReason(Workspace site, ObservedGuest guest, Set<String> unknown) 
         commit.author(),
         commit.at(),
         commit.subject(),
-        commit.requested().stream().map(one -> Actor.parse(one).displayName()).toList(),
+        CommitOrigin.requested(commit),
         merge == null ? null : merge.author());
   }
 }

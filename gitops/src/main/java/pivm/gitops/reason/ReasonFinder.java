@@ -3,19 +3,17 @@ package pivm.gitops.reason;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.manager.ClusterManager;
-import pivm.engine.manager.PlanRecords;
+import pivm.engine.manager.RunApprovers;
 import pivm.engine.model.inventory.HaResource;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
@@ -24,7 +22,6 @@ import pivm.engine.model.manifest.schema.NearestName;
 import pivm.engine.model.plan.FieldChange;
 import pivm.engine.observe.ObservationRequest;
 import pivm.engine.rails.Actor;
-import pivm.engine.rails.Verdict;
 import pivm.engine.run.activity.ActivityEntry;
 import pivm.engine.run.activity.ClusterActivity;
 import pivm.engine.run.activity.LastChange;
@@ -44,7 +41,6 @@ public final class ReasonFinder {
   private static final Duration RECENT = Duration.ofDays(30);
   private static final int MOST_FIELDS = 5;
   private static final Set<String> NO_CONFIG_KEYS = Set.of("power", "node", "pool");
-  private static final Pattern APPROVED = Pattern.compile("approved by (\\S+)");
 
   private final ClusterManager manager;
   private final ObservedGuest guest;
@@ -67,6 +63,16 @@ public final class ReasonFinder {
    */
   public static GuestReasons of(ClusterManager manager, int vmid, String field)
       throws InterruptedException {
+    return read(manager, vmid).find(field.isEmpty() ? List.of() : List.of(field), true);
+  }
+
+  /** Finds the reasons for several fields, in their order. Proxmox's records are read only once. */
+  public static GuestReasons of(ClusterManager manager, int vmid, List<String> fields)
+      throws InterruptedException {
+    return read(manager, vmid).find(fields, false);
+  }
+
+  private static ReasonFinder read(ClusterManager manager, int vmid) throws InterruptedException {
     Inventory seen =
         manager.connection().observer().observe(ObservationRequest.of(new TreeSet<>(Set.of(vmid))));
     ObservedGuest guest = seen.guest(vmid);
@@ -76,23 +82,36 @@ public final class ReasonFinder {
           List.of("There is no guest " + vmid + " that PIVM can see.", "All: pivm guest list"),
           null);
     }
-    return new ReasonFinder(manager, seen, guest).find(field);
+    return new ReasonFinder(manager, seen, guest);
   }
 
-  private GuestReasons find(String named) throws InterruptedException {
-    String field = named.isEmpty() ? "" : DeclaredField.recorded(guest.type(), named);
-    OwnChange run = field.isEmpty() ? null : LastChange.run(guest, field, value(field), own);
-    Instant since = run == null ? manager.around().time().now().minus(RECENT) : run.at();
+  /**
+   * @param typed true if a person has typed the fields, so that they may be wrong
+   */
+  private GuestReasons find(List<String> named, boolean typed) throws InterruptedException {
+    List<String> fields =
+        named.stream().map(one -> DeclaredField.recorded(guest.type(), one)).toList();
+    Instant recent = manager.around().time().now().minus(RECENT);
+    Instant since =
+        fields.stream()
+            .map(field -> LastChange.run(guest, field, value(field), own))
+            .map(run -> run == null ? recent : run.at())
+            .min(Comparator.naturalOrder())
+            .orElse(recent);
     ClusterActivity activity =
         ClusterActivity.since(
             since, manager.connection().proxmox(), manager.around().shell(), seen);
     var reasons = new ArrayList<Reason>();
     var manifest = new DeclaredReason(manager.site(), guest, unknown);
-    for (String one : field.isEmpty() ? latest(activity.deeds()) : List.of(field)) {
+    for (String one : fields.isEmpty() ? latest(activity.deeds()) : fields) {
       Declared declared = manifest.of(one);
       LastChange last = LastChange.of(guest, one, value(one), own, activity.deeds());
-      if (!named.isEmpty() && declared == null && last.run() == null && value(one) == null) {
-        requireField(one, named);
+      if (typed
+          && !named.isEmpty()
+          && declared == null
+          && last.run() == null
+          && value(one) == null) {
+        requireField(one, named.getFirst());
       }
       boolean explained =
           last.manual() == null
@@ -185,26 +204,9 @@ public final class ReasonFinder {
         change.run().id(),
         change.at(),
         start == null ? "an unknown user" : Actor.parse(start.actor()).displayName(),
-        approvers(change, start),
+        RunApprovers.of(manager.around().store(), change.run(), guest.vmid()),
         change.whole().isEmpty() ? "set" : change.whole(),
         set == null ? null : set.from(),
         set == null ? null : set.to());
-  }
-
-  /** Returns who approved an assistant's plan, or a question about this guest. */
-  private List<String> approvers(OwnChange change, JournalRecord.@Nullable RunStarted start) {
-    var people = new LinkedHashSet<String>();
-    Map<String, String> plans = new PlanRecords(manager.around().store()).approvers();
-    String approver = plans.get(change.run().id());
-    if (approver != null) {
-      people.add(approver);
-    }
-    for (Verdict verdict : start == null ? List.<Verdict>of() : start.verdicts()) {
-      Matcher approved = APPROVED.matcher(verdict.finding());
-      if (String.valueOf(verdict.step()).startsWith(guest.vmid() + "/") && approved.find()) {
-        people.add(approved.group(1).replaceFirst("[,;.]$", ""));
-      }
-    }
-    return List.copyOf(people);
   }
 }

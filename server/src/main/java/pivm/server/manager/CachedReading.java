@@ -107,6 +107,19 @@ final class CachedReading<T> {
     }
   }
 
+  /** Waits for the reading in progress; returns null if there is still no value after that time. */
+  @Nullable T awaited(Duration patience) {
+    Reading<T> now;
+    synchronized (this) {
+      now = reading;
+    }
+    try {
+      return now == null ? value() : await(now, patience);
+    } catch (TimeoutException slow) {
+      return value();
+    }
+  }
+
   private T await(Reading<T> now, Duration most) throws TimeoutException {
     Duration left = most.minus(Duration.between(now.began(), time.now()));
     try {

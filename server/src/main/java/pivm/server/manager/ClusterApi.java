@@ -49,6 +49,7 @@ public final class ClusterApi implements ClusterService, AutoCloseable {
   private final ClusterCache latest;
   private final RunBoard board = new RunBoard(changes);
   private final ClusterIndex index;
+  private final RunStarter starter;
   private final PlanApi plans;
   private final RunApi runs;
   private final ClusterSearch finder;
@@ -83,10 +84,11 @@ public final class ClusterApi implements ClusterService, AutoCloseable {
     this.neighbours = neighbours;
     this.latest = new ClusterCache(managers, time, changes);
     this.visitors = new UserLookup(nodes, time, neighbours, managers, latest);
-    this.plans = new PlanApi(managers, visitors, latest, board, time);
     this.index = new ClusterIndex(latest);
-    this.runs = new RunApi(visitors, latest, index, board, plans);
     this.proposals = new ProposalApi(visitors, latest, index);
+    this.starter = new RunStarter(managers, latest, board, proposals);
+    this.plans = new PlanApi(managers, visitors, latest, index.commits(), starter, time);
+    this.runs = new RunApi(visitors, latest, index, board, starter);
     this.guests = new GuestApi(managers, visitors, latest, index, proposals, nodes, time);
     this.images = new ImageApi(latest, time);
     this.finder = new ClusterSearch(latest, images, proposals);
@@ -129,6 +131,7 @@ public final class ClusterApi implements ClusterService, AutoCloseable {
    */
   public void proposeBy(Proposals found) {
     proposals.use(found);
+    index.commits().use(found);
   }
 
   @Override
@@ -171,7 +174,7 @@ public final class ClusterApi implements ClusterService, AutoCloseable {
     AccessRights rights = visitors.rights(visitor);
     return new PageHeader(
         name(),
-        PlanApi.answerable(latest.view(), rights).size(),
+        PlanApi.changes(PlanApi.answerable(latest.view(), rights)),
         urgent(rights),
         latest.asOf(),
         !neighbours.name().isEmpty());
@@ -214,7 +217,9 @@ public final class ClusterApi implements ClusterService, AutoCloseable {
             "untold", ClusterCache.SLOWLY, manager -> NoticeSender.refused(manager.site()));
     return new OverviewBuilder(index.guests(), index.runs(), rights, latest.asOf())
         .overview(
-            untold == null ? List.of() : untold, () -> proposals.find(rights, _ -> true).size());
+            untold == null ? List.of() : untold,
+            proposals.find(rights, _ -> true).size(),
+            index.commits());
   }
 
   @Override
@@ -315,9 +320,14 @@ public final class ClusterApi implements ClusterService, AutoCloseable {
     return changes.after(seen);
   }
 
+  /** True while a run that was started on a page is in progress, or being verified. */
+  public boolean isApplying() {
+    return starter.isBusy();
+  }
+
   /** Stops a run in progress: running steps are finished, and no new ones start. */
   @Override
   public void close() {
-    plans.close();
+    starter.close();
   }
 }

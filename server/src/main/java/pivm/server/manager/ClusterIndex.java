@@ -5,10 +5,11 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 import pivm.server.service.PastMoment;
 
-/** The guests and past runs of a cluster, prepared once for all pages. */
+/** The guests, commits and past runs of a cluster, prepared once for all pages. */
 final class ClusterIndex {
   private final ClusterCache latest;
   private final Map<Integer, String> names = new ConcurrentHashMap<>();
+  private final CommitIndex commits = new CommitIndex();
   private volatile @Nullable GuestOverview guests;
   private volatile RunIndex runs = RunIndex.NONE;
 
@@ -26,6 +27,10 @@ final class ClusterIndex {
     }
     PastMoment past = latest.asOf();
     return past == null || past.away() == null ? known : known.unseen(past.away());
+  }
+
+  CommitIndex commits() {
+    return commits;
   }
 
   RunIndex runs() {

@@ -63,7 +63,7 @@ final class ClusterSearch {
 
   SearchResult find(GuestOverview fleet, RunIndex past, AccessRights rights, SearchQuery search) {
     List<String> words = words(search);
-    List<GuestLine> fitting = fleet.seenBy(rights);
+    List<GuestLine> fitting = fleet.listed(rights);
     for (String word : words) {
       fitting = fitting.stream().filter(test(fleet, word)).toList();
     }

@@ -35,7 +35,6 @@ import pivm.engine.report.OutputMedium;
 import pivm.engine.report.PlanDetails;
 import pivm.engine.report.PlanGroup;
 import pivm.engine.report.ScreenStyle;
-import pivm.engine.run.history.History;
 import pivm.gitops.agent.AgentState;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.ProxmoxException;
@@ -100,15 +99,13 @@ final class GuestApi implements GuestService {
     Details details = details(view, line);
     DesiredGuest entry = view.planned().desired().guest(vmid);
     List<RunLine> history = RunIndex.about(view.store(), vmid, MOST_RUNS).seenBy(rights);
-    var past = new History(view.store());
+    List<GuestView.Field> fields = GuestFields.of(details.guest(), entry, view.report().changes());
     return new GuestView(
         line,
         details.guest().uptime(),
         details.addresses(),
-        GuestFields.withRuns(
-            GuestFields.of(details.guest(), entry, view.report().changes()),
-            details.guest(),
-            history.stream().map(run -> past.named(run.id())).toList()),
+        fields,
+        FieldReasons.of(latest, view, line, fields, rights),
         GuestFields.left(details.guest(), entry),
         declared(entry),
         // The differences of a commit that is still being applied are not manual changes.

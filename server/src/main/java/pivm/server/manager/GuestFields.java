@@ -10,15 +10,12 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.ObservedGuest;
-import pivm.engine.model.manifest.DeclaredField;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.plan.Change;
 import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.FieldChange;
-import pivm.engine.run.activity.OwnChange;
-import pivm.engine.run.history.Run;
 import pivm.proxmox.config.GuestConfig;
 import pivm.proxmox.config.RedactedValue;
 import pivm.server.service.GuestView.Field;
@@ -55,7 +52,7 @@ final class GuestFields {
     }
     if (guest.config() == null) {
       // The configuration could not be read.
-      all.fields.replaceAll((name, one) -> new Field(name, one.git(), "not known", false, ""));
+      all.fields.replaceAll((name, one) -> new Field(name, one.git(), "not known", false));
     }
     List<Field> sorted = new ArrayList<>(all.fields.values());
     sorted.sort(Comparator.comparing(field -> !field.differs()));
@@ -133,7 +130,7 @@ final class GuestFields {
   }
 
   private void put(String name, String git, String actual, boolean differs) {
-    fields.put(name, new Field(name, git, actual, differs, ""));
+    fields.put(name, new Field(name, git, actual, differs));
   }
 
   /** Returns fields of the guest that no manifest mentions. */
@@ -146,31 +143,5 @@ final class GuestFields {
             .filter(key -> !key.equals("name") && !key.equals("hostname"))
             .sorted()
             .toList();
-  }
-
-  /**
-   * Adds the last run that set each field.
-   *
-   * @param runs to search, newest first
-   */
-  static List<Field> withRuns(List<Field> fields, ObservedGuest guest, List<Run> runs) {
-    List<OwnChange> changes =
-        runs.stream()
-            .flatMap(run -> OwnChange.of(run, guest.vmid()).reversed().stream())
-            .filter(OwnChange::done)
-            .toList();
-    return fields.stream()
-        .map(field -> {
-          String path = DeclaredField.recorded(guest.type(), field.name());
-          String run =
-              changes.stream()
-                  .filter(one -> !one.whole().isEmpty() || one.of(path) != null)
-                  .findFirst()
-                  .filter(one -> one.of(path) != null)
-                  .map(one -> one.run().id())
-                  .orElse("");
-          return new Field(field.name(), field.git(), field.actual(), field.differs(), run);
-        })
-        .toList();
   }
 }

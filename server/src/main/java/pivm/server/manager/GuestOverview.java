@@ -13,6 +13,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.ObservedGuest;
@@ -30,6 +31,7 @@ import pivm.server.service.Overview.Pile;
  * All guests with their states, computed once for all users.
  *
  * @param all guests that need a user first
+ * @param planned guests that are declared but don't exist
  * @param since time at which a guest was first seen to differ
  * @param by users who changed the guests, if known
  * @param outages time since which nodes are offline, if known
@@ -39,12 +41,16 @@ import pivm.server.service.Overview.Pile;
 record GuestOverview(
     ClusterCache.View view,
     List<GuestLine> all,
+    List<GuestLine> planned,
     Map<Integer, Instant> since,
     Map<Integer, String> by,
     Map<String, Instant> outages,
     Map<Integer, ClusterCache.View> last,
     SortedMap<String, NodeMemory> memory) {
   private static final String AUDIT = "VM.Audit";
+  private static final Comparator<GuestLine> URGENT_FIRST =
+      Comparator.comparingInt((GuestLine guest) -> ClusterSearch.ORDER.indexOf(guest.state()))
+          .thenComparingInt(GuestLine::vmid);
 
   static GuestOverview of(ClusterCache.View view) {
     return of(view, null);
@@ -70,17 +76,19 @@ record GuestOverview(
         .forEach((vmid, state) -> states.putIfAbsent(vmid, state));
     Map<Integer, String> why = why(view);
     var next = ScheduledChanges.of(view).guests();
+    // A commit differs from the cluster until its window opens; that is not a manual change.
+    states.replaceAll((vmid, state) ->
+        state == GuestState.DIFFERS && next.contains(vmid)
+            ? GuestState.SCHEDULED
+            : state == GuestState.APPROVAL && answered.contains(vmid) ? GuestState.DIFFERS : state);
     List<GuestLine> guests = new ArrayList<>();
     for (ObservedGuest guest : view.planned().inventory().guests().values()) {
       if (!guest.template()) {
-        GuestState state = states.getOrDefault(guest.vmid(), GuestState.SYNC);
-        // A commit differs from the cluster until its window opens; that is not a manual change.
-        boolean waits = state == GuestState.DIFFERS && next.contains(guest.vmid());
-        if (state == GuestState.APPROVAL && answered.contains(guest.vmid())) {
-          state = GuestState.DIFFERS;
-        }
         GuestLine line =
-            line(guest, waits ? GuestState.SCHEDULED : state, why.getOrDefault(guest.vmid(), ""));
+            line(
+                guest,
+                states.getOrDefault(guest.vmid(), GuestState.SYNC),
+                why.getOrDefault(guest.vmid(), ""));
         if (view.planned().inventory().online(guest.node())) {
           guests.add(line);
           continue;
@@ -96,12 +104,11 @@ record GuestOverview(
         }
       }
     }
-    guests.sort(
-        Comparator.comparingInt((GuestLine guest) -> ClusterSearch.ORDER.indexOf(guest.state()))
-            .thenComparingInt(GuestLine::vmid));
+    guests.sort(URGENT_FIRST);
     return new GuestOverview(
         view,
         List.copyOf(guests),
+        PlannedGuests.of(view, states, why),
         since(view),
         by(view),
         outages,
@@ -128,7 +135,14 @@ record GuestOverview(
   /** Returns the overview for an unreachable cluster. */
   GuestOverview unseen(Instant away) {
     return new GuestOverview(
-        view, all.stream().map(one -> one.unseen(away)).toList(), since, by, outages, last, memory);
+        view,
+        all.stream().map(one -> one.unseen(away)).toList(),
+        planned,
+        since,
+        by,
+        outages,
+        last,
+        memory);
   }
 
   private static Map<Integer, String> by(ClusterCache.View view) {
@@ -194,6 +208,17 @@ record GuestOverview(
     return rights.everything()
         ? all
         : all.stream().filter(guest -> sees(rights, guest.vmid())).toList();
+  }
+
+  /** Returns the guests that a user may see, with those that don't exist yet. */
+  List<GuestLine> listed(AccessRights rights) {
+    return planned.isEmpty()
+        ? seenBy(rights)
+        : Stream.concat(
+                seenBy(rights).stream(),
+                planned.stream().filter(guest -> sees(rights, guest.vmid())))
+            .sorted(URGENT_FIRST)
+            .toList();
   }
 
   /**

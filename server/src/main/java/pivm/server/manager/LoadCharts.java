@@ -65,6 +65,7 @@ final class LoadCharts {
     }
     LoadSeries series = load.series();
     return new LoadView(
+        new LoadText(dates).shortage(load),
         new LoadText(dates).summary(load),
         String.join(" ", DiskGrowth.all(guest, load, "pivm guest set " + guest.vmid())),
         series == null || series.start(LoadFigure.CPU) == null
@@ -80,6 +81,7 @@ final class LoadCharts {
   static LoadView of(NodeLoad load, long memory, DateText dates) {
     LoadSeries series = load.series();
     return new LoadView(
+        new LoadText(dates).shortage(load),
         new LoadText(dates).summary(load),
         "",
         series == null || series.start(LoadFigure.CPU) == null

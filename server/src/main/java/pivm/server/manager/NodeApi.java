@@ -1,14 +1,12 @@
 package pivm.server.manager;
 
 import java.util.List;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.NodeConditions.RunningTask;
 import pivm.engine.model.load.NodeLoad;
 import pivm.engine.observe.LoadReader;
 import pivm.engine.report.DateText;
-import pivm.engine.report.LoadText;
 import pivm.proxmox.ProxmoxException;
 import pivm.server.service.AccessRefused;
 import pivm.server.service.GuestLine;
@@ -34,7 +32,7 @@ record NodeApi(UserLookup visitors, ClusterCache latest, ClusterIndex index)
         all.seenBy(rights).stream().filter(one -> one.node().equals(name)).toList();
     NodeLoad load = node.online() && rights.has("/nodes/" + name, "Sys.Audit") ? load(name) : null;
     if (load == null) {
-      return new NodeSheet(node, guests, "", null);
+      return new NodeSheet(node, guests, null);
     }
     DateText dates = all.view().dates();
     // Tasks name their guests.
@@ -45,7 +43,6 @@ record NodeApi(UserLookup visitors, ClusterCache latest, ClusterIndex index)
     return new NodeSheet(
         node,
         guests,
-        Objects.requireNonNullElse(new LoadText(dates).shortage(load), ""),
         LoadCharts.of(
             new NodeLoad(name, load.series(), tasks, load.unread()), node.total(), dates));
   }

@@ -9,7 +9,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.SortedSet;
-import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.manager.GitSource;
 import pivm.engine.model.inventory.AccessRights;
@@ -17,24 +16,21 @@ import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.rails.Actor;
-import pivm.engine.rails.Question;
 import pivm.engine.rails.SpelledNumbers;
 import pivm.engine.rails.WindowState;
 import pivm.engine.report.ClusterConcern;
 import pivm.engine.report.ClusterHeadline;
 import pivm.engine.report.GuestState;
-import pivm.engine.report.PlanGroup;
-import pivm.engine.report.PlanGroup.Category;
 import pivm.gitops.agent.AgentState;
 import pivm.gitops.agent.SyncStatus;
 import pivm.server.service.ClusterStanding;
+import pivm.server.service.CommitLine;
 import pivm.server.service.GuestLine;
 import pivm.server.service.GuestView.Field;
 import pivm.server.service.GuestView.Held;
 import pivm.server.service.Overview;
 import pivm.server.service.Overview.Drift;
 import pivm.server.service.Overview.First;
-import pivm.server.service.Overview.Wait;
 import pivm.server.service.PastMoment;
 
 /**
@@ -50,12 +46,16 @@ record OverviewBuilder(
   private static final int MOST_GUESTS = 1500;
 
   private static final int MOST_TAGS = 12;
-  private static final int MOST_WAITS = 8;
+
   private static final int MOST_DRIFTS = 10;
 
-  /** Changes that need nothing from a person. */
-  private static final Set<Category> GOES_ON =
-      EnumSet.of(Category.FREE, Category.APPROVED, Category.LEFT);
+  /** States of the agent that the title, the commit and the list of waiting changes describe. */
+  private static final Set<SyncStatus.State> SHOWN =
+      EnumSet.of(
+          SyncStatus.State.APPLIED,
+          SyncStatus.State.NEEDS_APPROVAL,
+          SyncStatus.State.DIFFERS,
+          SyncStatus.State.SCHEDULED);
 
   /**
    * @param view the last look; null before the first
@@ -67,20 +67,27 @@ record OverviewBuilder(
     }
     var glance = new OverviewBuilder(GuestOverview.of(view), RunIndex.NONE, rights, asOf);
     return new ClusterStanding(
-        glance.headline().title(), PlanApi.answerable(view, rights).size(), view.dates().now());
+        glance.headline().title(),
+        PlanApi.changes(PlanApi.answerable(view, rights)),
+        view.dates().now());
   }
 
   /**
    * @param untold notifications that a channel rejected
-   * @param proposals returns the number of open proposals; only called if it is shown
+   * @param proposals the number of open proposals
    */
-  Overview overview(List<String> untold, IntSupplier proposals) {
+  Overview overview(List<String> untold, int proposals, CommitIndex commits) {
     ClusterCache.View view = fleet.view();
     Inventory seen = view.planned().inventory();
-    List<GuestLine> here = fleet.seenBy(rights);
+    List<GuestLine> here = fleet.listed(rights);
     ClusterHeadline headline = headline();
     SyncStatus git =
         GitSource.of(view.store()) == null ? null : AgentState.of(view.store()).status();
+    var sight = new PlanFilter(view.planned(), rights);
+    CommitLine commit =
+        git == null || view.commit().isEmpty() || !SHOWN.contains(git.state())
+            ? null
+            : commits.line(view.commit(), sight);
     boolean told = headline.worst() == ClusterConcern.FAULTY_COMMIT;
     boolean many = here.size() > MOST_GUESTS || seen.nodes().size() > MOST_NODES;
     return new Overview(
@@ -91,14 +98,15 @@ record OverviewBuilder(
             ? null
             // The status contains names and numbers of guests, so only users who can see all of
             // them get it.
-            : new PlanFilter(view.planned(), rights).whole()
+            : sight.whole()
                 ? git(git, AgentState.of(view.store()).applied())
                 : "This cluster follows git.",
-        PlanApi.answerable(view, rights).size(),
+        commit,
+        PlanApi.changes(PlanApi.answerable(view, rights)),
         ClusterSearch.states(here),
         fleet.nodes(rights, many ? here : List.of()),
         many ? List.of() : here,
-        waits(view),
+        new WaitingChanges(view, rights, commit == null ? null : commit.at()).all(proposals),
         drifts(here),
         ClusterSearch.tags(here, MOST_TAGS),
         past.last(rights),
@@ -115,7 +123,7 @@ record OverviewBuilder(
   /** Returns the state of the repository that the title doesn't contain. */
   private static String git(SyncStatus status, @Nullable String applied) {
     return status.state() != SyncStatus.State.REFUSED
-        ? status.plain()
+        ? SHOWN.contains(status.state()) && applied != null ? "" : status.plain()
         : applied == null
             ? ""
             : "Until that is mended, the cluster follows commit " + applied.substring(0, 7) + ".";
@@ -124,7 +132,7 @@ record OverviewBuilder(
   /** Returns the messages, the most severe first; at least that everything is in sync. */
   private ClusterHeadline headline() {
     ClusterCache.View view = fleet.view();
-    List<GuestLine> guests = fleet.seenBy(rights);
+    List<GuestLine> guests = fleet.listed(rights);
     var headline = new ClusterHeadline();
     if (asOf != null && asOf.away() != null) {
       headline.add(
@@ -144,11 +152,11 @@ record OverviewBuilder(
     if (follows && git.state() == SyncStatus.State.REFUSED) {
       headline.add(ClusterConcern.FAULTY_COMMIT, git.plain());
     }
-    int asked = PlanApi.questions(view, rights).size();
+    int asked = PlanApi.changes(PlanApi.questions(view, rights));
     if (asked > 0) {
       headline.add(
           ClusterConcern.APPROVAL,
-          PlanViews.asks(PlanApi.answerable(view, rights).size(), asked) + ".");
+          PlanViews.asks(PlanApi.changes(PlanApi.answerable(view, rights)), asked) + ".");
     }
     headline.add(ClusterConcern.BLOCKED, count(guests, GuestState.BLOCKED));
     headline.add(ClusterConcern.DIFFERS, count(guests, GuestState.DIFFERS));
@@ -177,7 +185,9 @@ record OverviewBuilder(
     return headline.isEmpty()
         ? headline.add(
             ClusterConcern.WELL,
-            guests.size() < fleet.all().size() ? standing(guests) : view.report().standing())
+            fleet.seenBy(rights).size() < fleet.all().size()
+                ? standing(guests)
+                : view.report().standing())
         : headline;
   }
 
@@ -203,7 +213,7 @@ record OverviewBuilder(
   }
 
   /** Without any declaration, the page shows the first steps. */
-  private static @Nullable First first(ClusterCache.View view, int guests, IntSupplier proposals) {
+  private static @Nullable First first(ClusterCache.View view, int guests, int proposals) {
     if (!view.planned().desired().guests().isEmpty() || !view.report().isEmpty()) {
       return null;
     }
@@ -215,7 +225,7 @@ record OverviewBuilder(
     }
     return source == null
         ? new First(guests, "", "", 0)
-        : new First(guests, source.repository(), source.branch(), proposals.getAsInt());
+        : new First(guests, source.repository(), source.branch(), proposals);
   }
 
   private static @Nullable Held held(ClusterCache.View view) {
@@ -254,47 +264,6 @@ record OverviewBuilder(
         .toList();
   }
 
-  /** True if it is about a node that is offline, or only about its guests. */
-  private static boolean isOffline(PlanGroup.Line line, Inventory seen) {
-    return line.vmids().isEmpty()
-        ? seen.node(line.names()) != null && !seen.online(line.names())
-        : line.vmids().stream()
-            .map(seen::guest)
-            .allMatch(guest -> guest != null && !seen.online(guest.node()));
-  }
-
-  private List<Wait> waits(ClusterCache.View view) {
-    List<Wait> waits = new ArrayList<>();
-    var next = ScheduledChanges.of(view);
-    List<Question> may = PlanApi.answerable(view, rights);
-    for (PlanGroup group :
-        next.apart(
-            new PlanFilter(view.planned(), rights)
-                .of(PlanGroup.of(view.next().report(), view.dates())))) {
-      Category category = group.category();
-      boolean later = category == Category.SCHEDULED;
-      for (PlanGroup.Line line : group.lines()) {
-        boolean away =
-            category == Category.UNCHECKED && isOffline(line, view.planned().inventory());
-        if (!GOES_ON.contains(category) && !away && waits.size() < MOST_WAITS) {
-          boolean mine =
-              !category.asks()
-                  || may.stream()
-                      .anyMatch(one -> one.steps().stream().anyMatch(line.steps()::contains));
-          waits.add(
-              new Wait(
-                  category,
-                  mine,
-                  line.names(),
-                  line.word() + (line.what().isEmpty() ? "" : ": " + line.what()),
-                  line.notes().isEmpty() ? "" : line.notes().getFirst(),
-                  later || line.vmids().size() != 1 ? 0 : line.vmids().getFirst()));
-        }
-      }
-    }
-    return waits;
-  }
-
   private List<Drift> drifts(List<GuestLine> guests) {
     ClusterCache.View view = fleet.view();
     List<Drift> drifts = new ArrayList<>();
@@ -302,6 +271,7 @@ record OverviewBuilder(
     for (GuestLine guest : guests) {
       Instant since = fleet.since().get(guest.vmid());
       if (guest.state() == GuestState.DIFFERS
+          && !guest.planned()
           && since != null
           && !declined.contains(guest.vmid())) {
         boolean answers =

@@ -29,10 +29,6 @@ record PageApplyClient(
     Runnable afterwards)
     implements ApplyClient {
 
-  PageApplyClient then(Runnable next) {
-    return new PageApplyClient(choice, board, against, next);
-  }
-
   @Override
   public void settled(List<RunResumer.Report> reports) {
     // The history of that run contains them.

@@ -40,6 +40,9 @@ final class PageRequests {
     if (request.verb() == PageRequest.Verb.APPLY) {
       return request.isAll() ? ClusterCache.ALL : guests(new TreeSet<>(List.of(vmid(request))));
     }
+    if (request.verb() == PageRequest.Verb.UNDO) {
+      return new Request.Undo(request.object(), new TreeSet<>());
+    }
     var guests = new TreeSet<Integer>();
     if (vmid(request) != 0) {
       guests.add(vmid(request));
@@ -138,7 +141,10 @@ final class PageRequests {
         need(rights.has(node, "Sys.Modify"), "Sys.Modify");
         need(rights.has("/vms", "VM.Audit"), "VM.Audit");
       }
-      case Request.ChangeOnce _, Request.Recreate _, Request.Undo _ ->
+      case Request.Undo _ -> {
+        // The guests are named by the run's record: see PastRuns.checkUndo.
+      }
+      case Request.ChangeOnce _, Request.Recreate _ ->
           throw new AccessRefused(false, "The page can't do that.");
     }
   }
@@ -159,6 +165,7 @@ final class PageRequests {
         .filter(verb -> {
           String detail = verb.detail() == PageRequest.Detail.BACKUP ? "" : "any";
           return verb != PageRequest.Verb.APPLY
+              && verb != PageRequest.Verb.UNDO
               && RequestAction.of(verb.name()).isOnGuests()
               && may(new PageRequest(verb, Integer.toString(vmid), detail), rights);
         })

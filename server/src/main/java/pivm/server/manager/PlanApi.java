@@ -3,10 +3,8 @@ package pivm.server.manager;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import pivm.engine.PivmException;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.PermissionCheck;
@@ -21,7 +19,6 @@ import pivm.engine.rails.Answer;
 import pivm.engine.rails.Hold;
 import pivm.engine.rails.Question;
 import pivm.engine.rails.Verdict;
-import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.TimeSource;
 import pivm.server.service.AccessRefused;
 import pivm.server.service.LoggedInUser;
@@ -40,24 +37,22 @@ final class PlanApi implements PlanService {
   private final ManagerFactory managers;
   private final UserLookup visitors;
   private final ClusterCache latest;
-  private final RunBoard board;
+  private final CommitIndex commits;
+  private final RunStarter starter;
   private final TimeSource time;
-  private final AtomicBoolean busy = new AtomicBoolean();
-  private volatile @Nullable Thread running;
-
-  /** The user who started the run in progress; empty if it wasn't started here. */
-  private volatile String by = "";
 
   PlanApi(
       ManagerFactory managers,
       UserLookup visitors,
       ClusterCache latest,
-      RunBoard board,
+      CommitIndex commits,
+      RunStarter starter,
       TimeSource time) {
     this.managers = managers;
     this.visitors = visitors;
     this.latest = latest;
-    this.board = board;
+    this.commits = commits;
+    this.starter = starter;
     this.time = time;
   }
 
@@ -66,6 +61,15 @@ final class PlanApi implements PlanService {
     return PlanSheet.questions(view.next(), view.next().planned()).stream()
         .filter(one -> GuestOverview.sees(rights, PlanSheet.vmid(one)))
         .toList();
+  }
+
+  /** Counts the changes that questions are about: a guest counts once, as on the map. */
+  static int changes(List<Question> questions) {
+    return (int)
+        questions.stream()
+            .map(one -> PlanSheet.vmid(one) == 0 ? one.key() : "" + PlanSheet.vmid(one))
+            .distinct()
+            .count();
   }
 
   /** Returns the questions that the user may answer. */
@@ -84,12 +88,12 @@ final class PlanApi implements PlanService {
   @Override
   public PlanView plan(LoggedInUser visitor, PageRequest request) {
     AccessRights rights = visitors.rights(visitor);
-    PageRequests.check(request, rights);
+    check(request, rights);
     ClusterCache.View view = latest.plan(PageRequests.request(request));
     if (PageRequests.against(request, view.planned().desired().guest(PageRequests.vmid(request)))) {
       PageRequests.until(request.detail(), time.now());
     }
-    return new PlanViews(request, view, new PlanSheet(request, view, rights), rights).view();
+    return new PlanViews(request, view, new PlanSheet(request, view, rights), rights).view(commits);
   }
 
   @Override
@@ -100,7 +104,7 @@ final class PlanApi implements PlanService {
       List<QuestionAnswer> answers,
       boolean rest) {
     AccessRights rights = visitors.rightsNow(visitor);
-    PageRequests.check(request, rights);
+    check(request, rights);
     ClusterCache.View view = latest.plan(PageRequests.request(request));
     var sheet = new PlanSheet(request, view, rights);
     // For a request about a single object, only its questions are selected.
@@ -113,18 +117,23 @@ final class PlanApi implements PlanService {
     if (choice == null || !wrong.isEmpty()) {
       return new RequestResult(false, wrong);
     }
-    Hold hold = hold(visitor, request, view);
-    if (!busy.compareAndSet(false, true)) {
-      return new RequestResult(false, "Another run is in progress. Nothing was done.");
-    }
-    by = visitor.user();
     PlanningResult chosen = sheet.planned().without(choice.leftOut(sheet.planned()));
-    board.announce(NextChanges.report(chosen), view.dates());
-    Runnable afterwards = () -> {};
-    var face = new PageApplyClient(choice, board, again -> against(visitor, again), afterwards);
-    var order = new Order(visitor, request(request, choice), hold, face);
-    running = Thread.ofPlatform().name("run").start(() -> run(order));
-    return new RequestResult(true, "The run has started.");
+    return starter.start(
+        new RunStarter.Order(
+            visitor,
+            request(request, choice),
+            choice,
+            hold(visitor, request, view),
+            again -> against(visitor, again)),
+        NextChanges.report(chosen),
+        view.dates());
+  }
+
+  private void check(PageRequest request, AccessRights rights) {
+    PageRequests.check(request, rights);
+    if (request.verb() == PageRequest.Verb.UNDO) {
+      PastRuns.checkUndo(latest.view().store(), request.object(), rights);
+    }
   }
 
   /** Limits a request for everything declared to the selected guests. */
@@ -140,7 +149,7 @@ final class PlanApi implements PlanService {
   public RequestResult approve(
       LoggedInUser visitor, PageRequest request, String plan, List<QuestionAnswer> given) {
     AccessRights rights = visitors.rightsNow(visitor);
-    PageRequests.check(request, rights);
+    check(request, rights);
     // All approved changes are made in the window, including restarts.
     List<QuestionAnswer> answers =
         given.stream()
@@ -289,10 +298,6 @@ final class PlanApi implements PlanService {
     return against.isEmpty() ? "" : against + " Nothing was done.";
   }
 
-  boolean began(LoggedInUser visitor) {
-    return by.equals(visitor.user());
-  }
-
   /** Checks the rights again, since the person may have lost one. */
   private String against(LoggedInUser visitor, PlanningResult answered) {
     try {
@@ -302,14 +307,6 @@ final class PlanApi implements PlanService {
       return ended.sentence();
     }
   }
-
-  /**
-   * A run to be started.
-   *
-   * @param hold prevents git from reverting it; null if git declares the same
-   */
-  private record Order(
-      LoggedInUser visitor, Request request, @Nullable Hold hold, PageApplyClient face) {}
 
   private @Nullable Hold hold(LoggedInUser visitor, PageRequest request, ClusterCache.View view) {
     int vmid = PageRequests.vmid(request);
@@ -330,37 +327,5 @@ final class PlanApi implements PlanService {
         done + visitor.user(),
         Hold.entry(entry),
         PageRequests.until(request.detail(), time.now()));
-  }
-
-  private void run(Order order) {
-    try (ClusterManager manager = managers.open(new Actor.Human(order.visitor().user()))) {
-      Hold hold = order.hold();
-      PageApplyClient face =
-          hold == null ? order.face() : order.face().then(() -> manager.consents().hold(hold));
-      manager.apply(order.request(), List.of(), face);
-    } catch (PivmException | ProxmoxException failed) {
-      board.refused(String.valueOf(failed.getMessage()));
-    } catch (InterruptedException interrupted) {
-      Thread.currentThread().interrupt();
-    } finally {
-      board.over();
-      by = "";
-      busy.set(false);
-      latest.forget(board.guests());
-    }
-  }
-
-  /** Stops a run in progress: running steps are finished, and no new ones start. */
-  void close() {
-    Thread run = running;
-    if (run == null) {
-      return;
-    }
-    board.stop();
-    try {
-      run.join();
-    } catch (InterruptedException interrupted) {
-      Thread.currentThread().interrupt();
-    }
   }
 }

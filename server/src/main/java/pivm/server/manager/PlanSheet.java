@@ -132,7 +132,7 @@ final class PlanSheet {
                 kind == Kind.OTHER ? sight.noting(line, judge.against(steps(line))) : line,
                 question,
                 approved == null ? declined : approved,
-                rooms(line)));
+                rooms(Set.copyOf(line.steps()))));
       }
     }
     // Questions that no line of the plan contains get a line of their own.
@@ -270,11 +270,24 @@ final class PlanSheet {
     return window.open() || window.opens() == null ? "" : view.dates().next(window.opens());
   }
 
-  /** Returns the memory that a change takes from its node, or releases, if it is visible there. */
-  private List<Room> rooms(PlanGroup.Line line) {
+  /** Returns the effect of all changes on the memory of nodes, except blocked and declined ones. */
+  List<Room> rooms() {
+    Set<String> steps = new HashSet<>();
+    for (Part part : parts) {
+      if (part.kind() != Kind.BLOCKED
+          && part.kind() != Kind.DECLINED
+          && part.category() != Category.HELD) {
+        part.rows().forEach(row -> steps.addAll(row.line().steps()));
+      }
+    }
+    return rooms(steps);
+  }
+
+  /** Returns the memory that steps take from their nodes, or release, if it is visible there. */
+  private List<Room> rooms(Set<String> steps) {
     SortedMap<String, Long> more = new TreeMap<>();
     for (Step step : planned.plan().steps()) {
-      if (step.memory() != 0 && line.steps().contains(step.id())) {
+      if (step.memory() != 0 && steps.contains(step.id())) {
         more.merge(step.node(), step.memory(), Long::sum);
       }
     }

@@ -5,14 +5,15 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import pivm.engine.model.inventory.AccessRights;
+import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.rails.Rail;
 import pivm.engine.rails.review.RailCheck;
 import pivm.engine.rails.review.RailChecks;
 import pivm.engine.report.PlanReport;
 import pivm.engine.report.PlanReport.Standing;
-import pivm.gitops.agent.AgentState;
 import pivm.server.service.PageRequest;
 import pivm.server.service.PlanView;
 import pivm.server.service.PlanView.Kind;
@@ -23,7 +24,7 @@ record PlanViews(
   /** With more changes, the title only contains their number. */
   private static final int MOST_NAMES = 3;
 
-  PlanView view() {
+  PlanView view(CommitIndex commits) {
     boolean runs = runs();
     boolean asks = sheet.parts().stream().anyMatch(part -> part.kind() == Kind.ASKS);
     boolean blocked = sheet.report().summary().blocked() > 0;
@@ -31,21 +32,51 @@ record PlanViews(
         request,
         runs ? sheet.report().id() : "",
         title(runs),
-        request.isAll() ? about() : "",
+        request.isAll() && !seen.commit().isEmpty()
+            ? commits.line(seen.commit(), sheet.sight())
+            : null,
         sheet.parts(),
+        sheet.rooms(),
+        asides(),
         rails(),
         standing(),
         runs && !asks && !blocked,
         request.isAll() ? ScheduledChanges.of(seen).opens() : "");
   }
 
-  /** Returns the title of the commit that requests the changes. */
-  private String about() {
-    if (seen.commit().isEmpty()) {
-      return "";
-    }
-    AgentState state = AgentState.of(seen.store());
-    return sheet.sight().text(state.told()) + ", " + seen.dates().moment(state.outcome().since());
+  /** Returns what an undo can't restore, and what it does to manifests. */
+  private List<PlanView.Aside> asides() {
+    List<String> remains =
+        seen.proposal().remains().stream()
+            .map(one ->
+                sheet
+                    .sight()
+                    .text(
+                        one.subject()
+                            + ": "
+                            + one.what()
+                            + "."
+                            + (one.way().isEmpty() ? "" : " " + one.way())))
+            .toList();
+    List<String> edits =
+        seen.proposal().edits().stream()
+            .filter(edit -> sheet.sight().sees(edit.vmid()))
+            .map(edit -> name(edit.vmid()) + ": " + edit.words())
+            .toList();
+    return Stream.of(
+            new PlanView.Aside("Can’t be undone", remains),
+            new PlanView.Aside(
+                seen.commit().isEmpty()
+                    ? "The manifest is reverted too"
+                    : "Proposed for git afterwards",
+                edits))
+        .filter(one -> !one.lines().isEmpty())
+        .toList();
+  }
+
+  private String name(int vmid) {
+    ObservedGuest guest = seen.planned().inventory().guest(vmid);
+    return guest == null || guest.name().isEmpty() ? "guest " + vmid : guest.name();
   }
 
   /** Returns the results of the rails, with the approvals that the person may give. */
@@ -95,6 +126,10 @@ record PlanViews(
   }
 
   private String title(boolean runs) {
+    if (request.verb() == PageRequest.Verb.UNDO) {
+      return request.heading(
+          seen.dates().moment(PastRuns.start(PastRuns.find(seen.store(), request.object())).at()));
+    }
     List<PlanView.Row> asked =
         sheet.parts().stream()
             .filter(part -> part.kind() == Kind.ASKS)
@@ -136,6 +171,9 @@ record PlanViews(
    * changed.
    */
   private String standing() {
+    if (request.verb() == PageRequest.Verb.UNDO && sheet.report().isEmpty()) {
+      return "Nothing of this run is left to undo on the cluster.";
+    }
     List<String> said = new ArrayList<>(seen.proposal().settled());
     sheet.report().obstacles().forEach(one -> said.add(one.sentence()));
     String all = said.isEmpty() ? "" : String.join(". ", said) + ".";

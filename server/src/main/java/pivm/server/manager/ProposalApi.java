@@ -163,6 +163,12 @@ final class ProposalApi implements ProposalService {
     }
   }
 
+  /** Opens a proposal for a change that was made on the cluster already. */
+  void propose(ManifestChange change, String title, Actor by) throws InterruptedException {
+    Proposals service = service();
+    service.send(service.draft(List.of(change), title, by));
+  }
+
   private Proposals service() {
     Proposals found = proposals;
     if (found == null) {

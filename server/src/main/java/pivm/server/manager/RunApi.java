@@ -1,6 +1,12 @@
 package pivm.server.manager;
 
+import java.util.List;
+import pivm.engine.manager.RunApprovers;
 import pivm.engine.model.inventory.AccessRights;
+import pivm.engine.rails.Actor;
+import pivm.engine.run.history.JournalRecord;
+import pivm.engine.run.history.Run;
+import pivm.engine.store.Store;
 import pivm.server.service.AccessRefused;
 import pivm.server.service.LoggedInUser;
 import pivm.server.service.RequestResult;
@@ -10,7 +16,11 @@ import pivm.server.service.RunView;
 
 /** Shows the run in progress and past ones. */
 record RunApi(
-    UserLookup visitors, ClusterCache latest, ClusterIndex index, RunBoard board, PlanApi plans)
+    UserLookup visitors,
+    ClusterCache latest,
+    ClusterIndex index,
+    RunBoard board,
+    RunStarter starter)
     implements RunService {
 
   @Override
@@ -24,12 +34,16 @@ record RunApi(
     // The plan of the agent's run is not known here; its record contains it.
     boolean told = now.going() || now.id().isEmpty() || board.announced();
     boolean current = (id.isEmpty() || id.equals(now.id())) && told;
-    RunView view =
-        current
-            ? now
-            : PastSteps.of(latest.view().store(), id.isEmpty() ? now.id() : id, index::name);
-    if (current && !now.going() && !now.id().isEmpty()) {
-      view = view.with(PastSteps.notes(latest.view().store(), now.id(), index::name));
+    String shown = id.isEmpty() ? now.id() : id;
+    RunView view = now;
+    if (!shown.isEmpty()) {
+      Store store = latest.view().store();
+      Run run = PastRuns.find(store, shown);
+      view =
+          (current ? now : PastRuns.view(run, index::name))
+              .with(
+                  start(run, rights),
+                  current && now.going() ? List.of() : PastRuns.notes(run, index::name));
     }
     RunView theirs = view.only(vmid -> GuestOverview.sees(rights, vmid));
     int seen = theirs.steps().size();
@@ -40,11 +54,28 @@ record RunApi(
     return theirs;
   }
 
+  private RunView.Start start(Run run, AccessRights rights) {
+    ClusterCache.View view = latest.view();
+    JournalRecord.RunStarted start = PastRuns.start(run);
+    Actor actor = Actor.parse(start.actor());
+    // Earlier releases recorded only the commits of the agent's runs.
+    String commit =
+        start.commit() == null && actor instanceof Actor.Commit own ? own.id() : start.commit();
+    return new RunView.Start(
+        start.at(),
+        actor instanceof Actor.Commit ? "" : actor.displayName(),
+        commit == null
+            ? null
+            : index.commits().line(commit, new PlanFilter(view.planned(), rights)),
+        RunApprovers.of(view.store(), run, 0),
+        PastRuns.mayUndo(run, rights));
+  }
+
   @Override
   public RequestResult stop(LoggedInUser visitor) {
     AccessRights rights = visitors.rightsNow(visitor);
     // Proxmox requires the same privilege to stop another user's task.
-    if (!plans.began(visitor) && !rights.has("/nodes", "Sys.Modify")) {
+    if (!starter.began(visitor) && !rights.has("/nodes", "Sys.Modify")) {
       throw new AccessRefused(
           false, "You may not stop this run: somebody else started it, and it needs Sys.Modify.");
     }

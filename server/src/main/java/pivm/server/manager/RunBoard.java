@@ -39,6 +39,7 @@ final class RunBoard implements RunEventListener {
   private final Map<String, Step> steps = new LinkedHashMap<>();
   private final Map<String, Operation> operations = new HashMap<>();
   private final Map<Integer, String> aims = new HashMap<>();
+  private final List<RunView.Note> remarks = new ArrayList<>();
   private String run = "";
   private String title = UNTOUCHED;
   private Instant began = Instant.EPOCH;
@@ -94,6 +95,7 @@ final class RunBoard implements RunEventListener {
     announced = new RunProgress(plan, dates);
     progress = null;
     steps.clear();
+    remarks.clear();
     run = "";
     title = "The run is starting";
     going = true;
@@ -125,6 +127,14 @@ final class RunBoard implements RunEventListener {
     synchronized (this) {
       title = sentence;
       going = false;
+    }
+    changes.note();
+  }
+
+  /** Adds a sentence about what was done after the run. */
+  void remark(String sentence) {
+    synchronized (this) {
+      remarks.add(new RunView.Note(0, "", sentence));
     }
     changes.note();
   }
@@ -185,6 +195,7 @@ final class RunBoard implements RunEventListener {
     progress = announced;
     announced = null;
     steps.clear();
+    remarks.clear();
     run = start.run();
     began = start.at();
     going = true;
@@ -235,8 +246,9 @@ final class RunBoard implements RunEventListener {
         answer.isEmpty() ? "The run has started" : answer,
         going,
         since(latest),
-        List.of(),
-        all);
+        List.copyOf(remarks),
+        all,
+        null);
   }
 
   /** Returns the guests that the run has changed, or tried to. */

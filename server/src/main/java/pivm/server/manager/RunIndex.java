@@ -6,9 +6,11 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.AccessRights;
+import pivm.engine.model.plan.StepStatus;
 import pivm.engine.rails.Actor;
 import pivm.engine.report.PastChanges;
 import pivm.engine.report.progress.CompletedWork;
@@ -99,9 +101,25 @@ record RunIndex(List<Entry> entries) {
         run.id(),
         start.at(),
         Actor.parse(start.actor()).displayName(),
-        result(end),
+        result(run, vmids),
         end == null ? PastChanges.of(changes) : CompletedWork.of(run, changes),
         (int) vmids.stream().filter(vmid -> vmid != 0).count());
+  }
+
+  /** A run that left out other guests is done for those whose steps all succeeded. */
+  private static Result result(Run run, Set<Integer> vmids) {
+    Result all = result(run.ended());
+    List<Run.StepRecord> open =
+        run.steps().stream()
+            .filter(step ->
+                step.outcome() == null || !step.outcome().result().equals(StepStatus.DONE.word()))
+            .toList();
+    boolean others =
+        !open.isEmpty()
+            && open.stream().allMatch(step -> step.vmid() != 0 && !vmids.contains(step.vmid()));
+    Set<Integer> worked =
+        run.steps().stream().map(Run.StepRecord::vmid).collect(Collectors.toSet());
+    return all == Result.PARTLY && others && worked.containsAll(vmids) ? Result.DONE : all;
   }
 
   /** Returns the recorded result of a run. */

@@ -20,7 +20,7 @@ final class GuestBalance {
     for (GuestState state : GuestState.values()) {
       int count =
           states.stream().filter(one -> one.state() == state).mapToInt(StateCount::number).sum();
-      if (count == 0 && state == GuestState.UNKNOWN) {
+      if (count == 0 && (state == GuestState.UNKNOWN || state == GuestState.HELD)) {
         continue;
       }
       Html inside =

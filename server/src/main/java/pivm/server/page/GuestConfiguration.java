@@ -6,8 +6,9 @@ import pivm.engine.report.GuestState;
 import pivm.server.service.GuestLine;
 import pivm.server.service.GuestView;
 import pivm.server.service.GuestView.Field;
+import pivm.server.service.ReasonsView;
 
-/** The table of a guest's configuration, with its declared values. */
+/** The table of a guest's configuration, with the reason for each value. */
 final class GuestConfiguration {
   private final GuestView seen;
   private final GuestLine guest;
@@ -25,15 +26,13 @@ final class GuestConfiguration {
 
   private Html whole() {
     boolean declared = guest.state() != GuestState.FOREIGN;
-    List<Html> rows =
-        seen.fields().stream().map(field -> declared ? compared(field) : plain(field)).toList();
     return Html.of(
         """
-        <section><h2>Configuration</h2><table class="fields"><thead><tr><th scope="col">Field</th>{}<th scope="col">{}</th></tr></thead><tbody>{}</tbody></table>{}</section>
+        <section><h2>Configuration, and why</h2><table class="fields why"><thead><tr><th scope="col">Field</th><th scope="col">{}</th><th scope="col">Why</th><th scope="col">Since</th></tr></thead><tbody>{}</tbody></table>{}{}</section>
         """,
-        Html.when(declared, new Html("<th scope=\"col\">Git</th>")),
-        guest.unseen() == null ? "Proxmox" : "Proxmox, when it was last seen",
-        Html.all(rows),
+        guest.unseen() == null ? "Value" : "Value when it was last seen",
+        Html.all(seen.fields().stream().map(this::row).toList()),
+        gaps(seen.reasons()),
         !declared
             ? Html.of(
                 "<p class=\"small soft after\">It isn’t in any manifest, so PIVM doesn’t change"
@@ -53,33 +52,30 @@ final class GuestConfiguration {
                     String.join(", ", seen.left())));
   }
 
-  /** The name of a field, with a link to the run that last set it. */
-  private Html name(Field field) {
-    return seen.history().stream()
-        .filter(run -> run.id().equals(field.run()))
-        .findFirst()
-        .map(run ->
+  private static Html gaps(ReasonsView reasons) {
+    return reasons.pending()
+        ? new Html(
+            "<p class=\"small soft after\" role=\"status\">The reasons are being looked up.</p>")
+        : Html.when(
+            !reasons.unknown().isEmpty(),
             Html.of(
-                "<a href=\"/run/{}\" title=\"Last set by PIVM {}, for {}\">{}</a>",
-                run.id(),
-                MomentText.past(run.at()),
-                run.by(),
-                field.name()))
-        .orElseGet(() -> Html.of("{}", field.name()));
+                "<p class=\"small soft after\">Not known: {}</p>",
+                String.join("; ", reasons.unknown())));
   }
 
-  private Html compared(Field field) {
-    return field.differs()
-        ? Html.of(
-            "<tr class=\"off-line\"><th scope=\"row\">{} {}</th><td>{}</td><td>{}</td></tr>",
-            name(field),
-            Icons.icon("ne", "stir"),
-            folding(field.git()),
-            folding(field.actual()))
-        : Html.of(
-            "<tr><th scope=\"row\">{}</th><td>{}</td><td class=\"soft\">same</td></tr>",
-            name(field),
-            folding(field.git()));
+  private Html row(Field field) {
+    var why = new ReasonCell(seen, field, seen.reasons().of(field.name()));
+    return Html.of(
+        "<tr><th scope=\"row\">{}</th><td>{}</td><td>{}</td><td class=\"soft\">{}</td></tr>",
+        field.name(),
+        field.differs()
+            ? Html.of(
+                "<strong>{}</strong><small>git: {}</small>",
+                folding(field.actual()),
+                folding(field.git()))
+            : folding(field.actual()),
+        why.text(),
+        why.since());
   }
 
   /** Allows line breaks in a long value after commas, but not inside words. */
@@ -89,9 +85,5 @@ final class GuestConfiguration {
       parts.add(Html.of(parts.isEmpty() ? "{}" : "<wbr>{}", part));
     }
     return Html.all(parts);
-  }
-
-  private Html plain(Field field) {
-    return Html.of("<tr><th scope=\"row\">{}</th><td>{}</td></tr>", name(field), field.actual());
   }
 }

@@ -65,6 +65,11 @@ public final class GuestPage {
     if (guest.unseen() != null) {
       return guest.name() + ": unknown since " + MomentText.since(guest.unseen());
     }
+    String shortage = seen.load() == null ? null : seen.load().shortage();
+    if (shortage != null
+        && (guest.state() == GuestState.SYNC || guest.state() == GuestState.FOREIGN)) {
+      return guest.name() + " " + shortage;
+    }
     List<Field> differ = seen.differences();
     String state = GuestStateText.title(guest.state()).toLowerCase(Locale.ROOT);
     return guest.name()

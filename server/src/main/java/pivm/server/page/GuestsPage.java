@@ -105,11 +105,11 @@ public final class GuestsPage {
     GuestState state = guest.state();
     return Html.of(
         "<tr><td>{}</td><td class=\"cut\"><a"
-            + " href=\"/guests/{}\">{}</a></td><td>{}</td><td>{}</td><td{}>{}</td><td"
+            + " href=\"{}\">{}</a></td><td>{}</td><td>{}</td><td{}>{}</td><td"
             + " class=\"num\">{}</td><td class=\"soft cut\">{}</td><td class=\"cut\">{} <span"
             + " class=\"soft\">{}</span></td><td class=\"do\">{}</td></tr>",
         guest.vmid(),
-        guest.vmid(),
+        guest.path(),
         guest.name(),
         guest.type(),
         guest.node(),
@@ -137,7 +137,7 @@ public final class GuestsPage {
         ? Html.NONE
         : Html.of(
             "<a href=\"{}\" aria-label=\"{}: {}\">{}</a>",
-            state == GuestState.APPROVAL ? "/plan" : "/guests/" + guest.vmid(),
+            state == GuestState.APPROVAL ? "/plan" : guest.path(),
             word,
             guest.name(),
             word);

@@ -4,7 +4,6 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.report.GuestState;
-import pivm.engine.report.PlanGroup.Category;
 import pivm.server.service.Count;
 import pivm.server.service.GuestLine;
 import pivm.server.service.GuestView.Field;
@@ -27,7 +26,7 @@ public final class MapPage {
   private static final Html PROPOSED =
       new Html(
           """
-          <li><button formaction="/propose" name="what" value="as-it-runs">Update git</button><small>proposes the current values</small></li><li><button formaction="/propose" name="what" value="ignore">Ignore</button><small>no longer compared</small></li>
+          <li><button formaction="/propose" name="what" value="as-it-runs">Update git</button><small>proposes these values</small></li><li><button formaction="/propose" name="what" value="ignore">Ignore</button><small>no longer compared</small></li>
           """);
 
   public static Html of(Overview seen, PageFrame frame) {
@@ -57,7 +56,9 @@ public final class MapPage {
         away(frame.banner().asOf()),
         Html.all(seen.details().stream().map(one -> Html.of("<p>{}</p>", one)).toList()),
         paragraph(seen.besides()),
-        seen.git() == null ? Html.NONE : paragraph(seen.git()),
+        seen.commit() != null
+            ? Html.of("<p>Newest commit: {}</p>", CommitText.of(seen.commit()))
+            : seen.git() == null ? Html.NONE : paragraph(seen.git()),
         GuestBalance.of(seen.states(), "", null),
         seen.nodes().size() == 1
             ? beside(map, drifts(seen, frame), waits(seen), Html.all(facts))
@@ -118,7 +119,7 @@ public final class MapPage {
 
   private static Html waits(Overview seen) {
     List<Html> waits = asked(seen);
-    seen.waits().forEach(one -> waits.add(wait(one, seen.window())));
+    seen.waits().forEach(one -> waits.add(wait(one)));
     return Html.of(
         "<section><h2>Waiting</h2>{}</section>",
         waits.isEmpty()
@@ -147,31 +148,20 @@ public final class MapPage {
         one.by());
   }
 
-  private static Html wait(Wait one, String window) {
-    boolean asks = one.category().asks() && one.mine();
-    String to = asks || one.vmid() == 0 ? "/plan" : "/guests/" + one.vmid();
-    String word = asks ? "Review" : one.vmid() == 0 ? "See plan" : "See why";
+  private static Html wait(Wait one) {
     return Html.of(
-        "<li class=\"wait\">{}<div><a href=\"{}\">{}</a> {}<small"
-            + " class=\"soft\">{}</small></div><span></span><a class=\"button{}\" href=\"{}\""
-            + " aria-label=\"{}: {}\">{}</a></li>",
-        asks ? new Html("<strong>you</strong>") : Html.of("<span>{}</span>", reason(one, window)),
-        to,
+        "<li class=\"wait\">{}<div><a href=\"{}\">{}</a> {}<small class=\"soft\">{}</small></div><span class=\"small soft\">{}</span><a class=\"button{}\" href=\"{}\" aria-label=\"{}: {}\">{}</a></li>",
+        one.mine() ? new Html("<strong>you</strong>") : Html.of("<span>{}</span>", one.reason()),
+        one.path(),
         one.names(),
         one.what(),
         one.note(),
-        asks ? " main" : "",
-        to,
-        word,
+        one.since() == null ? "" : "since " + MomentText.since(one.since()),
+        one.mine() ? " main" : "",
+        one.path(),
+        one.action(),
         one.names(),
-        word);
-  }
-
-  /** Returns what a change is waiting for. */
-  private static String reason(Wait one, String window) {
-    return one.category().asks()
-        ? "somebody else"
-        : one.category() == Category.SCHEDULED ? window : one.category().title();
+        one.action());
   }
 
   private static Html drifts(Overview seen, PageFrame frame) {
@@ -206,7 +196,7 @@ public final class MapPage {
             .toList();
     return Html.of(
         """
-        <li class="drift">{}<div><a href="/guests/{}"><strong>{}</strong></a><small class="soft">{} {} on {}</small></div><div>{}</div><div class="small soft">seen since {}<br> {}</div>{}</li>
+        <li class="drift">{}<div><a href="/guests/{}"><strong>{}</strong></a><small class="soft">{} {} on {}</small></div><div>{}</div><div class="small soft">since {}<br> {}</div>{}</li>
         """,
         Icons.icon("ne", "stir"),
         guest.vmid(),
@@ -215,7 +205,7 @@ public final class MapPage {
         guest.vmid(),
         guest.node(),
         fields.isEmpty() ? guest.why() : Html.all(fields),
-        MomentText.past(drift.since()),
+        MomentText.since(drift.since()),
         drift.by().isEmpty() ? "user not recorded" : drift.by(),
         Html.when(drift.answers(), answers(drift, proposes, frame)));
   }

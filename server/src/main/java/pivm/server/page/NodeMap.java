@@ -7,10 +7,12 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import pivm.engine.report.GuestState;
 import pivm.server.page.GuestPacking.Place;
 import pivm.server.service.GuestLine;
 import pivm.server.service.Overview.NodeView;
+import pivm.server.service.PlanView.Room;
 
 /**
  * A map of nodes and guests. A node's height corresponds to its memory, and a guest's area to the
@@ -24,6 +26,7 @@ final class NodeMap {
   private static final double LETTER = 5.6;
   static final double FREE = .2;
   private static final double USUAL = 64;
+  private static final int MOST_IN_ROW = 6;
 
   private static final Set<String> QUIET = Set.of("g", "q", "foreign");
 
@@ -38,8 +41,9 @@ final class NodeMap {
    *
    * @param fill returns the style class of a guest
    * @param pins numbers that connect guests with the text next to the map, by VMID
+   * @param rooms the effect of a plan on the free memory of nodes
    */
-  record Paint(Function<GuestLine, String> fill, Map<Integer, Pin> pins) {}
+  record Paint(Function<GuestLine, String> fill, Map<Integer, Pin> pins, List<Room> rooms) {}
 
   /**
    * A number on the map.
@@ -48,7 +52,7 @@ final class NodeMap {
    */
   record Pin(int number, String tone) {}
 
-  private static final Paint STATES = new Paint(NodeMap::fill, Map.of());
+  private static final Paint STATES = new Paint(NodeMap::fill, Map.of(), List.of());
 
   /** Draws each guest in the colour of its state. */
   static Html of(List<NodeView> nodes, List<GuestLine> guests) {
@@ -71,7 +75,16 @@ final class NodeMap {
     }
     return textures
         ? Html.of("<div class=\"cells\">{}</div>", Html.all(figures))
-        : Html.of("<div class=\"map\">{}</div>{}", Html.all(figures), legend);
+        : Html.of(
+            "<div class=\"map across-{}\">{}</div>{}",
+            columns(nodes.size()),
+            Html.all(figures),
+            legend);
+  }
+
+  /** Up to six nodes share a row; more are spread evenly over two rows. */
+  private static int columns(int nodes) {
+    return nodes <= MOST_IN_ROW ? nodes : Math.ceilDiv(nodes, 2);
   }
 
   /** The memory of the largest node in GiB. If the user may not see it, a usual size is assumed. */
@@ -120,7 +133,9 @@ final class NodeMap {
   /** The node of a guest, with its other guests in the background. */
   static Html around(NodeView node, List<GuestLine> guests, int vmid) {
     return alone(
-        node, guests, new Paint(guest -> guest.vmid() == vmid ? fill(guest) : "q", Map.of()));
+        node,
+        guests,
+        new Paint(guest -> guest.vmid() == vmid ? fill(guest) : "q", Map.of(), List.of()));
   }
 
   static Html alone(NodeView node, List<GuestLine> guests) {
@@ -133,7 +148,14 @@ final class NodeMap {
   }
 
   private static Html figure(NodeView node, List<GuestLine> guests, double row, Paint paint) {
-    List<GuestLine> running = guests.stream().filter(GuestLine::running).toList();
+    // Guests that are still to be created lie on top, unless they could never fit.
+    List<GuestLine> running =
+        Stream.concat(
+                guests.stream().filter(GuestLine::running),
+                guests.stream()
+                    .filter(
+                        one -> one.planned() && one.memory() > 0 && one.memory() < node.total()))
+            .toList();
     List<Place> places =
         GuestPacking.of(
             running.stream().map(guest -> MemoryText.gib(guest.memory())).toList(), row);
@@ -157,7 +179,7 @@ final class NodeMap {
     }
     double at = 1;
     for (GuestLine guest : guests) {
-      if (!guest.running() && at < WIDTH) {
+      if (!guest.running() && !guest.planned() && at < WIDTH) {
         marks.add(stopped(guest, paint.fill().apply(guest), at, floor + 7));
         at += 13;
       }
@@ -177,14 +199,21 @@ final class NodeMap {
         Html.all(marks),
         f(floor + 1),
         pins.drawn(),
-        caption(node, guests));
+        paint.rooms().stream()
+            .filter(room -> room.node().equals(node.name()))
+            .findFirst()
+            .map(room -> caption(node, room))
+            .orElseGet(
+                () -> caption(node, guests.stream().filter(one -> !one.planned()).toList())));
   }
 
   private static String fill(GuestLine guest) {
     GuestState state = guest.state();
     return guest.unseen() != null && state != GuestState.APPROVAL
         ? GuestStateText.word(GuestState.UNKNOWN)
-        : state == GuestState.SYNC ? "g" : GuestStateText.word(state);
+        : state == GuestState.SYNC
+            ? "g"
+            : guest.planned() && state == GuestState.SCHEDULED ? "add" : GuestStateText.word(state);
   }
 
   private static Html mark(
@@ -193,9 +222,9 @@ final class NodeMap {
     double round = container ? Math.min(5, wide / 2) : 1;
     boolean fits = guest.name().length() * LETTER + 9 <= wide;
     return Html.of(
-        "<a href=\"/guests/{}\" tabindex=\"-1\"><title>{}</title><rect class=\"{}\" x=\"{}\""
+        "<a href=\"{}\" tabindex=\"-1\"><title>{}</title><rect class=\"{}\" x=\"{}\""
             + " y=\"{}\" width=\"{}\" height=\"{}\" rx=\"{}\"/>{}{}</a>",
-        guest.vmid(),
+        guest.path(),
         title(guest),
         fill,
         f(x),
@@ -246,6 +275,16 @@ final class NodeMap {
         + guest.power()
         + ": "
         + GuestStateText.title(guest.state()).toLowerCase(Locale.ROOT);
+  }
+
+  private static Html caption(NodeView node, Room room) {
+    return Html.of(
+        "<a href=\"/nodes/{}\">{}</a><span class=\"{}\">{} → <strong>{} % free</strong></span><small>after all changes</small>",
+        node.name(),
+        node.name(),
+        room.after() < 100 * FREE ? "risk" : "",
+        room.before(),
+        room.after());
   }
 
   private static Html caption(NodeView node, List<GuestLine> guests) {

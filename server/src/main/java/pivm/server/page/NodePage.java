@@ -26,7 +26,11 @@ public final class NodePage {
   private static String title(NodeSheet seen) {
     NodeView node = seen.node();
     return node.name()
-        + (!node.online() ? " is offline" : seen.shortage().isEmpty() ? "" : " " + seen.shortage());
+        + (!node.online()
+            ? " is offline"
+            : seen.load() == null || seen.load().shortage() == null
+                ? ""
+                : " " + seen.load().shortage());
   }
 
   private static String count(NodeSheet seen) {

@@ -21,7 +21,7 @@ final class NodePins {
     }
     if (wide > LARGE) {
       pins.add(
-          Icons.pin(pin.number(), pin.tone(), x + wide - (wide < WIDE ? 3 : 16), y + high / 2));
+          Icons.pin(pin.number(), pin.tone(), x + wide - (wide < WIDE ? 12 : 16), y + high / 2));
       return;
     }
     double[] top = small.get(pin);

@@ -74,13 +74,23 @@ final class PlanForm {
 
   /** The button that applies all changes without questions. */
   static Html rest(PlanView plan, String button, PageFrame frame) {
+    return apply(plan, "row slim", "", button, frame);
+  }
+
+  /** The button for a request without questions. */
+  static Html alone(PlanView plan, PageFrame frame) {
+    return apply(plan, "verdict after", "main", plan.request().verb().title(), frame);
+  }
+
+  private static Html apply(
+      PlanView plan, String style, String weight, String button, PageFrame frame) {
     return Html.of(
-        "<form class=\"row slim\" method=\"post\" action=\"/apply\">{}{}<input type=\"hidden\""
-            + " name=\"plan\" value=\"{}\"><button name=\"answer\""
-            + " value=\"rest\">{}</button></form>",
+        "<form class=\"{}\" method=\"post\" action=\"/apply\">{}{}<input type=\"hidden\" name=\"plan\" value=\"{}\"><button class=\"{}\" name=\"answer\" value=\"rest\">{}</button></form>",
+        style,
         frame.field(),
         PageRequestForm.fields(plan.request()),
         plan.id(),
+        weight,
         button);
   }
 

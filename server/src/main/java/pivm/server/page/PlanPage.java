@@ -49,17 +49,20 @@ public final class PlanPage {
     return Html.of(
         """
         <header class="lead"><h1>{}</h1><p>{}</p></header>
-        {}{}{}{}{}{}
+        {}{}{}{}{}{}{}
         """,
         plan.title(),
-        plan.id().isEmpty() ? plan.standing() : plan.about(),
+        plan.id().isEmpty()
+            ? plan.standing()
+            : plan.commit() == null ? "" : CommitText.of(plan.commit()),
         filled.refusal().isEmpty()
             ? Html.NONE
             : Html.of("<p class=\"refusal\" role=\"alert\">{}</p>", filled.refusal()),
         seen == null ? Html.NONE : map(plan, seen),
         Html.all(parts),
-        Html.when(alone, PlanForm.rest(plan, plan.request().verb().title(), frame)),
-        seen == null || plan.about().isEmpty() ? Html.NONE : manual(seen),
+        Html.all(plan.asides().stream().map(PlanPage::aside).toList()),
+        Html.when(alone, PlanForm.alone(plan, frame)),
+        seen == null || plan.commit() == null ? Html.NONE : manual(seen),
         rails(plan.rails()));
   }
 
@@ -146,6 +149,13 @@ public final class PlanPage {
         Html.all(
             line.notes().stream().map(note -> Html.of("<p class=\"soft\">{}</p>", note)).toList()),
         reply);
+  }
+
+  private static Html aside(PlanView.Aside aside) {
+    return Html.of(
+        "<section class=\"part\"><h2>{}</h2><ul class=\"list\">{}</ul></section>",
+        aside.title(),
+        Html.all(aside.lines().stream().map(line -> Html.of("<li>{}</li>", line)).toList()));
   }
 
   private static Html room(Room room) {
@@ -256,7 +266,8 @@ public final class PlanPage {
                 guest.unseen() != null && !pins.containsKey(guest.vmid())
                     ? GuestStateText.word(GuestState.UNKNOWN)
                     : fill(pins.get(guest.vmid())),
-            pins);
+            pins,
+            plan.rooms());
     return Html.of(
         "<div class=\"low\">{}</div>", NodeMap.of(seen.nodes(), seen.guests(), paint, LEGEND));
   }

@@ -4,7 +4,9 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 import pivm.engine.model.plan.StepOmission;
+import pivm.server.service.PageRequest;
 import pivm.server.service.RunView;
 import pivm.server.service.RunView.StepView;
 
@@ -28,15 +30,15 @@ public final class RunPage {
     }
     return Html.of(
         """
-        <header class="lead"><h1>{}</h1><p>{}</p></header>
+        <header class="lead side"><div><h1>{}</h1><p>{}{}</p></div>{}</header>
         {}{}
         <div class="halves uneven"><section><h2>{}</h2>{}</section>
-        <section>{}{}</section></div>
+        <section>{}{}{}</section></div>
         """,
         run.title(),
-        run.going()
-            ? "The run continues if you close this page."
-            : run.id().isEmpty() ? "" : "Run " + run.id(),
+        start(run.start()),
+        run.going() ? "The run continues if you close this page." : "",
+        undo(run),
         run.steps().isEmpty() ? Html.NONE : StepTimeline.of(run),
         Html.all(run.notes().stream().map(RunPage::note).toList()),
         run.going() ? "In progress" : open.isEmpty() ? "Done" : "Not done",
@@ -49,7 +51,34 @@ public final class RunPage {
                         : "<p class=\"soft\">All steps are done.</p>")
             : Html.all(open),
         guests(run.steps()),
-        run.going() ? stop(frame) : Html.NONE);
+        run.going() ? stop(frame) : Html.NONE,
+        Html.when(
+            !run.id().isEmpty(),
+            Html.of("<p class=\"small soft after\">Run <code>{}</code></p>", run.id())));
+  }
+
+  private static Html start(RunView.@Nullable Start start) {
+    if (start == null) {
+      return Html.NONE;
+    }
+    return Html.of(
+        "Started {}{}{}{}. ",
+        MomentText.past(start.at()),
+        start.by().isEmpty() ? "" : " by " + start.by(),
+        start.commit() == null
+            ? Html.NONE
+            : Html.of(" for commit {}", CommitText.of(start.commit())),
+        start.approvedBy().isEmpty()
+            ? ""
+            : "; approved by " + String.join(", ", start.approvedBy()));
+  }
+
+  private static Html undo(RunView run) {
+    return run.going() || run.start() == null || !run.start().undoable()
+        ? Html.NONE
+        : Html.of(
+            "<p class=\"with-note\"><small>shows its plan first</small><a class=\"button\" href=\"{}\">Undo</a></p>",
+            PageRequestForm.address(new PageRequest(PageRequest.Verb.UNDO, run.id(), "")));
   }
 
   private static Html note(RunView.Note note) {

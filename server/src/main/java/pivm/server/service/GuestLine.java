@@ -13,6 +13,7 @@ import pivm.engine.report.GuestState;
  * @param unseen time since which its node or the whole cluster is unreachable; null if it is
  *     reachable
  * @param why the reason for its state; may be empty
+ * @param planned true if it is declared but doesn't exist; its node is empty if none is chosen
  */
 public record GuestLine(
     int vmid,
@@ -24,17 +25,38 @@ public record GuestLine(
     @Nullable Instant unseen,
     GuestState state,
     String why,
-    List<String> tags) {
+    List<String> tags,
+    boolean planned) {
+
+  /** A guest that exists. */
+  public GuestLine(
+      int vmid,
+      String type,
+      String name,
+      String node,
+      long memory,
+      boolean running,
+      @Nullable Instant unseen,
+      GuestState state,
+      String why,
+      List<String> tags) {
+    this(vmid, type, name, node, memory, running, unseen, state, why, tags, false);
+  }
+
+  /** Returns the address of its page; a guest that doesn't exist yet is only in the plan. */
+  public String path() {
+    return planned ? "/plan" : "/guests/" + vmid;
+  }
 
   /** Returns the guest as it was last seen, marked as unreachable. */
   public GuestLine unseen(Instant since) {
     return unseen != null
         ? this
-        : new GuestLine(vmid, type, name, node, memory, running, since, state, why, tags);
+        : new GuestLine(vmid, type, name, node, memory, running, since, state, why, tags, planned);
   }
 
-  /** {@code running}, {@code stopped} or {@code unknown}. */
+  /** {@code running}, {@code stopped}, {@code unknown} or {@code not created}. */
   public String power() {
-    return unseen != null ? "unknown" : running ? "running" : "stopped";
+    return planned ? "not created" : unseen != null ? "unknown" : running ? "running" : "stopped";
   }
 }

@@ -33,6 +33,7 @@ public record GuestView(
     long uptime,
     List<String> addresses,
     List<Field> fields,
+    ReasonsView reasons,
     List<String> left,
     String power,
     @Nullable Instant since,
@@ -55,9 +56,8 @@ public record GuestView(
    *
    * @param git the declared value; empty if the guest isn't in any manifest
    * @param actual the value in Proxmox
-   * @param run the last run in the history that set it; empty if there is none
    */
-  public record Field(String name, String git, String actual, boolean differs, String run) {}
+  public record Field(String name, String git, String actual, boolean differs) {}
 
   /**
    * A hold, during which PIVM doesn't change the guest.

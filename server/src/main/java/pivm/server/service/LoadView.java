@@ -1,15 +1,19 @@
 package pivm.server.service;
 
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The load of a guest or node, as far as the user may see it.
  *
+ * @param shortage its worst shortage now: {@code waits for disks 45 % of the time since 09:10};
+ *     null if there is none
  * @param summary the cause if the guest is slow
  * @param growth the way to grow a full disk; empty if none is known to be full
  * @param charts empty if nothing was recorded
  */
-public record LoadView(String summary, String growth, List<Chart> charts) {
+public record LoadView(
+    @Nullable String shortage, String summary, String growth, List<Chart> charts) {
 
   /**
    * A recorded figure.

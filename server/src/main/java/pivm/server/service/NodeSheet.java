@@ -7,9 +7,6 @@ import org.jspecify.annotations.Nullable;
  * The data of a node's page.
  *
  * @param guests those on the node that the user may see
- * @param shortage what it lacks now: {@code waits for disks 45 % of the time since 09:10}; may be
- *     empty
  * @param load null if the node can't be reached, or the user may not see its load
  */
-public record NodeSheet(
-    Overview.NodeView node, List<GuestLine> guests, String shortage, @Nullable LoadView load) {}
+public record NodeSheet(Overview.NodeView node, List<GuestLine> guests, @Nullable LoadView load) {}

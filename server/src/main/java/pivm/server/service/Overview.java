@@ -5,7 +5,6 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.report.GuestState;
-import pivm.engine.report.PlanGroup.Category;
 
 /**
  * The start page of a cluster.
@@ -13,7 +12,9 @@ import pivm.engine.report.PlanGroup.Category;
  * @param answer the most important concern, or that all is well
  * @param besides the other concerns, most important first; may be empty
  * @param details details of the first concern, such as the errors of a commit
- * @param git status of the repository; null if the cluster follows none
+ * @param git what the commit doesn't say about the repository, may be empty; null if the cluster
+ *     follows none
+ * @param commit that the cluster follows; null if there is none
  * @param questions number of changes that need an approval
  * @param states number of guests in each state
  * @param guests empty if there are too many to show each one on the map; {@link NodeView#piles}
@@ -34,6 +35,7 @@ public record Overview(
     String besides,
     List<String> details,
     @Nullable String git,
+    @Nullable CommitLine commit,
     int questions,
     List<StateCount> states,
     List<NodeView> nodes,
@@ -79,13 +81,23 @@ public record Overview(
   public record First(int guests, String repository, String branch, int proposals) {}
 
   /**
-   * A change that waits for something.
+   * Changes that wait for something.
    *
-   * @param mine false if another user has to approve it
-   * @param vmid 0 if it concerns several guests or none
+   * @param reason whom or what they wait for, unless it is the user
+   * @param mine true if the user has to act
+   * @param path the page with the details
+   * @param action the label of the button that leads there
+   * @param since null if it isn't known
    */
   public record Wait(
-      Category category, boolean mine, String names, String what, String note, int vmid) {}
+      String reason,
+      boolean mine,
+      String names,
+      String what,
+      String note,
+      String path,
+      String action,
+      @Nullable Instant since) {}
 
   /**
    * A guest that differs from git and can be reset without an approval.

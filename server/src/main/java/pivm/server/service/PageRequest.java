@@ -4,7 +4,7 @@ package pivm.server.service;
  * A request from a form or URL of the page.
  *
  * @param verb see {@link Verb}
- * @param object a VMID or a node; empty for everything that is declared
+ * @param object a VMID, a node or a run; empty for everything that is declared
  * @param detail see {@link Detail}; may be empty
  */
 public record PageRequest(Verb verb, String object, String detail) {
@@ -23,7 +23,10 @@ public record PageRequest(Verb verb, String object, String detail) {
     BACKUP
   }
 
-  /** The actions of the page. Apart from {@link #APPLY}, their names are those of the engine. */
+  /**
+   * The actions of the page. Apart from {@link #APPLY} and {@link #UNDO}, their names are those of
+   * the engine.
+   */
   public enum Verb {
     /** Applies what is declared, for one guest or for all. */
     APPLY("Apply", "Reset NAME to git", "", Detail.NONE),
@@ -36,6 +39,8 @@ public record PageRequest(Verb verb, String object, String detail) {
     BACK_UP("Back up now", "Back up NAME", "", Detail.NONE),
     RESTORE("Restore", "Restore NAME from a backup", "", Detail.BACKUP),
     RESTORE_COPY("Restore as a copy", "Restore a copy of NAME", "", Detail.BACKUP),
+    /** Reverts a run, which is its object. */
+    UNDO("Undo", "Undo the run of NAME", "", Detail.NONE),
     FETCH_IMAGES("Fetch", "", "Fetch images", Detail.NONE),
     /** Applies the networks of nodes; each has to be confirmed. */
     APPLY_NETWORK("Apply", "", "Apply networks", Detail.NONE),

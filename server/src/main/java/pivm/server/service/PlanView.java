@@ -14,7 +14,9 @@ import pivm.engine.report.PlanGroup.Category;
  *
  * @param request the request that is planned
  * @param id empty if there is nothing to do
- * @param about title of the commit that requests the changes; empty if there is none
+ * @param commit that requests the changes; null if there is none
+ * @param rooms the free memory of nodes before and after all changes that can be made
+ * @param asides what else belongs to the request, such as the parts that an undo leaves
  * @param rails the result of each safety rail; empty if there is nothing to do
  * @param plain true if it can be applied without approval, and nothing is blocked
  * @param opens start of the maintenance window that it waits for, as text; empty if it doesn't wait
@@ -23,12 +25,17 @@ public record PlanView(
     PageRequest request,
     String id,
     String title,
-    String about,
+    @Nullable CommitLine commit,
     List<Part> parts,
+    List<Room> rooms,
+    List<Aside> asides,
     List<RailCheck> rails,
     String standing,
     boolean plain,
     String opens) {
+
+  /** Sentences with a heading. */
+  public record Aside(String title, List<String> lines) {}
 
   /** The status of the changes in a part. */
   public enum Kind {

@@ -1,7 +1,9 @@
 package pivm.server.service;
 
+import java.time.Instant;
 import java.util.List;
 import java.util.function.IntPredicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.plan.StepOmission;
 import pivm.engine.model.plan.StepStatus;
@@ -12,12 +14,41 @@ import pivm.engine.model.plan.StepStatus;
  * @param id empty if there was no run
  * @param millis time since its start
  * @param notes additional results, such as the location of a backup
+ * @param start null until the run has a record
  */
 public record RunView(
-    String id, String title, boolean going, long millis, List<Note> notes, List<StepView> steps) {
+    String id,
+    String title,
+    boolean going,
+    long millis,
+    List<Note> notes,
+    List<StepView> steps,
+    @Nullable Start start) {
 
-  public RunView with(List<Note> others) {
-    return new RunView(id, title, going, millis, others, steps);
+  /**
+   * The circumstances of a run.
+   *
+   * @param by the user, timer or assistant that started it; empty for the git agent
+   * @param commit that it applies; null if there is none
+   * @param undoable true if the user may undo it
+   */
+  public record Start(
+      Instant at,
+      String by,
+      @Nullable CommitLine commit,
+      List<String> approvedBy,
+      boolean undoable) {}
+
+  /** Adds what only the run's record contains. */
+  public RunView with(Start recorded, List<Note> more) {
+    return new RunView(
+        id,
+        title,
+        going,
+        millis,
+        Stream.concat(notes.stream(), more.stream()).toList(),
+        steps,
+        recorded);
   }
 
   /**
@@ -32,7 +63,8 @@ public record RunView(
         going,
         millis,
         notes.stream().filter(one -> known.test(one.vmid())).toList(),
-        steps.stream().filter(one -> known.test(one.vmid())).toList());
+        steps.stream().filter(one -> known.test(one.vmid())).toList(),
+        start);
   }
 
   /**

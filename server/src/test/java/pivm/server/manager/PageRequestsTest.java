@@ -19,7 +19,8 @@ class PageRequestsTest {
   @ParameterizedTest
   @EnumSource
   void everyActionOfThePageIsOneOfTheEngine(Verb verb) {
-    assertThat(PageRequests.request(new PageRequest(verb, "100", "before"))).isNotNull();
+    String detail = verb.detail() == PageRequest.Detail.BACKUP ? "" : "before";
+    assertThat(PageRequests.request(new PageRequest(verb, "100", detail))).isNotNull();
     assertThat(new PageRequest(verb, "100", "").heading("web-1")).isNotEmpty();
   }
 

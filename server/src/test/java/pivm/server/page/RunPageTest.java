@@ -18,7 +18,7 @@ class RunPageTest {
   }
 
   private static String page(StepView... steps) {
-    var run = new RunView("a1b2", "Partly done", false, 1000, List.of(), List.of(steps));
+    var run = new RunView("a1b2", "Partly done", false, 1000, List.of(), List.of(steps), null);
     return RunPage.of(run, new PageFrame(new PageHeader("test"))).markup();
   }
 

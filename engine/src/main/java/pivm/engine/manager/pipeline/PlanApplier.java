@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.firstboot.DueSetups;
 import pivm.engine.kinds.guest.adopt.AppliedEntries;
 import pivm.engine.manager.approval.AnswerStore;
@@ -96,20 +97,25 @@ public final class PlanApplier implements AutoCloseable {
    */
   public RunResult run(PlanningResult planned, StopSignal stop, RunEventListener listener)
       throws InterruptedException {
-    return run(planned, stop, listener, PlanRenewal.none());
+    return run(planned, stop, listener, PlanRenewal.none(), null);
   }
 
   /**
    * Runs a plan.
    *
    * @param renewal updates the plan once the cluster's lock is held
+   * @param commit whose manifests the plan applies; null if there is none
    */
   public RunResult run(
-      PlanningResult planned, StopSignal stop, RunEventListener listener, PlanRenewal renewal)
+      PlanningResult planned,
+      StopSignal stop,
+      RunEventListener listener,
+      PlanRenewal renewal,
+      @Nullable String commit)
       throws InterruptedException {
     try (ClusterLock.Held held = around.clusterLock().takeToChange(waiting(stop, listener))) {
       PlanningResult now = renewal.renew(planned);
-      return run(now, stop, listener, held);
+      return run(now, stop, listener, held, commit);
     }
   }
 
@@ -125,7 +131,11 @@ public final class PlanApplier implements AutoCloseable {
   }
 
   private RunResult run(
-      PlanningResult planned, StopSignal stop, RunEventListener listener, ClusterLock.Held held) {
+      PlanningResult planned,
+      StopSignal stop,
+      RunEventListener listener,
+      ClusterLock.Held held,
+      @Nullable String commit) {
     var guard =
         new RailGuard(around, planned.reviewed(), planned.request().holds(), new MemoryLedger());
     String run = history.newRun(around.time().now(), planned.plan().id());
@@ -150,7 +160,7 @@ public final class PlanApplier implements AutoCloseable {
               around.unlocker(),
               around.workers());
       new DueSetups(around.store()).expect(planned.reviewed().runnable());
-      return new Executor().run(planned.reviewed(), context, listener);
+      return new Executor(commit).run(planned.reviewed(), context, listener);
     }
   }
 

@@ -21,6 +21,7 @@ public sealed interface JournalRecord {
    * @param cluster as identified by {@link pivm.engine.manager.pipeline.ClusterIdentity}; null if
    *     unknown
    * @param changes the changes in the plan, one sentence each
+   * @param commit of the followed repository, if the run applies its manifests; otherwise null
    */
   record RunStarted(
       Instant at,
@@ -31,11 +32,26 @@ public sealed interface JournalRecord {
       String version,
       @Nullable String cluster,
       List<String> changes,
-      List<Verdict> verdicts)
+      List<Verdict> verdicts,
+      @Nullable String commit)
       implements JournalRecord {
     public RunStarted {
       changes = List.copyOf(changes);
       verdicts = List.copyOf(verdicts);
+    }
+
+    /** The start of a run that applies no commit. */
+    public RunStarted(
+        Instant at,
+        String run,
+        String plan,
+        String actor,
+        @Nullable String user,
+        String version,
+        @Nullable String cluster,
+        List<String> changes,
+        List<Verdict> verdicts) {
+      this(at, run, plan, actor, user, version, cluster, changes, verdicts, null);
     }
   }
 

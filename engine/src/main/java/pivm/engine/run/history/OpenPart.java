@@ -79,7 +79,8 @@ public final class OpenPart {
               start.version(),
               start.cluster(),
               List.of(),
-              List.of());
+              List.of(),
+              start.commit());
       case JournalRecord.Outcome end ->
           new JournalRecord.Outcome(end.at(), end.step(), end.result(), "", List.of());
       default -> one;

@@ -275,7 +275,7 @@ final class PatchingWorld {
             told::addAll);
     try (PlanApplier application = PlanApplier.begin(around, "test")) {
       RunResult result =
-          application.run(planned, new StopSignal(), RunEventListener.none(), renewal);
+          application.run(planned, new StopSignal(), RunEventListener.none(), renewal, null);
       return new Overtaken(result, told, prepared[0].left());
     }
   }

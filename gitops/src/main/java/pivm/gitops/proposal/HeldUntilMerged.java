@@ -1,0 +1,51 @@
+package pivm.gitops.proposal;
+
+import java.time.Instant;
+import java.util.List;
+import java.util.SortedSet;
+import pivm.engine.manager.ClusterManager;
+import pivm.engine.model.manifest.DesiredGuest;
+import pivm.engine.rails.Actor;
+import pivm.engine.rails.Hold;
+
+/**
+ * Guests that a person has changed against git. The agent leaves them alone until the change is
+ * merged.
+ *
+ * @param entries empty if none of the guests is declared
+ * @param done {@code shut down}, {@code moved to pve-2}
+ */
+public record HeldUntilMerged(List<DesiredGuest> entries, String done) {
+
+  /** Holds the declared ones of the guests. */
+  public static HeldUntilMerged hold(
+      ClusterManager manager, Actor by, Hold.Cause cause, String done, SortedSet<Integer> guests) {
+    // An empty selection would mean all guests.
+    List<DesiredGuest> entries =
+        guests.isEmpty() ? List.of() : manager.declared().guests().only(guests).guests();
+    Instant now = manager.around().time().now();
+    for (DesiredGuest entry : entries) {
+      // If an earlier change isn't merged yet, it must not be reverted when this one is.
+      Hold before = manager.consents().holds().get(entry.vmid());
+      boolean holdsMore =
+          before != null && before.isByHand() && !before.keepsPower() && before.stands(entry, now);
+      if (!holdsMore) {
+        manager
+            .consents()
+            .hold(
+                new Hold(entry.vmid(), now, cause, done + " by " + by.label(), Hold.entry(entry)));
+      }
+    }
+    return new HeldUntilMerged(entries, done);
+  }
+
+  /** {@code lxc 100 web-1, vm 101 db-1}. */
+  public String subjects() {
+    return String.join(", ", entries.stream().map(DesiredGuest::subject).toList());
+  }
+
+  /** The title of the proposal. */
+  public String title() {
+    return subjects() + " " + done;
+  }
+}

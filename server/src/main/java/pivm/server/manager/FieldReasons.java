@@ -1,0 +1,80 @@
+package pivm.server.manager;
+
+import java.util.ArrayList;
+import java.util.List;
+import pivm.engine.PivmException;
+import pivm.engine.manager.ClusterManager;
+import pivm.engine.model.inventory.AccessRights;
+import pivm.gitops.reason.GuestReasons;
+import pivm.gitops.reason.GuestReasons.Declared;
+import pivm.gitops.reason.GuestReasons.Manual;
+import pivm.gitops.reason.GuestReasons.Reason;
+import pivm.gitops.reason.GuestReasons.SetByRun;
+import pivm.gitops.reason.ReasonFinder;
+import pivm.proxmox.ProxmoxException;
+import pivm.server.service.GuestLine;
+import pivm.server.service.GuestView.Field;
+import pivm.server.service.ReasonsView;
+
+/** Looks up the reasons for a guest's values. A long history doesn't delay the guest's page. */
+final class FieldReasons {
+
+  /** The reasons hold until a value or the commit changes. */
+  private record Question(int vmid, List<Field> fields, String commit) {}
+
+  static ReasonsView of(
+      ClusterCache latest,
+      ClusterCache.View view,
+      GuestLine guest,
+      List<Field> fields,
+      AccessRights rights) {
+    if (guest.unseen() != null || fields.isEmpty()) {
+      return new ReasonsView(List.of(), List.of(), false);
+    }
+    List<String> names = fields.stream().map(Field::name).toList();
+    GuestReasons found =
+        latest.shortly(
+            new Question(guest.vmid(), fields, view.commit()),
+            ClusterCache.SLOWLY,
+            manager -> find(manager, guest, names));
+    if (found == null) {
+      return new ReasonsView(List.of(), List.of(), true);
+    }
+    var sight = new PlanFilter(view.planned(), rights);
+    List<ReasonsView.Why> all = new ArrayList<>();
+    for (int i = 0; i < found.fields().size(); i++) {
+      all.add(why(names.get(i), found.fields().get(i), sight));
+    }
+    return new ReasonsView(all, found.unknown().stream().map(sight::text).toList(), false);
+  }
+
+  private static GuestReasons find(ClusterManager manager, GuestLine guest, List<String> names)
+      throws InterruptedException {
+    try {
+      return ReasonFinder.of(manager, guest.vmid(), names);
+    } catch (PivmException | ProxmoxException failed) {
+      return new GuestReasons(
+          guest.vmid(), guest.name(), List.of(), List.of("the reasons: " + failed.getMessage()));
+    }
+  }
+
+  private static ReasonsView.Why why(String name, Reason reason, PlanFilter sight) {
+    Declared declared = reason.declared();
+    SetByRun run = reason.run();
+    Manual manual = reason.manual();
+    return new ReasonsView.Why(
+        name,
+        declared == null
+            ? ""
+            : declared.file() + ", line " + declared.line() + " (" + declared.part() + ")",
+        declared == null || declared.commit() == null
+            ? null
+            : CommitIndex.line(declared.commit(), sight),
+        run == null
+            ? null
+            : new ReasonsView.Setter(run.run(), run.at(), run.by(), run.approvedBy()),
+        manual == null ? null : new ReasonsView.Editor(manual.at(), manual.by()));
+  }
+
+  private FieldReasons() {}
+}

@@ -1,0 +1,187 @@
+package pivm.server.manager;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.function.IntFunction;
+import java.util.stream.Stream;
+import pivm.engine.model.inventory.AccessRights;
+import pivm.engine.model.plan.StepOmission;
+import pivm.engine.model.plan.StepStatus;
+import pivm.engine.rails.Verdict;
+import pivm.engine.report.PastChanges;
+import pivm.engine.report.progress.CompletedWork;
+import pivm.engine.report.progress.CurrentAction;
+import pivm.engine.run.history.History;
+import pivm.engine.run.history.JournalRecord;
+import pivm.engine.run.history.Run;
+import pivm.engine.run.history.RunChanges;
+import pivm.engine.store.Store;
+import pivm.server.service.AccessRefused;
+import pivm.server.service.RunLine;
+import pivm.server.service.RunView;
+import pivm.server.service.RunView.Note;
+import pivm.server.service.RunView.StepView;
+
+/** Reads past runs from their journals. */
+final class PastRuns {
+
+  /**
+   * @throws AccessRefused if the run doesn't exist
+   */
+  static Run find(Store store, String id) {
+    return new History(store)
+        .run(id)
+        .orElseThrow(() -> new AccessRefused(false, "There is no run " + id + " any more."));
+  }
+
+  static JournalRecord.RunStarted start(Run run) {
+    JournalRecord.RunStarted start = run.started();
+    if (start == null) {
+      throw new AccessRefused(false, "The record of run " + run.id() + " is damaged.");
+    }
+    return start;
+  }
+
+  /** An undo also changes the guests' entries, so it needs the rights to propose that. */
+  static boolean mayUndo(Run run, AccessRights rights) {
+    RunChanges changes = RunChanges.of(run);
+    return run.ended() != null
+        && changes.canBeUndone()
+        && run.steps().stream().allMatch(step -> GuestOverview.sees(rights, step.vmid()))
+        && changes.guests().keySet().stream().allMatch(vmid -> ProposalApi.may(rights, vmid));
+  }
+
+  /**
+   * @throws AccessRefused unless the user may undo the run
+   */
+  static void checkUndo(Store store, String id, AccessRights rights) {
+    if (new History(store)
+        .run(id)
+        .filter(run -> run.id().equals(id) && mayUndo(run, rights))
+        .isEmpty()) {
+      throw new AccessRefused(
+          false,
+          "There is no such run that can be undone, or you may not: it needs VM.Config.* on all its guests.");
+    }
+  }
+
+  /**
+   * @param names returns the name of a guest by VMID
+   */
+  static RunView view(Run run, IntFunction<String> names) {
+    JournalRecord.RunStarted start = start(run);
+    JournalRecord.RunEnded end = run.ended();
+    Instant last = run.records().getLast().at();
+    List<StepView> steps = new ArrayList<>();
+    for (Run.StepRecord one : run.steps()) {
+      JournalRecord.Outcome outcome = one.outcome();
+      if (!one.intents().isEmpty()) {
+        steps.add(step(one, start, last, names));
+      } else if (outcome != null) {
+        steps.add(unsent(outcome, start, names));
+      }
+    }
+    RunLine.Result result = RunIndex.result(end);
+    String what =
+        end == null ? PastChanges.of(start.changes()) : CompletedWork.of(run, start.changes());
+    // The summary of a run that was partly done counts what is left.
+    String title = result == RunLine.Result.PARTLY ? what : what + ": " + result.text();
+    return new RunView(run.id(), title, false, since(start.at(), last), List.of(), steps, null);
+  }
+
+  /** Returns the other records about a run's guests. */
+  static List<Note> notes(Run run, IntFunction<String> names) {
+    List<Note> notes = new ArrayList<>();
+    for (JournalRecord.Remark remark : run.remarks()) {
+      int vmid = remark.step() == null ? 0 : RunBoard.vmid(remark.step());
+      if (vmid != 0) {
+        notes.add(new Note(vmid, names.apply(vmid), remark.text()));
+      }
+    }
+    return notes;
+  }
+
+  private static StepView step(
+      Run.StepRecord step,
+      JournalRecord.RunStarted start,
+      Instant last,
+      IntFunction<String> names) {
+    Instant began = start.at();
+    JournalRecord.Intent first = step.intents().getFirst();
+    JournalRecord.Outcome outcome = step.outcome();
+    Instant end = outcome == null ? last : outcome.at();
+    boolean done = outcome != null && outcome.result().equals(StepStatus.DONE.word());
+    int vmid = RunBoard.vmid(step.step());
+    String took = String.format(Locale.ROOT, "%.1f s", since(first.at(), end) / 1000.0);
+    return new StepView(
+        vmid,
+        vmid == 0 ? step.step().replaceFirst("/.*", "") : names.apply(vmid),
+        CurrentAction.of(first.operation()),
+        vmid == 0 ? "" : aim(start.changes(), vmid),
+        first.node(),
+        done ? StepStatus.DONE : StepStatus.FAILED,
+        StepOmission.NONE,
+        done || outcome == null ? took : outcome.message(),
+        since(began, first.at()),
+        since(began, end),
+        done || outcome == null ? List.of() : outcome.log());
+  }
+
+  /** Returns a step that was never sent, or had nothing to send. */
+  private static StepView unsent(
+      JournalRecord.Outcome outcome, JournalRecord.RunStarted start, IntFunction<String> names) {
+    int vmid = RunBoard.vmid(outcome.step());
+    StepStatus status =
+        Stream.of(StepStatus.values())
+            .filter(one -> one.word().equals(outcome.result()))
+            .findFirst()
+            .orElse(StepStatus.SKIPPED);
+    long at = since(start.at(), outcome.at());
+    return new StepView(
+        vmid,
+        vmid == 0 ? outcome.step().replaceFirst("/.*", "") : names.apply(vmid),
+        outcome.step().substring(outcome.step().indexOf('/') + 1),
+        vmid == 0 ? "" : aim(start.changes(), vmid),
+        "",
+        status,
+        status == StepStatus.SKIPPED
+            ? omission(outcome.step(), start.verdicts())
+            : StepOmission.NONE,
+        outcome.message(),
+        at,
+        at,
+        List.of());
+  }
+
+  private static StepOmission omission(String step, List<Verdict> verdicts) {
+    StepOmission omission = StepOmission.DEPENDENT;
+    for (Verdict one : verdicts) {
+      boolean about = one.step() == null || one.step().equals(step);
+      if (about && one.isBlocked()) {
+        return StepOmission.NONE;
+      }
+      if (about && one.result() == Verdict.Result.CONFIRM) {
+        omission = StepOmission.UNAPPROVED;
+      }
+    }
+    return omission;
+  }
+
+  /** Returns a guest's change without the name in front of it. */
+  private static String aim(List<String> changes, int vmid) {
+    return changes.stream()
+        .filter(one -> PastChanges.vmid(one) == vmid)
+        .findFirst()
+        .map(one -> PastChanges.of(List.of(one)).replaceFirst("^\\S+:? ", ""))
+        .orElse("");
+  }
+
+  private static long since(Instant begin, Instant moment) {
+    return Math.max(0, Duration.between(begin, moment).toMillis());
+  }
+
+  private PastRuns() {}
+}

@@ -1,0 +1,137 @@
+package pivm.server.manager;
+
+import java.util.List;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.PivmException;
+import pivm.engine.manager.ApplyOutcome;
+import pivm.engine.manager.ClusterManager;
+import pivm.engine.manager.Request;
+import pivm.engine.manager.pipeline.PlanningResult;
+import pivm.engine.model.manifest.edit.EntryEdit;
+import pivm.engine.model.manifest.edit.ManifestChange;
+import pivm.engine.rails.Actor;
+import pivm.engine.rails.Hold;
+import pivm.engine.report.DateText;
+import pivm.engine.report.PlanReport;
+import pivm.gitops.proposal.HeldUntilMerged;
+import pivm.proxmox.ProxmoxException;
+import pivm.server.service.LoggedInUser;
+import pivm.server.service.RequestResult;
+
+/** Starts the runs that people request on pages, one at a time. */
+final class RunStarter {
+  private final ManagerFactory managers;
+  private final ClusterCache latest;
+  private final RunBoard board;
+  private final ProposalApi proposals;
+  private final AtomicBoolean busy = new AtomicBoolean();
+  private volatile @Nullable Thread running;
+
+  /** The user who started the run in progress; empty if it wasn't started here. */
+  private volatile String by = "";
+
+  /**
+   * A run to be started.
+   *
+   * @param hold prevents git from reverting it; null if git declares the same
+   * @param against see {@link PageApplyClient#against}
+   */
+  record Order(
+      LoggedInUser visitor,
+      Request request,
+      PlanSelection choice,
+      @Nullable Hold hold,
+      Function<PlanningResult, String> against) {}
+
+  RunStarter(ManagerFactory managers, ClusterCache latest, RunBoard board, ProposalApi proposals) {
+    this.managers = managers;
+    this.latest = latest;
+    this.board = board;
+    this.proposals = proposals;
+  }
+
+  /**
+   * @param chosen the selected part of the plan
+   */
+  RequestResult start(Order order, PlanReport chosen, DateText dates) {
+    if (!busy.compareAndSet(false, true)) {
+      return new RequestResult(false, "Another run is in progress. Nothing was done.");
+    }
+    by = order.visitor().user();
+    board.announce(chosen, dates);
+    running = Thread.ofPlatform().name("run").start(() -> run(order));
+    return new RequestResult(true, "The run has started.");
+  }
+
+  boolean isBusy() {
+    return busy.get();
+  }
+
+  boolean began(LoggedInUser visitor) {
+    return by.equals(visitor.user());
+  }
+
+  private void run(Order order) {
+    var person = new Actor.Human(order.visitor().user());
+    try (ClusterManager manager = managers.open(person)) {
+      Hold hold = order.hold();
+      Runnable afterwards = hold == null ? () -> {} : () -> manager.consents().hold(hold);
+      var face = new PageApplyClient(order.choice(), board, order.against(), afterwards);
+      ApplyOutcome outcome = manager.apply(order.request(), List.of(), face);
+      if (order.request() instanceof Request.Undo && proposals.followed()) {
+        proposeUndone(manager, person, outcome);
+      }
+    } catch (PivmException | ProxmoxException failed) {
+      board.refused(String.valueOf(failed.getMessage()));
+    } catch (InterruptedException interrupted) {
+      Thread.currentThread().interrupt();
+    } finally {
+      board.over();
+      by = "";
+      latest.forget(board.guests());
+      busy.set(false);
+    }
+  }
+
+  /** Git still declares what was undone, so the next commit would do it again. */
+  private void proposeUndone(ClusterManager manager, Actor person, ApplyOutcome outcome)
+      throws InterruptedException {
+    List<EntryEdit> edits = outcome.proposal().edits();
+    SortedSet<Integer> guests =
+        outcome.wellDone(new TreeSet<>(edits.stream().map(EntryEdit::vmid).toList()));
+    var held = HeldUntilMerged.hold(manager, person, Hold.Cause.CHANGED, "undone", guests);
+    if (held.entries().isEmpty()) {
+      return;
+    }
+    var change =
+        new ManifestChange.EditEntries(
+            edits.stream().filter(edit -> guests.contains(edit.vmid())).toList());
+    try {
+      proposals.propose(change, held.title(), person);
+      board.remark(
+          "The old values are proposed for git. The guests are held until that is merged.");
+    } catch (PivmException refused) {
+      board.remark(
+          "The guests are held, but the old values could not be proposed for git: "
+              + String.join(" ", refused.lines()));
+    }
+  }
+
+  /** Stops a run in progress: running steps are finished, and no new ones start. */
+  void close() {
+    Thread run = running;
+    if (run == null) {
+      return;
+    }
+    board.stop();
+    try {
+      run.join();
+    } catch (InterruptedException interrupted) {
+      Thread.currentThread().interrupt();
+    }
+  }
+}

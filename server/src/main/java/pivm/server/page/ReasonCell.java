@@ -1,0 +1,109 @@
+package pivm.server.page;
+
+import java.time.Instant;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.report.GuestState;
+import pivm.server.service.CommitLine;
+import pivm.server.service.GuestView;
+import pivm.server.service.GuestView.Field;
+import pivm.server.service.ReasonsView.Editor;
+import pivm.server.service.ReasonsView.Setter;
+import pivm.server.service.ReasonsView.Why;
+
+/**
+ * The reason for one value of a guest: who changed it manually, the commit, and the run.
+ *
+ * @param why null if it isn't known
+ */
+record ReasonCell(GuestView seen, Field field, @Nullable Why why) {
+  private static final int SHORT_RUN = 4;
+
+  /** The first line explains the current value; the small ones add who and how. */
+  Html text() {
+    if (why == null) {
+      return Html.NONE;
+    }
+    Editor editor = editor();
+    CommitLine commit = why.commit();
+    Setter run = why.run();
+    Html declared =
+        commit != null
+            ? Html.of(
+                "<span title=\"{}\">“{}” {}</span>",
+                why.place(),
+                commit.title(),
+                CommitText.id(commit))
+            : Html.of("{}", why.place());
+    Html people = commit == null ? Html.NONE : Html.of(" by {}", CommitText.people(commit));
+    if (editor != null || field.differs()) {
+      return Html.of(
+          "{}{}{}",
+          editor != null
+              ? manual(editor)
+              : run != null ? Html.of("set by {}", run(run)) : new Html("not set by a run of PIVM"),
+          Html.when(!why.place().isEmpty(), Html.of("<small>git: {}{}</small>", declared, people)),
+          editor != null && run != null
+              ? Html.of("<small>before: {}</small>", run(run))
+              : Html.NONE);
+    }
+    if (commit != null) {
+      return run == null
+          ? Html.of("{}<span class=\"small soft\">{}</span>", declared, people)
+          : Html.of("{}<small>{}; {}</small>", declared, CommitText.people(commit), run(run));
+    }
+    return Html.of(
+        "{}{}",
+        run == null
+            ? new Html("<span class=\"soft\">not set by a run of PIVM</span>")
+            : Html.of("set by {}", run(run)),
+        Html.when(!why.place().isEmpty(), Html.of("<small>{}</small>", declared)));
+  }
+
+  /** Returns the time since which the field has its value; empty if it isn't known. */
+  String since() {
+    Editor editor = editor();
+    Instant at =
+        why == null
+            ? null
+            : editor != null
+                ? editor.at()
+                : why.run() != null
+                    ? why.run().at()
+                    : why.commit() != null && !field.differs() ? why.commit().at() : null;
+    return at == null ? "" : MomentText.past(at);
+  }
+
+  /**
+   * A difference from a commit that is completely applied is a manual change, even without a
+   * record.
+   */
+  private @Nullable Editor editor() {
+    if (why != null && why.manual() != null) {
+      return why.manual();
+    }
+    boolean applied =
+        why != null
+            && why.commit() != null
+            && seen.proposes()
+            && seen.since() != null
+            && seen.guest().state() == GuestState.DIFFERS;
+    return applied && field.differs() ? new Editor(null, List.of()) : null;
+  }
+
+  private static Html manual(Editor editor) {
+    return Html.of(
+        "{} changed manually{}",
+        Icons.icon("ne", "stir"),
+        editor.by().isEmpty() ? ", user not recorded" : " by " + String.join(" or ", editor.by()));
+  }
+
+  private static Html run(Setter run) {
+    return Html.of(
+        "<a href=\"/run/{}\">run {}</a> ({}){}",
+        run.id(),
+        run.id().substring(Math.max(0, run.id().length() - SHORT_RUN)),
+        run.by(),
+        run.approvedBy().isEmpty() ? "" : ", approved by " + String.join(", ", run.approvedBy()));
+  }
+}

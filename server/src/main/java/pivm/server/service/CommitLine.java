@@ -1,0 +1,16 @@
+package pivm.server.service;
+
+import java.time.Instant;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A commit of the followed repository.
+ *
+ * @param id abbreviated
+ * @param title empty if the commit can't be read
+ * @param by its authors, or those who had PIVM propose it
+ * @param mergedBy empty if it wasn't merged, or git doesn't show it
+ * @param at null if the commit can't be read
+ */
+public record CommitLine(
+    String id, String title, String by, String mergedBy, @Nullable Instant at) {}

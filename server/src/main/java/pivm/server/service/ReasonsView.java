@@ -1,0 +1,50 @@
+package pivm.server.service;
+
+import java.time.Instant;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The reasons for the values of a guest, as {@code pivm why} finds them.
+ *
+ * @param fields empty while they are being looked up
+ * @param unknown what could not be looked up
+ * @param pending true while they are being looked up
+ */
+public record ReasonsView(List<Why> fields, List<String> unknown, boolean pending) {
+
+  /**
+   * The reason for one value.
+   *
+   * @param place the manifest line that declares it; empty if there is none
+   * @param commit since which it is declared; null if there is none
+   * @param run the last run that set it; null if there is none
+   * @param manual a later change without PIVM; null if none is known
+   */
+  public record Why(
+      String field,
+      String place,
+      @Nullable CommitLine commit,
+      @Nullable Setter run,
+      @Nullable Editor manual) {}
+
+  /**
+   * A run that set a value.
+   *
+   * @param by who started it
+   */
+  public record Setter(String id, Instant at, String by, List<String> approvedBy) {}
+
+  /**
+   * The author of a manual change.
+   *
+   * @param at null if not recorded
+   * @param by several users if Proxmox's records fit more than one; empty if not recorded
+   */
+  public record Editor(@Nullable Instant at, List<String> by) {}
+
+  /** Returns the reason for a field; null if it isn't known. */
+  public @Nullable Why of(String field) {
+    return fields.stream().filter(one -> one.field().equals(field)).findFirst().orElse(null);
+  }
+}
