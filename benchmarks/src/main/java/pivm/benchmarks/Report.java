@@ -320,6 +320,9 @@ public final class Report {
               large.slowest("/guests?q=ct1", "/guests?q=node:pve-3", "/guests?q=vm+42")),
           "100 ms",
           "30 ms");
+      row("its map right after a change", large.afterChange("/").text(), "1 s", "");
+      row("its list right after a change", large.afterChange("/guests").text(), "1 s", "");
+      row("a search right after a change", large.afterChange("/guests?q=ct1").text(), "1 s", "");
       large.open();
       row(
           "200 open web pages while nothing changes",

@@ -4,6 +4,7 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.net.URI;
+import java.net.URLEncoder;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
@@ -19,6 +20,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.ToDoubleFunction;
 import java.util.stream.Stream;
 import pivm.simulator.Simulation;
 
@@ -27,6 +29,7 @@ final class Serving implements AutoCloseable {
   private static final int OPEN = 200;
   private static final int WARM = 300;
   private static final int ASKED = 300;
+  private static final int CHANGES = 6;
 
   private final Simulation simulation;
   private final AtomicLong calls = new AtomicLong();
@@ -106,13 +109,7 @@ final class Serving implements AutoCloseable {
   }
 
   private void login() throws IOException, InterruptedException {
-    HttpResponse<String> answer =
-        browser.send(
-            HttpRequest.newBuilder(URI.create(address + "/login"))
-                .header("Content-Type", "application/x-www-form-urlencoded")
-                .POST(HttpRequest.BodyPublishers.ofString("user=root%40pam&password=simulated"))
-                .build(),
-            BodyHandlers.ofString());
+    HttpResponse<String> answer = post("/login", "user=root%40pam&password=simulated");
     cookie = answer.headers().firstValue("Set-Cookie").orElseThrow().replaceFirst(";.*", "");
   }
 
@@ -125,16 +122,85 @@ final class Serving implements AutoCloseable {
     var times = new ArrayList<Double>();
     for (int i = 0; i < WARM + ASKED; i++) {
       long began = System.nanoTime();
-      HttpResponse<String> answer =
-          browser.send(request(paths[i % paths.length]), BodyHandlers.ofString());
-      if (answer.statusCode() != 200 || !answer.body().contains("</html>")) {
-        throw new IOException(answer.statusCode() + " " + answer.body());
-      }
+      page(paths[i % paths.length]);
       if (i >= WARM) {
         times.add((System.nanoTime() - began) / 1e6);
       }
     }
     return times.stream().sorted().toList().get(ASKED * 95 / 100);
+  }
+
+  /**
+   * The time that a page takes right after a change, in seconds.
+   *
+   * @param shown until it is there, possibly with the earlier state and its age
+   * @param current until it shows the new state
+   * @param processor the CPU time of both processes until then
+   */
+  record AfterChange(double shown, double current, double processor) {
+    String text() {
+      return String.format(
+          Locale.ROOT,
+          "%.2f s (up to date after %.2f s and %.2f s of CPU time)",
+          shown,
+          current,
+          processor);
+    }
+  }
+
+  /** Holds and releases a guest on the page, and returns the medians for the page that follows. */
+  AfterChange afterChange(String path) throws IOException, InterruptedException {
+    String token = page("/").replaceFirst("(?s).*?name=\"token\" value=\"([^\"]+)\".*", "$1");
+    List<AfterChange> all = new ArrayList<>();
+    for (int i = 0; i < CHANGES; i++) {
+      post(
+          i % 2 == 0 ? "/hold" : "/release",
+          "of=100&with=4h&token=" + URLEncoder.encode(token, StandardCharsets.UTF_8));
+      double busy = busy();
+      long began = System.nanoTime();
+      String page = page(path);
+      double shown = (System.nanoTime() - began) / 1e9;
+      while (page.contains("class=\"as-of\"")) {
+        if (System.nanoTime() - began > TimeUnit.MINUTES.toNanos(2)) {
+          throw new IOException(path + " never showed the change");
+        }
+        Thread.sleep(200);
+        page = page(path);
+      }
+      all.add(new AfterChange(shown, (System.nanoTime() - began) / 1e9, busy() - busy));
+    }
+    return new AfterChange(
+        median(all, AfterChange::shown),
+        median(all, AfterChange::current),
+        median(all, AfterChange::processor));
+  }
+
+  private static double median(List<AfterChange> all, ToDoubleFunction<AfterChange> figure) {
+    return all.stream().mapToDouble(figure).sorted().toArray()[all.size() / 2];
+  }
+
+  private String page(String path) throws IOException, InterruptedException {
+    HttpResponse<String> answer = browser.send(request(path), BodyHandlers.ofString());
+    if (answer.statusCode() != 200 || !answer.body().contains("</html>")) {
+      throw new IOException(answer.statusCode() + " " + answer.body());
+    }
+    return answer.body();
+  }
+
+  private HttpResponse<String> post(String path, String form)
+      throws IOException, InterruptedException {
+    HttpResponse<String> answer =
+        browser.send(
+            HttpRequest.newBuilder(URI.create(address + path))
+                .header("Cookie", cookie)
+                .header("Content-Type", "application/x-www-form-urlencoded")
+                .POST(HttpRequest.BodyPublishers.ofString(form))
+                .build(),
+            BodyHandlers.ofString());
+    if (answer.statusCode() != 303) {
+      throw new IOException(answer.statusCode() + " " + answer.body());
+    }
+    return answer;
   }
 
   /** Opens pages that receive updates, and keeps them open. */

@@ -49,8 +49,8 @@ final class ClusterCache {
   /** Time that a page waits for a new reading before it shows the last one. */
   private static final Duration PATIENCE = Duration.ofSeconds(5);
 
-  /** The same for a large cluster, where usually only the changed guests have to be read. */
-  private static final Duration SOON = Duration.ofSeconds(1);
+  /** The same for a large cluster. The rest of a second is left for building the page. */
+  private static final Duration SOON = Duration.ofMillis(400);
 
   /**
    * The number of guests from which only those are read again that seem to have changed, since
@@ -138,7 +138,9 @@ final class ClusterCache {
       return seen;
     }
     // For a large cluster, the last result is shown soon, with its age.
-    boolean slow = seen.whole().took().compareTo(PATIENCE) > 0;
+    boolean slow =
+        seen.planned().inventory().guests().size() >= MANY
+            || seen.whole().took().compareTo(PATIENCE) > 0;
     Duration most = earlier(look, seen) != null ? SOON : Duration.ZERO;
     return look.soon(slow ? most : PATIENCE, this::lookAtAll);
   }
@@ -243,6 +245,12 @@ final class ClusterCache {
       });
     }
     return look.value();
+  }
+
+  /** Variant that waits a moment for a first value. */
+  <T> @Nullable T shortly(Object key, Duration fresh, Reading<T> reading) {
+    T known = meanwhile(key, fresh, reading);
+    return known != null ? known : this.<T>look(key).awaited(AT_ONCE);
   }
 
   /** Variant for values that hardly ever change: only the first caller waits. */
