@@ -30,6 +30,7 @@ import pivm.proxmox.json.JsonText;
 public final class CommandProxmox implements Proxmox {
   private static final Pattern STATUS = Pattern.compile("(\\d{3}) (.*)");
   private static final Pattern PARAMETER = Pattern.compile("([A-Za-z][A-Za-z0-9_.\\[\\]-]*): (.*)");
+  private static final Pattern FORWARDED_TASK = Pattern.compile("\"(UPID:[^\"\\s]+)\"\\s*$");
   private static final Pattern UNKNOWN_OPTION = Pattern.compile("Unknown option: (.*)");
   private static final Pattern USAGE = Pattern.compile("(?:qm|pct|pvesh|pvesm|vzdump) .*[<\\[].*");
 
@@ -107,7 +108,7 @@ public final class CommandProxmox implements Proxmox {
     boolean pvesh = command.arguments().getFirst().equals("pvesh");
     Json.Builder answer =
         pvesh
-            ? Json.object().put("data", lastValue(result.output()))
+            ? Json.object().put("data", unwrapped(call, lastValue(result.output())))
             : Json.object().put("data", Json.Null.NULL).put("log", lines(result.output()));
     return new Answer(answer.build());
   }
@@ -160,6 +161,16 @@ public final class CommandProxmox implements Proxmox {
     } catch (IOException stays) {
       // A leftover file is harmless: it contains public keys and is readable only by root.
     }
+  }
+
+  /**
+   * For a task on another node, {@code pvesh} answers with one text of the whole log and the quoted
+   * task ID (pve-manager, PVE/CLI/pvesh.pm {@code proxy_handler}). Only that ID shows a failure.
+   */
+  private static Json unwrapped(ApiCall call, Json answer) {
+    String text = call.isRead() ? null : answer.asText();
+    Matcher task = FORWARDED_TASK.matcher(text == null ? "" : text);
+    return task.find() ? Json.of(task.group(1)) : answer;
   }
 
   /** Log lines may precede the JSON answer. */

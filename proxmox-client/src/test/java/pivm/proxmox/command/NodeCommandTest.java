@@ -150,6 +150,15 @@ class NodeCommandTest {
     assertThat(ran).hasSize(5);
   }
 
+  /** As recorded on Proxmox VE 9.2: the task has failed, and the exit code is 0. */
+  @Test
+  void theTaskOfAnotherNodeIsFoundBehindItsLog() {
+    String upid = "UPID:b:00000AD9:00020AAA:6B2EBD50:vzrestore:9458:root@pam:";
+    String printed = "\"tar: Unexpected EOF in archive\\\"" + upid + "\\\"\"\n";
+    var proxmox = new CommandProxmox((_, _, _) -> new CommandRunner.Result(0, printed, ""), "a");
+    assertThat(proxmox.call(ApiCall.post("/nodes/b/lxc")).asText()).isEqualTo(upid);
+  }
+
   @Test
   void callsForOtherNodesGoByPvesh() {
     List<List<String>> ran = new ArrayList<>();
