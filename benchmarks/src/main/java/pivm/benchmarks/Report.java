@@ -307,6 +307,11 @@ public final class Report {
         Patching.run(40),
         "1.3 ×",
         "1.15 ×");
+    row(
+        "rehearsing the backups of 40 containers with 12 GiB on 4 nodes: simulated time, and peak storage",
+        Rehearsing.run(40),
+        "",
+        "");
   }
 
   private void page(Path launcher) throws IOException, InterruptedException {

@@ -95,6 +95,17 @@ public final class GuestCommands {
             "pivm guest restore 210 --backup nas:backup/vzdump-lxc-210-2026_11_24-12_00_00.tar.zst",
             "from this backup"),
         CommandEntry.of(
+            "rehearse",
+            "prove that backups come back, on temporary copies",
+            "Restores the latest backups as copies without a network, together with the guests that they need, asks their declared health from inside, and removes them. The guests themselves aren't touched. Run as root on a node.",
+            () -> new RehearseCommand(followed),
+            "pivm rehearse web-1",
+            "web-1, with the guests that it needs",
+            "pivm rehearse --share 15",
+            "those that have waited longest, as the timer does",
+            "pivm rehearse --last",
+            "the last results, with what failed guests said"),
+        CommandEntry.of(
             "guest recreate",
             "re-create a guest from its manifest, keeping its data disks",
             "Use it for changes that aren't possible on an existing guest, or for a guest that"

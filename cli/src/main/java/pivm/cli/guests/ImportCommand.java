@@ -267,7 +267,7 @@ public final class ImportCommand implements Command {
       Inventory inventory, Set<Integer> declared, SortedSet<Integer> named) {
     if (named.isEmpty()) {
       return inventory.guests().values().stream()
-          .filter(guest -> !declared.contains(guest.vmid()))
+          .filter(guest -> !declared.contains(guest.vmid()) && !guest.rehearsalCopy())
           .toList();
     }
     var chosen = new ArrayList<ObservedGuest>();

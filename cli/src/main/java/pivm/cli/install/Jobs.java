@@ -89,6 +89,14 @@ public final class Jobs {
         "update containers --skip-blocked",
         in("compute/guest/proxmox_lxc_autoupdate.json", "Sun 01:00"),
         Confinement.PACKAGES);
+    add(
+        jobs,
+        SettingKeys.SVC_REHEARSE,
+        "rehearses backups",
+        "rehearse --share " + settings.whole(SettingKeys.REHEARSAL_SHARE),
+        set(SettingKeys.REHEARSAL_SCHEDULE),
+        // It makes bridges, which a sandbox forbids.
+        Confinement.PACKAGES);
     return jobs;
   }
 

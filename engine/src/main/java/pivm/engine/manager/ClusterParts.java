@@ -21,6 +21,9 @@ import pivm.engine.kinds.health.HealthWorker;
 import pivm.engine.kinds.network.live.NetworkWorker;
 import pivm.engine.kinds.nodeupdate.HostUpdate;
 import pivm.engine.kinds.nodeupdate.NodeMaintenance;
+import pivm.engine.kinds.rehearsal.RehearsalRecords;
+import pivm.engine.kinds.rehearsal.RehearsalSettings;
+import pivm.engine.kinds.rehearsal.RehearsalWorker;
 import pivm.engine.manager.approval.AnswerStore;
 import pivm.engine.manager.connection.ClusterConnection;
 import pivm.engine.manager.connection.NodeAccess;
@@ -33,6 +36,7 @@ import pivm.engine.model.plan.HostOperation;
 import pivm.engine.model.plan.MaintenanceOperation;
 import pivm.engine.model.plan.ObjectKind;
 import pivm.engine.model.plan.PatchOperation;
+import pivm.engine.model.plan.RehearsalOperation;
 import pivm.engine.model.plan.SetupOperation;
 import pivm.engine.model.settings.RailPolicy;
 import pivm.engine.model.settings.SettingKeys;
@@ -108,6 +112,7 @@ final class ClusterParts {
                     new PlannedKind(ResourceKinds.NETWORK, networks::observer, network)),
                 collections.kinds().stream())
             .toList();
+    GuestUnlocker unlocker = node == null ? GuestUnlocker.none() : node.unlocker();
     var workers =
         new HashMap<ObjectKind, OperationWorker>(
             Map.of(
@@ -118,6 +123,12 @@ final class ClusterParts {
                 new HealthWorker(shell),
                 FileSystemGrowth.KIND,
                 new FileSystemWorker(),
+                RehearsalOperation.KIND,
+                new RehearsalWorker(
+                    shell,
+                    unlocker,
+                    RehearsalSettings.of(site.settings(), null).room(),
+                    new RehearsalRecords(store)),
                 PatchOperation.KIND,
                 patching.worker(TimeSource.system().now()),
                 PatchOperation.VM_KIND,
@@ -140,7 +151,7 @@ final class ClusterParts {
                 secrets(site, store),
                 preflights::read,
                 lock,
-                node == null ? GuestUnlocker.none() : node.unlocker(),
+                unlocker,
                 TimeSource.system())
             .on(cluster)
             .with(new OperationWorkers(workers), shell);

@@ -30,6 +30,7 @@ public sealed interface Request {
       case ChangeOnce _, Undo _ -> true;
       case Act _,
           BackUp _,
+          Rehearse _,
           Recreate _,
           Restore _,
           UpdateContainers _,
@@ -66,6 +67,7 @@ public sealed interface Request {
       case Reconcile _,
           Act _,
           BackUp _,
+          Rehearse _,
           ChangeOnce _,
           Undo _,
           UpdateContainers _,
@@ -188,6 +190,20 @@ public sealed interface Request {
    */
   record BackUp(SortedSet<Integer> vmids, @Nullable String storage) implements Request {
     public BackUp {
+      vmids = Collections.unmodifiableSortedSet(new TreeSet<>(vmids));
+    }
+  }
+
+  /**
+   * Proves backups on temporary copies, and removes copies that earlier runs have left.
+   *
+   * @param vmids selected guests; empty for all
+   * @param share percent of them, those that have waited longest
+   * @param storage for the copies; null for the usual one
+   */
+  record Rehearse(SortedSet<Integer> vmids, int share, @Nullable String storage)
+      implements Request {
+    public Rehearse {
       vmids = Collections.unmodifiableSortedSet(new TreeSet<>(vmids));
     }
   }

@@ -26,6 +26,7 @@ public enum RequestAction {
   BACK_UP,
   RESTORE,
   RESTORE_COPY,
+  REHEARSE,
   FETCH_IMAGES,
   APPLY_NETWORK,
   REVERT_NETWORK,
@@ -119,7 +120,8 @@ public enum RequestAction {
           MOVE,
           BACK_UP,
           RESTORE,
-          RESTORE_COPY ->
+          RESTORE_COPY,
+          REHEARSE ->
           true;
       case FETCH_IMAGES,
           APPLY_NETWORK,
@@ -152,6 +154,7 @@ public enum RequestAction {
       case ROLL_BACK -> act(details, new GuestActionPlanner.Rollback(snapshot(details.name())));
       case MOVE -> act(details, new GuestActionPlanner.Migrate(node(details.name())));
       case BACK_UP -> new Request.BackUp(guests(details), details.restore().storage());
+      case REHEARSE -> new Request.Rehearse(guests(details), 100, details.restore().storage());
       case RESTORE -> new Request.Restore(guest(details), details.restore());
       case RESTORE_COPY -> new Request.Restore(guest(details), details.restore().asCopy());
       case FETCH_IMAGES -> Request.Reconcile.of(ResourceKinds.IMAGES);

@@ -73,6 +73,7 @@ final class RequestForm {
               Map.entry("recreate", Request.Recreate.class),
               Map.entry("restore", Request.Restore.class),
               Map.entry("back-up", Request.BackUp.class),
+              Map.entry("rehearse", Request.Rehearse.class),
               Map.entry("undo", Request.Undo.class),
               Map.entry("update-containers", Request.UpdateContainers.class),
               Map.entry("update-vms", Request.UpdateVms.class),

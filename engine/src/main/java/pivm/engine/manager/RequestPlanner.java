@@ -27,6 +27,7 @@ import pivm.engine.kinds.guest.restore.UndoPlanner;
 import pivm.engine.kinds.network.live.NodeRollback;
 import pivm.engine.kinds.nodeupdate.HostUpdate;
 import pivm.engine.kinds.nodeupdate.MaintenanceForecast;
+import pivm.engine.kinds.rehearsal.RehearsalSettings;
 import pivm.engine.manager.connection.NewerKeys;
 import pivm.engine.manager.pipeline.BackgroundObservation;
 import pivm.engine.manager.pipeline.KindObserver;
@@ -93,6 +94,12 @@ final class RequestPlanner {
       case Request.Recreate recreate -> Proposal.of(recreate, recreate(recreate.vmid(), answers));
       case Request.Restore restore -> Proposal.of(restore, restore(restore, answers));
       case Request.BackUp backUp -> Proposal.of(backUp, backUp(backUp, answers));
+      case Request.Rehearse rehearse ->
+          new RehearsalPlanning(
+                  parts.around(),
+                  declared.guests(),
+                  RehearsalSettings.of(site.settings(), rehearse.storage()))
+              .plan(rehearse);
       case Request.Undo undo -> undo(undo, answers);
       case Request.UpdateContainers update ->
           updateGuests(update, GuestType.LXC, update.vmids(), answers);

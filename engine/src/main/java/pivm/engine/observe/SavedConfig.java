@@ -23,17 +23,27 @@ public final class SavedConfig {
    */
   public static @Nullable GuestConfig in(
       Proxmox proxmox, String backup, GuestType type, String node) {
-    String path = "/nodes/" + node + "/vzdump/extractconfig";
     try {
-      String text = proxmox.call(ApiCall.get(path).with("volume", backup)).asText();
-      return text == null || text.isBlank()
-          ? null
-          : GuestConfigFile.read(type, text.getBytes(StandardCharsets.UTF_8)).config();
+      return read(proxmox, backup, type, node);
     } catch (ProxmoxException refused) {
       if (refused.concernsAllCalls()) {
         throw refused;
       }
       return null;
     }
+  }
+
+  /**
+   * Like {@link #in}, but passes on why it can't be read.
+   *
+   * @return null if the backup contains none
+   */
+  public static @Nullable GuestConfig read(
+      Proxmox proxmox, String backup, GuestType type, String node) {
+    String path = "/nodes/" + node + "/vzdump/extractconfig";
+    String text = proxmox.call(ApiCall.get(path).with("volume", backup)).asText();
+    return text == null || text.isBlank()
+        ? null
+        : GuestConfigFile.read(type, text.getBytes(StandardCharsets.UTF_8)).config();
   }
 }

@@ -21,6 +21,7 @@ public enum ChangeImpact {
   WAITS(PlanSign.DISTURBS, "waits"),
   CREATED(PlanSign.ADDS, "created"),
   FETCHED(PlanSign.ADDS, "fetched"),
+  REHEARSED(PlanSign.ADDS, "on a copy"),
   STARTS(PlanSign.ADDS, "starts"),
   /** Already written, but only effective after the guest's next restart. */
   LATER(PlanSign.CHANGES, "at restart"),
@@ -54,7 +55,7 @@ public enum ChangeImpact {
       case DESTROYED, RECREATED, CREATED, FETCHED -> (several ? "are " : "is ") + word;
       case LIVE, CHANGED -> several ? "change" : "changes";
       case STOPS, RESTARTS, WAITS, STARTS -> several ? word.substring(0, word.length() - 1) : word;
-      case ROLLED_BACK, CONVERTED, LATER, LEFT -> word;
+      case REHEARSED, ROLLED_BACK, CONVERTED, LATER, LEFT -> word;
     };
   }
 
@@ -72,6 +73,7 @@ public enum ChangeImpact {
           switch (change.kind().made()) {
             case CREATED -> CREATED;
             case FETCHED -> FETCHED;
+            case REHEARSED -> REHEARSED;
           };
       case START -> STARTS;
       case STOP -> STOPS;

@@ -99,6 +99,7 @@ final class PlanAnswer {
       case CREATED -> "create";
       case DESTROYED -> "destroy";
       case FETCHED -> "download";
+      case REHEARSED -> "run";
       default -> "change";
     };
   }

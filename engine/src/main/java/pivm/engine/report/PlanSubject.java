@@ -21,7 +21,9 @@ record PlanSubject(String type, int vmid, String name, String node) {
       Pattern.compile(
           ResourceKinds.planned().stream()
               .map(kind -> kind.object().noun())
-              .collect(Collectors.joining("|", "(interface|node|storage|", ") (.+)")));
+              .collect(
+                  Collectors.joining(
+                      "|", "(interface|node|storage|rehearsal|leftover|", ") (.+)")));
 
   /** The subject of messages about the whole plan. */
   static final PlanSubject ALL = new PlanSubject("", 0, "all changes", "");

@@ -59,7 +59,8 @@ class RequestFormTest {
               "new memory",
               StayingGuests.NONE.and(210, true).and(1000, false),
               true),
-          new Request.UpdateHosts(List.of(), false, StayingGuests.NONE.and(210, true)));
+          new Request.UpdateHosts(List.of(), false, StayingGuests.NONE.and(210, true)),
+          new Request.Rehearse(GUESTS, 15, "fast"));
 
   private static Request act(GuestActionPlanner action) {
     return new Request.Act(GUESTS, action);

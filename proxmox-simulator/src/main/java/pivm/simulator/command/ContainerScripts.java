@@ -170,6 +170,10 @@ final class ContainerScripts {
           ? patch(machine, verb, terminal)
           : new SetupScript(machine).run(verb, terminal);
     }
+    if (script && command.size() > 4 && command.get(3).equals("pivm-inside")) {
+      terminal.out(inside(guest.system(), command.subList(4, command.size())) + "\n");
+      return 0;
+    }
     if (script && command.get(2).contains("== systemd")) {
       terminal.out(guest.system().listing());
       return 0;
@@ -181,6 +185,22 @@ final class ContainerScripts {
             + command.getFirst()
             + ": No such file or directory\n");
     return NOT_FOUND;
+  }
+
+  /** {@code check TCP WEB PATH COMMAND} and {@code explain}. */
+  private static String inside(ContainerSystem system, List<String> words) {
+    if (words.getFirst().equals("explain")) {
+      return system.isHealthy() ? "" : "app.service has failed:\nnot well";
+    }
+    if (!words.get(4).isEmpty() && !system.isHealthy()) {
+      return "fails its health command exits with 1";
+    }
+    for (String port : words.subList(1, 3)) {
+      if (!port.isEmpty() && !system.listens(Integer.parseInt(port))) {
+        return "fails port " + port + " doesn't answer";
+      }
+    }
+    return "ok";
   }
 
   /** The system in which the script runs. */

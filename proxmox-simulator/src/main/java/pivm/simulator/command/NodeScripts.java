@@ -50,6 +50,7 @@ final class NodeScripts {
                 terminal);
         case "pivm-host" -> host(cluster, node, verb, terminal);
         case "pivm-network" -> network(cluster, node, verb, terminal);
+        case "pivm-bridge" -> bridge(cluster, node, verb, terminal);
         case "pivm-snippet" -> snippet(cluster, node, verb, terminal);
         default -> unknown(terminal);
       };
@@ -59,6 +60,23 @@ final class NodeScripts {
   private static int unknown(Terminal terminal) {
     terminal.err("sh: there is no shell on a simulated node\n");
     return NOT_FOUND;
+  }
+
+  /** {@code open NAME} and {@code drop PREFIX}. */
+  private static int bridge(Cluster cluster, Node node, List<String> words, Terminal terminal) {
+    String name = words.get(1);
+    if (words.getFirst().equals("drop")) {
+      node.temporaryBridges()
+          .removeIf(bridge ->
+              bridge.matches(name + "[a-z]")
+                  && cluster.guests().stream()
+                      .noneMatch(guest ->
+                          guest.isRunning() && guest.config().text().contains("bridge=" + bridge)));
+    } else if (!node.temporaryBridges().add(name)) {
+      terminal.err("RTNETLINK answers: File exists\n");
+      return 2;
+    }
+    return 0;
   }
 
   /** {@code put VOLUME VMID BYTES} and {@code drop VOLUME}. */

@@ -258,6 +258,19 @@ public final class ContainerSystem {
     }
   }
 
+  /** Returns the system as a backup holds it. */
+  public ContainerSystem copy() {
+    var copy = new ContainerSystem(1, id);
+    copy.packages = new TreeMap<>(packages);
+    copy.newer.putAll(newer);
+    copy.installed.addAll(installed);
+    copy.services.addAll(installed);
+    copy.trouble = trouble;
+    copy.seconds = seconds;
+    copy.healthy = healthy;
+    return copy;
+  }
+
   /** Saves the state for a snapshot. */
   public void save(String snapshot) {
     saved.put(snapshot, new TreeMap<>(packages));

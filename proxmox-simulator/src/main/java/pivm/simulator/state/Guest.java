@@ -92,6 +92,12 @@ public final class Guest {
     return known;
   }
 
+  /** Replaces the system by the one in a backup. */
+  public void restored(Volume backup) {
+    ContainerSystem saved = backup.savedSystem;
+    system = saved == null ? null : saved.copy();
+  }
+
   public boolean isPaused() {
     return paused;
   }

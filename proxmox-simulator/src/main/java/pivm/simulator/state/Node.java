@@ -3,6 +3,7 @@ package pivm.simulator.state;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -10,6 +11,7 @@ import pivm.simulator.json.Doc;
 
 /** A node of the cluster. */
 public final class Node {
+  private final Set<String> temporaryBridges = new TreeSet<>();
   private final String name;
   private final int number;
   private final String address;
@@ -241,6 +243,11 @@ public final class Node {
   /** The active network interfaces by name, with their settings. */
   public Map<String, Doc> interfaces() {
     return network.inUse().interfaces();
+  }
+
+  /** Bridges that were made with {@code ip link}, and are in no configuration. */
+  public Set<String> temporaryBridges() {
+    return temporaryBridges;
   }
 
   public Map<String, String> dns() {

@@ -21,6 +21,9 @@ public final class Volume {
   /** The guest's configuration in a backup. */
   @Nullable String savedConfig;
 
+  @Nullable ContainerSystem savedSystem;
+  private boolean damaged;
+
   Volume(
       String storage,
       String name,
@@ -127,6 +130,19 @@ public final class Volume {
 
   public void savedConfig(String text) {
     savedConfig = text;
+  }
+
+  public void savedSystem(ContainerSystem system) {
+    savedSystem = system.copy();
+  }
+
+  /** Returns true for an archive that ends too early. */
+  public boolean isDamaged() {
+    return damaged;
+  }
+
+  public void damaged(boolean on) {
+    damaged = on;
   }
 
   /** Returns true if it is the base volume of a template. */

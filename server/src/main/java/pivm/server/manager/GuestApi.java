@@ -16,6 +16,7 @@ import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.kinds.rehearsal.RehearsalRecords;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.GitSource;
 import pivm.engine.model.inventory.AccessRights;
@@ -120,6 +121,9 @@ final class GuestApi implements GuestService {
             view.report(), vmid, new OutputMedium(WIDTH, ScreenStyle.PLAIN, false, view.dates())),
         held(view, entry),
         details.saved(),
+        rights.has("/vms/" + vmid, "VM.Backup")
+            ? new RehearsalRecords(view.store()).last().get(vmid)
+            : null,
         history,
         line.unseen() == null ? PageRequests.offered(rights, vmid) : List.of(),
         rights.has("/vms/" + vmid, "VM.Console") ? console(details.guest()) : "",

@@ -135,7 +135,7 @@ final class PageRequests {
               (request.object().isEmpty() || seesGuest(request, rights))
                   && rights.has(guest, "VM.Console"),
               "VM.Console");
-      case Request.BackUp _, Request.Restore _ ->
+      case Request.BackUp _, Request.Rehearse _, Request.Restore _ ->
           need(seesGuest(request, rights) && rights.has(guest, "VM.Backup"), "VM.Backup");
       case Request.Maintenance _ -> {
         need(rights.has(node, "Sys.Modify"), "Sys.Modify");

@@ -3,7 +3,9 @@ package pivm.server.page;
 import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.backup.RehearsalResult;
 import pivm.engine.report.GuestState;
+import pivm.engine.report.RehearsalText;
 import pivm.server.service.GuestLine;
 import pivm.server.service.GuestView;
 import pivm.server.service.GuestView.Held;
@@ -124,8 +126,9 @@ final class GuestSidebar {
     List<Html> lines =
         seen.saved().stream().filter(one -> one.snapshot() == snapshots).map(this::saved).toList();
     return Html.of(
-        "<section><h2>{}</h2>{}{}</section>",
+        "<section><h2>{}</h2>{}{}{}</section>",
         title,
+        snapshots ? Html.NONE : rehearsed(),
         lines.isEmpty()
             ? Html.of("<p class=\"soft\">{}</p>", guest.unseen() == null ? "none" : "unknown")
             : Html.all(lines),
@@ -133,8 +136,30 @@ final class GuestSidebar {
   }
 
   private Html backUp() {
+    boolean any = seen.saved().stream().anyMatch(one -> !one.snapshot());
     return forms.form(
-        "row slim after", GuestForms.button(Verb.BACK_UP, "", new Html("Back up now")));
+        "row slim after",
+        Html.of(
+            "{}{}",
+            GuestForms.button(Verb.BACK_UP, "", new Html("Back up now")),
+            Html.when(any, GuestForms.button(Verb.REHEARSE, "", new Html("Rehearse")))));
+  }
+
+  private Html rehearsed() {
+    RehearsalResult last = seen.rehearsed();
+    if (last == null) {
+      return Html.NONE;
+    }
+    return Html.of(
+        "<p class=\"{}\"><strong>Its copy {}</strong><br><span class=\"soft\">rehearsed {}</span></p>{}",
+        last.failed() ? "loss" : "",
+        RehearsalText.result(last),
+        MomentText.past(last.at()),
+        Html.when(
+            !last.output().isEmpty(),
+            Html.of(
+                "<details><summary>Last output</summary><pre>{}</pre></details>",
+                String.join("\n", last.output()))));
   }
 
   private Html restore(Verb verb, Saved backup) {

@@ -3,6 +3,7 @@ package pivm.server.service;
 import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.backup.RehearsalResult;
 import pivm.server.service.Overview.NodeView;
 
 /**
@@ -42,6 +43,7 @@ public record GuestView(
     String plan,
     @Nullable Held hold,
     List<Saved> saved,
+    @Nullable RehearsalResult rehearsed,
     List<RunLine> history,
     List<PageRequest.Verb> verbs,
     String console,

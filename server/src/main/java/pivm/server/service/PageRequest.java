@@ -37,6 +37,7 @@ public record PageRequest(Verb verb, String object, String detail) {
     SNAPSHOT("Take snapshot", "Take a snapshot of NAME", "", Detail.NEW_SNAPSHOT),
     ROLL_BACK("Roll back", "Roll NAME back to DETAIL", "", Detail.SNAPSHOT),
     BACK_UP("Back up now", "Back up NAME", "", Detail.NONE),
+    REHEARSE("Rehearse", "Rehearse the backup of NAME", "", Detail.NONE),
     RESTORE("Restore", "Restore NAME from a backup", "", Detail.BACKUP),
     RESTORE_COPY("Restore as a copy", "Restore a copy of NAME", "", Detail.BACKUP),
     /** Reverts a run, which is its object. */

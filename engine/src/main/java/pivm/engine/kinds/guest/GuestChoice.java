@@ -31,6 +31,10 @@ public final class GuestChoice {
       guests.put(one.vmid(), new Known(name, tags(one), one.pool(), null));
     }
     for (ObservedGuest one : there) {
+      if (one.rehearsalCopy()) {
+        // It has the name of its original.
+        continue;
+      }
       Known declared = guests.get(one.vmid());
       var tags = new TreeSet<>(one.tags());
       if (declared != null) {

@@ -242,7 +242,7 @@ public final class GuestPlanner implements KindPlanner {
   private static List<String> undeclaredGuests(Set<Integer> declared, Inventory inventory) {
     return inventory.guests().values().stream()
         .filter(guest -> !declared.contains(guest.vmid()))
-        .filter(guest -> !declared.contains(DiskKeeper.ward(guest)))
+        .filter(guest -> !declared.contains(DiskKeeper.ward(guest)) && !guest.rehearsalCopy())
         .map(guest -> guest.subject() + " on " + guest.node())
         .toList();
   }

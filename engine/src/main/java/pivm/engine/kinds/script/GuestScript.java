@@ -50,6 +50,11 @@ public final class GuestScript {
   private final String name;
   private final String text;
 
+  /** Returns another script, which runs through a node's shell. */
+  public static GuestScript of(NodeShell shell, GuestType type, String name, String text) {
+    return new GuestScript(shell, null, type, name, text);
+  }
+
   private GuestScript(
       NodeShell shell, @Nullable AgentShell agent, GuestType type, String name, String text) {
     this.agent = agent;

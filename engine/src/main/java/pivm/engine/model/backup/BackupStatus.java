@@ -49,7 +49,7 @@ public record BackupStatus(
       ZoneId zone) {
     var guests = new TreeMap<Integer, GuestBackup>();
     for (ObservedGuest guest : seen.guests().values()) {
-      if (!guest.template()) {
+      if (!guest.template() && !guest.rehearsalCopy()) {
         boolean listed = unread.isEmpty() && isListed(seen, guest.vmid());
         Backup last =
             backups.stream()

@@ -18,7 +18,8 @@ public record ObjectKind(String word, String noun, String entry, Made made, bool
   /** The word for a new object. */
   public enum Made {
     CREATED,
-    FETCHED
+    FETCHED,
+    REHEARSED
   }
 
   @Override

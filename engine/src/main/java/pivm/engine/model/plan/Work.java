@@ -20,6 +20,7 @@ public sealed interface Work extends Operation
         NetworkOperation,
         ObjectOperation,
         PatchOperation,
+        RehearsalOperation,
         SetupHandOver,
         SetupOperation,
         SetupTakeBack {
@@ -83,6 +84,7 @@ public sealed interface Work extends Operation
     words.putAll(NetworkOperation.JOURNAL_WORDS);
     words.putAll(ObjectOperation.JOURNAL_WORDS);
     words.putAll(PatchOperation.JOURNAL_WORDS);
+    words.putAll(RehearsalOperation.JOURNAL_WORDS);
     words.putAll(SetupOperation.JOURNAL_WORDS);
     return words;
   }

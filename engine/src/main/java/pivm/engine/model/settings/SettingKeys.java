@@ -153,6 +153,30 @@ public final class SettingKeys {
   public static final SettingKey TASK_LIMIT =
       key("health", "longTask", new SettingType.Duration(), "12h", "when a task counts as stuck");
 
+  public static final SettingKey REHEARSAL_VMID =
+      key(
+          "rehearsal",
+          "firstVmid",
+          new SettingType.Whole(100, 999_000_000),
+          "990000",
+          "the lowest VMID of a copy");
+  public static final SettingKey REHEARSAL_STORAGE =
+      key("rehearsal", "storage", new SettingType.Text(), null, "where the disks of copies go");
+  public static final SettingKey REHEARSAL_SCHEDULE =
+      key(
+          "rehearsal",
+          "schedule",
+          new SettingType.Calendar(),
+          "*-*-* 05:30",
+          "when backups are rehearsed");
+  public static final SettingKey REHEARSAL_SHARE =
+      key(
+          "rehearsal",
+          "sharePercent",
+          new SettingType.Whole(1, 100),
+          "15",
+          "share of guests that the timer rehearses");
+
   public static final SettingKey INSTALL_DIR =
       key(
           "setup",
@@ -198,6 +222,14 @@ public final class SettingKeys {
           new SettingType.Unit(),
           "pivm-containers",
           "units that patch containers");
+  public static final SettingKey SVC_REHEARSE =
+      key(
+          "setup",
+          "SVC_REHEARSE",
+          new SettingType.Unit(),
+          "pivm-rehearse",
+          "units that rehearse backups");
+
   public static final SettingKey SCHEDULE =
       key(
           "proxmox_dsc",
@@ -443,6 +475,10 @@ public final class SettingKeys {
           PROMISED_LIMIT,
           STORAGE_LIMIT,
           TASK_LIMIT,
+          REHEARSAL_VMID,
+          REHEARSAL_STORAGE,
+          REHEARSAL_SCHEDULE,
+          REHEARSAL_SHARE,
           INSTALL_DIR,
           STATE_DIR,
           REPO_URL,
@@ -453,6 +489,7 @@ public final class SettingKeys {
           SVC_ISO,
           SVC_HOST_UP,
           SVC_LXC_UP,
+          SVC_REHEARSE,
           SCHEDULE,
           DRIFT_SCHEDULE,
           MANIFEST,
@@ -503,6 +540,7 @@ public final class SettingKeys {
           "proxmox",
           "rails",
           "health",
+          "rehearsal",
           "setup",
           "uninstall",
           "proxmox_dsc",

@@ -90,7 +90,8 @@ public final class RunProgress {
           tracked(progress.step()).far(progress.step(), StepProgress.of(progress));
       case RunEvent.StepEnded end -> tracked(end.result().step()).ended(end.at(), end.result());
       case RunEvent.StepSkipped skipped -> skipped(skipped);
-      case RunEvent.RunEnded _ -> {}
+      // The wait for the cluster's lock is shown like an object, but is none.
+      case RunEvent.RunEnded _ -> items.remove(ofStep.remove("run"));
     }
   }
 

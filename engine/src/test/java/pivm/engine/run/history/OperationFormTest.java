@@ -32,6 +32,7 @@ import pivm.engine.model.plan.NetworkOperation;
 import pivm.engine.model.plan.ObjectOperation;
 import pivm.engine.model.plan.Operation;
 import pivm.engine.model.plan.PatchOperation;
+import pivm.engine.model.plan.RehearsalOperation;
 import pivm.engine.model.plan.RequiredPrivileges;
 import pivm.engine.model.plan.SetupHandOver;
 import pivm.engine.model.plan.SetupOperation;
@@ -150,7 +151,11 @@ class OperationFormTest {
             List.of(RequiredPrivileges.on("/pool", "change pools", "Pool.Allocate")),
             List.of(new ObjectOperation.Risk("harm {}", "it"))),
         new HealthOperation(
-            GuestType.QEMU, 1, new GuestHealth(80, null, true, null, Duration.ofMinutes(1))));
+            GuestType.QEMU, 1, new GuestHealth(80, null, true, null, Duration.ofMinutes(1))),
+        new RehearsalOperation.Rehearse(
+            List.of(new RehearsalOperation.Member(VM, 1, "db", 9000, "nas:backup/a", null, true)),
+            "fast"),
+        new RehearsalOperation.RemoveCopy(VM, 9000));
   }
 
   @ParameterizedTest

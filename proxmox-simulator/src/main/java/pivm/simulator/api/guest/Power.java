@@ -123,7 +123,9 @@ public final class Power {
     for (Map.Entry<String, String> entry : guest.config().values().entrySet()) {
       if (pivm.simulator.config.Keys.isNet(entry.getKey())) {
         var bridge = format.parse(entry.getValue()).get("bridge");
-        if (bridge != null && !node.interfaces().containsKey(bridge)) {
+        if (bridge != null
+            && !node.interfaces().containsKey(bridge)
+            && !node.temporaryBridges().contains(bridge)) {
           throw ApiError.die("bridge '" + bridge + "' does not exist");
         }
       }

@@ -198,6 +198,7 @@ public final class VzdumpApi {
               call.cluster().storages().putFile(storage, call.node(), "backup", file, format, size);
           volume.savedConfig(guest.config().copyOfValues().text());
           volume.notes(notes(call.get("notes-template", "{{guestname}}"), guest));
+          volume.savedSystem(guest.system());
           volume.protect(call.flag("protected"));
           call.cluster().changed();
           t.log("INFO: archive file size: " + size / Sizes.MIB + "MB");

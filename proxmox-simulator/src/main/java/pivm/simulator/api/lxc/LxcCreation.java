@@ -37,6 +37,7 @@ final class LxcCreation {
   private final boolean restore;
   private final boolean force;
   private final boolean start;
+  private final boolean unique;
   private final boolean haManaged;
   private final boolean unprivileged;
   private final boolean saysPrivilege;
@@ -53,10 +54,11 @@ final class LxcCreation {
     cluster.checkQuorum();
     this.vmid = call.vmid();
     this.node = call.node();
-    for (String name : List.of("node", "vmid", "bwlimit", "ignore-unpack-errors", "unique")) {
+    for (String name : List.of("node", "vmid", "bwlimit", "ignore-unpack-errors")) {
       call.take(name);
     }
     start = call.takeFlag("start");
+    unique = call.takeFlag("unique");
     haManaged = call.takeFlag("ha-managed");
     restore = call.takeFlag("restore");
     force = call.takeFlag("force");
@@ -213,12 +215,18 @@ final class LxcCreation {
         }
       }
       source = source(task);
+      if (source.isDamaged()) {
+        task.log("tar: Unexpected EOF in archive");
+        throw ApiError.die("command 'tar xpf - --zstd' failed: exit code 2");
+      }
     } catch (ApiError e) {
       throw ApiError.die(prefix + e.text());
     }
     unpack(task, source, config);
     task.after(
-        Pace.CREATE_CT,
+        restore
+            ? Pace.CREATE_CT.plus(Pace.copy(Drive.parse(config.get("rootfs", "")).size(), 0))
+            : Pace.CREATE_CT,
         t -> {
           done[0] = true;
           if (!isNew) {
@@ -226,6 +234,9 @@ final class LxcCreation {
           }
           config.remove("lock");
           guest.config().replaceWith(config.values());
+          if (restore) {
+            guest.restored(source);
+          }
           finish(t, guest);
         });
   }
@@ -322,6 +333,11 @@ final class LxcCreation {
               double size = (double) drive.size() / Sizes.GIB;
               mounts.put(key, drive.on(storage + ":" + plain(size)).without("size").print());
             }
+          } else if (unique && Keys.isNet(key)) {
+            // Given cards are ignored (src/PVE/LXC/Create.pm sanitize_and_merge_config).
+            var card = new TreeMap<>(Map.of(key, value.replaceFirst(",hwaddr=[^,]*", "")));
+            LxcConfig.complete(cluster, card);
+            config.putAll(card);
           } else if (!Keys.isUnused(key)
               && !config.has(key)
               && !(key.equals("unprivileged") && saysPrivilege)) {

@@ -239,6 +239,10 @@ final class QemuCreation {
       throw ApiError.die(
           "live-restore is only compatible with backup images from a Proxmox Backup Server");
     }
+    if (backup.isDamaged()) {
+      throw ApiError.die("command 'vma extract' failed: exit code 133");
+    }
+    guest.restored(backup);
     var saved = backup.savedConfig();
     task.log("restore vma archive: " + id);
     var config = ConfigText.read(Kind.QEMU, saved == null ? "" : saved);

@@ -43,6 +43,21 @@ public record GuestCopy(GuestConfig saved, @Nullable String storage) {
     return CARD.matcher(key).matches();
   }
 
+  public static PropertyString card(GuestType type, String key, String value) {
+    return PropertyString.parseLeniently(
+        Objects.requireNonNull(GuestKeys.of(type).find(key)), value);
+  }
+
+  /** Returns a raw LXC line that reaches into the node; null if there is none. */
+  public static @Nullable String rawOfHost(GuestConfig config) {
+    return Objects.requireNonNullElse(config.value(GuestConfig.RAW), "")
+        .lines()
+        .filter(
+            line -> RAW_OF_HOST.matcher(line).matches() && !RAW_HARMLESS.matcher(line).matches())
+        .findFirst()
+        .orElse(null);
+  }
+
   /**
    * Returns the parameters of the restore. Every card is named whole and {@code unique} is not
    * used: with it, a container gets the cards of its backup, whatever is given (pve-container,
@@ -66,9 +81,7 @@ public record GuestCopy(GuestConfig saved, @Nullable String storage) {
         .values()
         .forEach((key, value) -> {
           if (isCard(key)) {
-            var known = Objects.requireNonNull(GuestKeys.of(saved.type()).find(key));
-            parameters.put(
-                key, Setting.of(card.apply(PropertyString.parseLeniently(known, value)).print()));
+            parameters.put(key, Setting.of(card.apply(card(saved.type(), key, value)).print()));
           }
         });
     for (String key : List.of("onboot", "protection")) {
@@ -85,7 +98,10 @@ public record GuestCopy(GuestConfig saved, @Nullable String storage) {
     config
         .values()
         .forEach((key, value) -> {
-          boolean device = key.matches("serial\\d+") && !value.equals("socket");
+          boolean device =
+              key.matches("serial\\d+")
+                  ? !value.equals("socket")
+                  : key.matches("(ide|sata|scsi)\\d+") && value.matches("(file=)?cdrom(,.*)?");
           boolean virtual = key.startsWith("usb") && value.matches("(host=)?spice\\b.*");
           if (device || (OF_HOST.matcher(key).matches() && !virtual)) {
             keys.add(key);
@@ -116,13 +132,11 @@ public record GuestCopy(GuestConfig saved, @Nullable String storage) {
 
   /** Returns why no such copy can be made on a node; null if it can. */
   public @Nullable String problem(String node, Inventory inventory) {
-    for (String line :
-        Objects.requireNonNullElse(saved.value(GuestConfig.RAW), "").lines().toList()) {
-      if (RAW_OF_HOST.matcher(line).matches() && !RAW_HARMLESS.matcher(line).matches()) {
-        return "a copy would share with the original what \""
-            + line
-            + "\" gives it, and Proxmox can't leave that line out";
-      }
+    String raw = rawOfHost(saved);
+    if (raw != null) {
+      return "a copy would share with the original what \""
+          + raw
+          + "\" gives it, and Proxmox can't leave that line out";
     }
     if (saved.type() == GuestType.LXC) {
       if (disks().stream().noneMatch(disk -> disk.key().equals("rootfs"))) {

@@ -1,0 +1,139 @@
+package pivm.cli.guests;
+
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import pivm.cli.plan.ApplyFlow;
+import pivm.cli.plan.FollowedCluster;
+import pivm.cli.terminal.Command;
+import pivm.cli.terminal.CommandCall;
+import pivm.cli.terminal.CommandOptions;
+import pivm.cli.terminal.CommandOutput;
+import pivm.engine.ExitCode;
+import pivm.engine.kinds.rehearsal.RehearsalRecords;
+import pivm.engine.manager.ClusterManager;
+import pivm.engine.manager.Request;
+import pivm.engine.model.backup.RehearsalResult;
+import pivm.engine.report.RehearsalText;
+import pivm.proxmox.json.Json;
+
+/** {@code pivm rehearse}: proves backups on temporary copies. */
+public final class RehearseCommand implements Command {
+
+  private final FollowedCluster followed;
+
+  RehearseCommand(FollowedCluster followed) {
+    this.followed = followed;
+  }
+
+  @Override
+  public void declare(CommandOptions options) {
+    options
+        .parameters(
+            "GUEST",
+            0,
+            Integer.MAX_VALUE,
+            "VMIDs, ranges, names, tag:NAME or pool:NAME (default: all)")
+        .value("--share", "PERCENT", "only this share of them, those that have waited longest")
+        .value("--storage", "ID", "storage for the copies (default: where the originals are)")
+        .flag("--dry-run", "only show the plan")
+        .flag("--last", "only show each guest's last result")
+        .flag("--clean", "only remove copies that an interrupted rehearsal has left");
+    ApplyFlow.declare(options).manifest();
+  }
+
+  @Override
+  public ExitCode run(CommandCall call) throws InterruptedException {
+    int share = call.parsed().has("--clean") ? 0 : call.parsed().number("--share", 100, 1, 100);
+    try (ClusterManager manager = followed.acting(call)) {
+      SortedSet<Integer> vmids = manager.guests(call.parsed().parameters());
+      if (call.parsed().has("--last")) {
+        return last(call, manager, vmids);
+      }
+      var flow =
+          new ApplyFlow(
+              call, manager, new Request.Rehearse(vmids, share, call.parsed().text("--storage")));
+      if (call.parsed().has("--dry-run")) {
+        tellLeft(call, flow.show().leftOut());
+        return flow.shown();
+      }
+      Instant began = manager.around().time().now();
+      ExitCode exit = flow.untoldWhenDone().apply();
+      List<RehearsalResult> results =
+          results(manager).stream().filter(one -> !one.at().isBefore(began)).toList();
+      show(call, manager, results, flow.outcome().proposal().leftOut());
+      return exit;
+    }
+  }
+
+  private static Collection<RehearsalResult> results(ClusterManager manager) {
+    return new RehearsalRecords(manager.around().store()).last().values();
+  }
+
+  /** Shows only guests that exist and that the user may see. */
+  private static ExitCode last(CommandCall call, ClusterManager manager, SortedSet<Integer> vmids) {
+    Map<Integer, String> names = names(manager);
+    List<RehearsalResult> results =
+        results(manager).stream()
+            .filter(one ->
+                names.containsKey(one.vmid()) && (vmids.isEmpty() || vmids.contains(one.vmid())))
+            .toList();
+    if (results.isEmpty()) {
+      call.say("No backup has been rehearsed yet. Next: pivm rehearse");
+    }
+    show(call, manager, results, new TreeMap<>());
+    for (RehearsalResult one : results) {
+      if (!one.output().isEmpty() && !call.output().json()) {
+        call.output().line("");
+        call.output().line(names.get(one.vmid()) + " said:");
+        one.output().forEach(line -> call.output().line("  " + line));
+      }
+    }
+    return results.stream().anyMatch(RehearsalResult::failed)
+        ? ExitCode.DIFFERENCES
+        : ExitCode.DONE;
+  }
+
+  private static Map<Integer, String> names(ClusterManager manager) {
+    var names = new HashMap<Integer, String>();
+    manager.connection().observer().listed().forEach(one -> names.put(one.vmid(), one.name()));
+    return names;
+  }
+
+  private static void show(
+      CommandCall call,
+      ClusterManager manager,
+      List<RehearsalResult> results,
+      SortedMap<Integer, String> left) {
+    CommandOutput output = call.output();
+    if (output.json()) {
+      List<Json> out = new ArrayList<>();
+      left.forEach(
+          (vmid, why) -> out.add(Json.object().put("vmid", vmid).put("reason", why).build()));
+      output.json(
+          Json.object()
+              .put(
+                  "rehearsals",
+                  Json.array(results.stream().map(one -> (Json) RehearsalText.json(one)).toList()))
+              .put("leftOut", Json.array(out))
+              .build());
+      return;
+    }
+    if (!results.isEmpty()) {
+      output.line(RehearsalText.summary(results));
+      output.line("");
+      output.table(RehearsalText.table(results, names(manager), output.dates()));
+    }
+    tellLeft(call, left);
+  }
+
+  private static void tellLeft(CommandCall call, SortedMap<Integer, String> left) {
+    left.forEach((vmid, reason) -> call.say(vmid + " is left out: " + reason));
+  }
+}

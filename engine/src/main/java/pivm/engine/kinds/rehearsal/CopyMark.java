@@ -1,0 +1,78 @@
+package pivm.engine.kinds.rehearsal;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.kinds.guest.restore.GuestCopy;
+import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.manifest.Setting;
+import pivm.proxmox.config.GuestConfig;
+
+/**
+ * The marks by which a copy is known, even to a manager that has no record of it. They are
+ * parameters of the restore, so no finished restore lacks them.
+ */
+final class CopyMark {
+
+  private static final Pattern BRIDGE = Pattern.compile("(?:^|,)bridge=(pivmr\\d+)[a-z](?:,|$)");
+
+  private CopyMark() {}
+
+  static Map<String, Setting> parameters(int copy, int original) {
+    return Map.of(
+        "tags",
+        Setting.of(String.join(";", ObservedGuest.rehearsalTags(copy))),
+        "description",
+        Setting.of(heading(copy) + original + ". PIVM removes it, unless you remove its tags."));
+  }
+
+  private static String heading(int copy) {
+    return "Guest " + copy + " is a temporary copy that PIVM has made to rehearse a backup of ";
+  }
+
+  /** True if the guest's configuration has both tags and the description. */
+  static boolean isOn(ObservedGuest guest) {
+    GuestConfig config = guest.config();
+    return config != null
+        && config.tags().containsAll(ObservedGuest.rehearsalTags(guest.vmid()))
+        && Objects.requireNonNullElse(config.value("description"), "")
+            .startsWith(heading(guest.vmid()));
+  }
+
+  /** Returns why a guest must not be removed as a copy; null if it may be. */
+  static @Nullable String kept(ObservedGuest guest) {
+    GuestConfig config = guest.config();
+    if (config == null || !isOn(guest)) {
+      return "PIVM didn't make it as a copy";
+    }
+    if (guest.ha() != null || config.isProtected()) {
+      return "somebody has " + (config.isProtected() ? "protected it" : "added it to HA");
+    }
+    List<String> connected = connected(config);
+    return connected.isEmpty()
+        ? null
+        : "its " + connected.getFirst() + " is connected to a network";
+  }
+
+  /** Returns the cards that aren't on a rehearsal's bridge. */
+  static List<String> connected(GuestConfig config) {
+    return config.nextValues().entrySet().stream()
+        .filter(one -> GuestCopy.isCard(one.getKey()) && !BRIDGE.matcher(one.getValue()).find())
+        .map(Map.Entry::getKey)
+        .toList();
+  }
+
+  /** Returns the start of the names of a copy's bridges; null if it is on none. */
+  static @Nullable String bridges(GuestConfig config) {
+    return config.values().entrySet().stream()
+        .filter(one -> GuestCopy.isCard(one.getKey()))
+        .map(one -> BRIDGE.matcher(one.getValue()))
+        .filter(Matcher::find)
+        .map(found -> found.group(1))
+        .findFirst()
+        .orElse(null);
+  }
+}

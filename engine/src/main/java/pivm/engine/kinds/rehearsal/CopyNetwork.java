@@ -1,0 +1,76 @@
+package pivm.engine.kinds.rehearsal;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import pivm.engine.model.plan.RehearsalOperation;
+import pivm.proxmox.command.NodeShell;
+import pivm.proxmox.config.PropertyString;
+
+/**
+ * The network of one rehearsal: a bridge without ports for each bridge and VLAN of the originals.
+ * The copies keep their addresses, and reach each other but nothing else.
+ */
+final class CopyNetwork {
+
+  private static final String SCRIPT = InsideCheck.script("bridge.sh");
+  private static final int LETTERS = 26;
+
+  private final NodeShell shell;
+  private final String node;
+  private final String prefix;
+  private final Map<String, String> bridges = new LinkedHashMap<>();
+  private final Set<String> opened = new HashSet<>();
+
+  CopyNetwork(NodeShell shell, String node, String prefix) {
+    this.shell = shell;
+    this.node = node;
+    this.prefix = prefix;
+  }
+
+  /** With the longest VMID and a letter, a name has the 15 characters that Linux allows. */
+  static CopyNetwork of(NodeShell shell, String node, RehearsalOperation.Rehearse rehearsal) {
+    return new CopyNetwork(shell, node, "pivmr" + rehearsal.members().getFirst().copy());
+  }
+
+  /** Moves a card to the bridge for its network. There is no DHCP server to wait for. */
+  PropertyString isolated(PropertyString card) {
+    String segment = card.get("bridge") + "." + card.get("tag");
+    bridges.putIfAbsent(segment, prefix + (char) ('a' + bridges.size() % LETTERS));
+    PropertyString moved = card.with("bridge", bridges.get(segment));
+    for (String part : List.of("tag", "trunks", "firewall", "mtu")) {
+      moved = moved.with(part, null);
+    }
+    for (String part : List.of("ip", "ip6")) {
+      moved = "dhcp".equals(moved.get(part)) ? moved.with(part, "manual") : moved;
+    }
+    return moved;
+  }
+
+  /** Makes the bridges that cards were moved to. Fails if one exists already. */
+  void open() throws IOException, InterruptedException {
+    for (String bridge : bridges.values()) {
+      if (opened.add(bridge)) {
+        run("open", bridge);
+      }
+    }
+  }
+
+  /** Removes the bridges to which no copy is connected. */
+  void drop() throws IOException, InterruptedException {
+    run("drop", prefix);
+  }
+
+  private void run(String verb, String name) throws IOException, InterruptedException {
+    var command = List.of("sh", "-c", SCRIPT, "pivm-bridge", verb, name);
+    NodeShell.Result result =
+        shell.run(node, new NodeShell.Task(command, null, Duration.ofMinutes(1)));
+    if (!result.ok()) {
+      throw new IOException("the bridge " + name + " on " + node + ": " + result.errors().strip());
+    }
+  }
+}

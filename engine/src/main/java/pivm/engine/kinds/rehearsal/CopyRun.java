@@ -1,0 +1,210 @@
+package pivm.engine.kinds.rehearsal;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.kinds.guest.restore.GuestCopy;
+import pivm.engine.kinds.health.HealthDiagnosis;
+import pivm.engine.model.backup.RehearsalResult;
+import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.manifest.Setting;
+import pivm.engine.model.plan.Operation;
+import pivm.engine.model.plan.RehearsalOperation;
+import pivm.engine.observe.GuestLocation;
+import pivm.engine.observe.SavedConfig;
+import pivm.engine.rails.GuestDisk;
+import pivm.engine.rails.SpelledNumbers;
+import pivm.engine.report.PrintableText;
+import pivm.engine.run.follow.TaskEnd;
+import pivm.engine.run.work.WorkContext;
+import pivm.proxmox.ProxmoxException;
+import pivm.proxmox.command.NodeShell;
+import pivm.proxmox.config.GuestConfig;
+
+/** Restores, starts and checks the copy of one guest. */
+final class CopyRun {
+
+  private static final int MOST_LINES = 12;
+  private static final int LONGEST_LINE = 200;
+
+  /** Thrown if a rehearsal says nothing about the backup, so that no result is recorded. */
+  static final class NotTried extends Exception {
+    private static final long serialVersionUID = 1L;
+
+    NotTried(String reason) {
+      super(reason);
+    }
+  }
+
+  private final NodeShell shell;
+  private final WorkContext context;
+  private final CopyNetwork network;
+  private final RehearsalOperation.Member member;
+  private final GuestLocation copy;
+  private Duration restoring = Duration.ZERO;
+  private Duration starting = Duration.ZERO;
+  private List<String> lacking = List.of();
+
+  CopyRun(
+      NodeShell shell,
+      WorkContext context,
+      CopyNetwork network,
+      RehearsalOperation.Member member,
+      String node) {
+    this.shell = shell;
+    this.context = context;
+    this.network = network;
+    this.member = member;
+    this.copy = new GuestLocation(member.type(), member.copy(), node);
+  }
+
+  /** Leaves the copy as it is, also after a failure. */
+  RehearsalResult run(CopyRoom room, @Nullable String storage)
+      throws NotTried, IOException, InterruptedException {
+    GuestConfig saved;
+    try {
+      saved = SavedConfig.read(context.proxmox(), member.backup(), member.type(), copy.node());
+    } catch (ProxmoxException.Refused | ProxmoxException.TaskFailed unreadable) {
+      return failed(
+          "its backup can't be read", String.valueOf(unreadable.getMessage()).lines().toList());
+    }
+    if (saved == null) {
+      return failed("its backup has no configuration", List.of());
+    }
+    var made = new GuestCopy(saved, storage);
+    lacking = made.lacking();
+    String lack = room.lackNow(context.observer(), copy.node(), made);
+    if (lack != null) {
+      throw new NotTried(lack);
+    }
+    var parameters = new TreeMap<>(made.parameters(member.backup(), network::isolated));
+    parameters.putAll(CopyMark.parameters(member.copy(), member.vmid()));
+    goOn("restoring " + member.backup() + " as " + member.copy());
+    Instant began = context.now();
+    TaskEnd restored = send(new Operation.Create(member.type(), member.copy(), parameters), null);
+    restoring = Duration.between(began, context.now());
+    if (!restored.ok()) {
+      return failed("its backup can't be restored", said(restored));
+    }
+    began = context.now();
+    InsideCheck.Said said = start();
+    starting = Duration.between(began, context.now());
+    return switch (said.state()) {
+      case WORKS -> result(RehearsalResult.Outcome.CAME_BACK, "", List.of());
+      case UNKNOWN -> result(RehearsalResult.Outcome.STARTED, said.reason(), List.of());
+      case FAILS ->
+          failed(
+              said.reason()
+                  + (lacking.isEmpty() ? "" : "; its backups lack " + SpelledNumbers.list(lacking)),
+              said.output());
+    };
+  }
+
+  private static List<String> said(TaskEnd task) {
+    return task.log().isEmpty() ? List.of(task.exitStatus()) : task.log();
+  }
+
+  private void goOn(String action) throws NotTried {
+    if (context.stopping()) {
+      throw new NotTried("the run was stopped");
+    }
+    context.log(member.name() + ": " + action);
+  }
+
+  /** Starts the copy, once it is certain to be isolated, and waits for its health. */
+  private InsideCheck.Said start() throws NotTried, IOException, InterruptedException {
+    GuestConfig config = isolated();
+    network.open();
+    goOn("starting its copy");
+    TaskEnd started = send(new Operation.Start(member.type(), member.copy()), null);
+    if (!started.ok()) {
+      return new InsideCheck.Said(HealthDiagnosis.State.FAILS, "it doesn't start", said(started));
+    }
+    InsideCheck.Said said = new InsideCheck(shell, context, copy, config).await(member.health());
+    if (said.state() != HealthDiagnosis.State.WORKS && context.stopping()) {
+      throw new NotTried("the run was stopped");
+    }
+    return said;
+  }
+
+  /** Trusts only the configuration that Proxmox has written, not the parameters that it got. */
+  private GuestConfig isolated() throws NotTried {
+    GuestConfig config = config();
+    var cards = new TreeMap<String, Setting>();
+    for (String key : CopyMark.connected(config)) {
+      cards.put(
+          key,
+          Setting.of(
+              network
+                  .isolated(GuestCopy.card(member.type(), key, String.valueOf(config.next(key))))
+                  .print()));
+    }
+    if (!cards.isEmpty() || !shared(config).isEmpty()) {
+      send(
+          new Operation.Configure(member.type(), member.copy(), cards, shared(config)),
+          config.digest());
+      config = config();
+    }
+    var left = new TreeSet<>(CopyMark.connected(config));
+    left.addAll(shared(config));
+    String raw = GuestCopy.rawOfHost(config);
+    if (raw != null) {
+      left.add(raw);
+    }
+    if (!left.isEmpty()) {
+      throw new NotTried(
+          "its copy was not started, since it shares "
+              + SpelledNumbers.list(left)
+              + " with the original");
+    }
+    return config;
+  }
+
+  private static SortedSet<String> shared(GuestConfig config) {
+    SortedSet<String> keys = GuestCopy.hostKeys(config);
+    GuestDisk.of(config).stream().filter(GuestDisk::isPath).forEach(disk -> keys.add(disk.key()));
+    return keys;
+  }
+
+  private GuestConfig config() throws NotTried {
+    ObservedGuest guest = context.observer().guest(copy);
+    GuestConfig config = guest == null || !CopyMark.isOn(guest) ? null : guest.config();
+    if (config == null) {
+      throw new NotTried(member.copy() + " is no longer its copy");
+    }
+    return config;
+  }
+
+  private TaskEnd send(Operation.Call call, @Nullable String digest) {
+    return CopyRemoval.send(context, call, copy.node(), digest);
+  }
+
+  RehearsalResult failed(String reason, List<String> output) {
+    return result(RehearsalResult.Outcome.FAILED, reason, output);
+  }
+
+  private RehearsalResult result(
+      RehearsalResult.Outcome outcome, String reason, List<String> output) {
+    List<String> last =
+        output.stream().skip(Math.max(0, output.size() - MOST_LINES)).map(CopyRun::plain).toList();
+    return new RehearsalResult(
+        member.vmid(),
+        context.now(),
+        member.backup(),
+        outcome,
+        restoring,
+        starting,
+        plain(reason),
+        last,
+        null);
+  }
+
+  private static String plain(String line) {
+    return PrintableText.line(line.substring(0, Math.min(line.length(), LONGEST_LINE)));
+  }
+}

@@ -1,0 +1,149 @@
+package pivm.engine.kinds.rehearsal;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.kinds.health.HealthDiagnosis;
+import pivm.engine.kinds.script.GuestScript;
+import pivm.engine.model.inventory.GuestAgent;
+import pivm.engine.model.manifest.GuestHealth;
+import pivm.engine.observe.GuestLocation;
+import pivm.engine.run.work.WorkContext;
+import pivm.proxmox.ApiCall;
+import pivm.proxmox.GuestType;
+import pivm.proxmox.ProxmoxException;
+import pivm.proxmox.command.NodeShell;
+import pivm.proxmox.config.GuestConfig;
+
+/** Asks a copy's declared health from inside, since nothing can reach it over a network. */
+record InsideCheck(NodeShell shell, WorkContext context, GuestLocation copy, GuestConfig config) {
+
+  private static final String SCRIPT = script("inside.sh");
+  private static final Duration PAUSE = Duration.ofSeconds(2);
+  private static final Duration VM_BOOT = Duration.ofMinutes(2);
+  private static final int WEB = 80;
+
+  /**
+   * The answer of a copy.
+   *
+   * @param output what the guest said about a failure
+   */
+  record Said(HealthDiagnosis.State state, String reason, List<String> output) {
+    static Said unknown(String reason) {
+      return new Said(HealthDiagnosis.State.UNKNOWN, reason, List.of());
+    }
+  }
+
+  static String script(String name) {
+    try (InputStream text = InsideCheck.class.getResourceAsStream(name)) {
+      return new String(Objects.requireNonNull(text, name).readAllBytes(), StandardCharsets.UTF_8);
+    } catch (IOException unreadable) {
+      throw new UncheckedIOException(name + " can't be read", unreadable);
+    }
+  }
+
+  /** Asks until the copy is healthy, its time is over, or the user stops the run. */
+  Said await(@Nullable GuestHealth health) throws InterruptedException {
+    boolean vm = copy.type() == GuestType.QEMU;
+    if (health == null || (vm && !GuestAgent.on(config))) {
+      context.pause(PAUSE);
+      return running()
+          ? Said.unknown(
+              health == null ? "no health check is declared" : "it has no guest agent to ask")
+          : stopped();
+    }
+    Instant until = context.now().plus(health.within()).plus(vm ? VM_BOOT : Duration.ZERO);
+    while (true) {
+      Said said = look(health);
+      if (said.state() == HealthDiagnosis.State.WORKS) {
+        return said;
+      }
+      if (!running()) {
+        return stopped();
+      }
+      if (context.stopping() || !context.now().isBefore(until)) {
+        return said.state() == HealthDiagnosis.State.FAILS ? explained(said) : said;
+      }
+      context.waiting(said.reason());
+      context.pause(PAUSE);
+    }
+  }
+
+  private static Said stopped() {
+    return new Said(HealthDiagnosis.State.FAILS, "it stopped by itself after its start", List.of());
+  }
+
+  private boolean running() {
+    return "running"
+        .equals(
+            context
+                .proxmox()
+                .call(ApiCall.get(copy.path() + "/status/current"))
+                .asObject()
+                .text("status"));
+  }
+
+  private Said look(GuestHealth health) throws InterruptedException {
+    if (health.agent()) {
+      try {
+        context.proxmox().call(ApiCall.post(copy.path() + "/agent/ping"));
+      } catch (ProxmoxException silent) {
+        if (silent.concernsAllCalls() || silent instanceof ProxmoxException.Forbidden) {
+          throw silent;
+        }
+        return new Said(HealthDiagnosis.State.FAILS, "its guest agent doesn't answer", List.of());
+      }
+    }
+    String page = health.http();
+    if (health.tcp() == null && page == null && health.command() == null) {
+      return new Said(HealthDiagnosis.State.WORKS, "", List.of());
+    }
+    int slash = page == null ? 0 : page.indexOf('/');
+    try {
+      return parsed(
+          run(
+              "check",
+              Objects.toString(health.tcp(), ""),
+              page == null ? "" : slash == 0 ? Integer.toString(WEB) : page.substring(1, slash),
+              page == null ? "" : page.substring(slash),
+              Objects.toString(health.command(), "")));
+    } catch (IOException silent) {
+      return Said.unknown("it can't be asked: " + silent.getMessage());
+    }
+  }
+
+  private static Said parsed(List<String> lines) {
+    String[] last = (lines.isEmpty() ? "" : lines.getLast()).split(" ", 2);
+    String reason = last.length < 2 ? "its answer can't be read" : last[1];
+    return switch (last[0]) {
+      case "ok" -> new Said(HealthDiagnosis.State.WORKS, "", List.of());
+      case "fails" ->
+          new Said(HealthDiagnosis.State.FAILS, reason, lines.subList(0, lines.size() - 1));
+      default -> Said.unknown(reason);
+    };
+  }
+
+  private Said explained(Said said) throws InterruptedException {
+    var output = new ArrayList<>(said.output());
+    try {
+      output.addAll(run("explain"));
+    } catch (IOException silent) {
+      output.add(String.valueOf(silent.getMessage()));
+    }
+    return new Said(said.state(), said.reason(), output);
+  }
+
+  private List<String> run(String... words) throws IOException, InterruptedException {
+    return GuestScript.of(shell, copy.type(), "pivm-inside", SCRIPT)
+        .run(copy.node(), copy.vmid(), null, words)
+        .lines()
+        .toList();
+  }
+}

@@ -1,0 +1,85 @@
+package pivm.engine.kinds.rehearsal;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.kinds.guest.restore.GuestCopy;
+import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.manifest.StartOrder;
+
+/**
+ * Guests that are rehearsed on one node. The needed ones stay up while the others take their turns.
+ *
+ * @param needed in the order of their starts
+ */
+record RehearsalGroup(
+    List<ObservedGuest> needed, List<ObservedGuest> guests, @Nullable String storage) {
+
+  /** Limits the time that a group takes, so that several nodes share guests with the same needs. */
+  private static final int MOST = 5;
+
+  /** Groups guests by what they need. A guest that another one needs gets no group of its own. */
+  static List<RehearsalGroup> of(
+      List<ObservedGuest> guests, StartOrder order, Inventory seen, @Nullable String storage) {
+    var covered = new HashSet<Integer>();
+    guests.forEach(guest -> covered.addAll(order.needs(guest.vmid())));
+    List<RehearsalGroup> groups = new ArrayList<>();
+    for (ObservedGuest guest : guests) {
+      if (!covered.contains(guest.vmid())) {
+        List<ObservedGuest> needed =
+            order.waves(order.needs(guest.vmid())).stream()
+                .flatMap(Collection::stream)
+                .map(vmid -> Objects.requireNonNull(seen.guest(vmid)))
+                .toList();
+        groups.add(new RehearsalGroup(needed, List.of(guest), storage));
+      }
+    }
+    return groups;
+  }
+
+  /** Returns one group with the guests of both; null if they don't belong together. */
+  @Nullable RehearsalGroup with(RehearsalGroup other) {
+    return needed.isEmpty() || guests.size() >= MOST || !needed.equals(other.needed)
+        ? null
+        : new RehearsalGroup(
+            needed, Stream.concat(guests.stream(), other.guests.stream()).toList(), storage);
+  }
+
+  List<ObservedGuest> all() {
+    return Stream.concat(needed.stream(), guests.stream()).toList();
+  }
+
+  /** Assumes that the backup has today's configuration; the run checks again with the real one. */
+  GuestCopy copy(ObservedGuest guest) {
+    return new GuestCopy(Objects.requireNonNull(guest.config()), storage);
+  }
+
+  /** Returns the most memory that the copies take at a time, in bytes. */
+  long memory() {
+    return peak(guest -> copy(guest).memory());
+  }
+
+  /** Returns the most that the copies take on each storage at a time, in bytes. */
+  SortedMap<String, Long> disks() {
+    var disks = new TreeMap<String, Long>();
+    for (ObservedGuest one : all()) {
+      for (String id : copy(one).sizes().keySet()) {
+        disks.computeIfAbsent(id, _ -> peak(guest -> copy(guest).sizes().getOrDefault(id, 0L)));
+      }
+    }
+    return disks;
+  }
+
+  private long peak(ToLongFunction<ObservedGuest> amount) {
+    return needed.stream().mapToLong(amount).sum()
+        + guests.stream().mapToLong(amount).max().orElse(0);
+  }
+}

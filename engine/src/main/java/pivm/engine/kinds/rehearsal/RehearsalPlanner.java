@@ -1,0 +1,335 @@
+package pivm.engine.kinds.rehearsal;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.ToLongFunction;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.kinds.guest.restore.FoundBackup;
+import pivm.engine.kinds.guest.restore.GuestCopy;
+import pivm.engine.kinds.guest.restore.RestoreOptions;
+import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.manifest.DesiredGuest;
+import pivm.engine.model.manifest.DesiredState;
+import pivm.engine.model.manifest.StartOrder;
+import pivm.engine.model.plan.Change;
+import pivm.engine.model.plan.ChangeAction;
+import pivm.engine.model.plan.ChangeEffect;
+import pivm.engine.model.plan.FieldChange;
+import pivm.engine.model.plan.Obstacle;
+import pivm.engine.model.plan.Plan;
+import pivm.engine.model.plan.Planner;
+import pivm.engine.model.plan.RehearsalOperation;
+import pivm.engine.model.plan.Step;
+import pivm.engine.rails.SpelledNumbers;
+import pivm.proxmox.GuestType;
+import pivm.proxmox.config.GuestConfig;
+
+/** Plans rehearsals, after the removal of copies that earlier ones have left. Pure. */
+public final class RehearsalPlanner {
+
+  private record Placed(RehearsalGroup group, String node) {}
+
+  private final DesiredState desired;
+  private final Inventory seen;
+  private final RehearsalSettings settings;
+  private final StartOrder order;
+  private final List<Change> changes = new ArrayList<>();
+  private final List<Step> steps = new ArrayList<>();
+  private final SortedMap<Integer, String> left = new TreeMap<>();
+  private final List<String> remarks = new ArrayList<>();
+  private final List<Placed> placed = new ArrayList<>();
+  private int nextCopy;
+
+  /**
+   * @param seen with the configurations of the guests and the copies, and with all backups
+   */
+  public RehearsalPlanner(DesiredState desired, Inventory seen, RehearsalSettings settings) {
+    this.desired = desired;
+    this.seen = seen;
+    this.settings = settings;
+    this.order = StartOrder.of(desired);
+    this.nextCopy = settings.firstVmid();
+  }
+
+  /**
+   * @param vmids the guests, the most urgent first
+   * @param most the number of guests to rehearse; those that can't be don't count
+   * @param named true if a guest that can't be rehearsed is an obstacle
+   */
+  public Plan plan(List<Integer> vmids, int most, boolean named) {
+    leftovers();
+    List<ObservedGuest> guests = new ArrayList<>();
+    for (int vmid : vmids) {
+      if (guests.size() < most) {
+        String problem = problem(vmid);
+        if (problem == null) {
+          guests.add(Objects.requireNonNull(seen.guest(vmid)));
+        } else {
+          left.put(vmid, problem);
+        }
+      }
+    }
+    RehearsalGroup.of(guests, order, seen, settings.storage()).forEach(this::place);
+    SortedSet<String> first = new TreeSet<>(steps.stream().map(Step::id).toList());
+    placed.forEach(one -> add(one, first));
+    List<Obstacle> obstacles = new ArrayList<>();
+    if (named) {
+      left.forEach((vmid, why) -> obstacles.add(new Obstacle(vmid, subject(vmid), why)));
+      left.clear();
+    }
+    return Planner.assemble(changes, steps, obstacles, seen.unknown(), new TreeMap<>(), List.of());
+  }
+
+  /** Returns why guests that weren't named are left out, by VMID. */
+  public SortedMap<Integer, String> leftOut() {
+    return new TreeMap<>(left);
+  }
+
+  /** Returns sentences about guests that are tagged as copies, but not removed. */
+  public List<String> remarks() {
+    return List.copyOf(remarks);
+  }
+
+  private String subject(int vmid) {
+    ObservedGuest guest = seen.guest(vmid);
+    return guest == null ? "guest " + vmid : guest.subject();
+  }
+
+  private void leftovers() {
+    for (ObservedGuest guest : seen.guests().values()) {
+      if (!guest.rehearsalCopy()) {
+        continue;
+      }
+      String kept =
+          !seen.online(guest.node())
+              ? guest.node() + " is offline"
+              : desired.guest(guest.vmid()) != null ? "it is in a manifest" : CopyMark.kept(guest);
+      if (kept != null) {
+        remarks.add(guest.subject() + " has the tags of a copy, but is left alone, since " + kept);
+        continue;
+      }
+      var removal = new RehearsalOperation.RemoveCopy(guest.type(), guest.vmid());
+      steps.add(
+          new Step(
+              "leftover/" + guest.vmid(),
+              new TreeSet<>(),
+              removal,
+              guest.node(),
+              ChangeEffect.NONE,
+              0,
+              new TreeSet<>()));
+      changes.add(
+          new Change(
+              RehearsalOperation.KIND,
+              removal.subject(),
+              null,
+              guest.node(),
+              ChangeAction.DESTROY,
+              "asked",
+              List.of(),
+              List.of("the copy of an interrupted rehearsal")));
+    }
+  }
+
+  /** Returns why a guest can't be rehearsed with those that it needs; null if it can. */
+  private @Nullable String problem(int vmid) {
+    String own = ownProblem(vmid);
+    if (own != null) {
+      return own;
+    }
+    for (int needed : order.needs(vmid)) {
+      String problem = ownProblem(needed);
+      if (problem != null) {
+        return "it needs " + subject(needed) + ", and " + problem;
+      }
+    }
+    RehearsalGroup group =
+        RehearsalGroup.of(
+                List.of(Objects.requireNonNull(seen.guest(vmid))), order, seen, settings.storage())
+            .getFirst();
+    List<String> nodes = nodes(group);
+    if (nodes.isEmpty()) {
+      return "no node can read both its latest backup and those of the guests that it needs; back them up to a shared storage";
+    }
+    return nodes.stream().anyMatch(node -> unfit(group, node) == null)
+        ? null
+        : unfit(group, nodes.getFirst());
+  }
+
+  private @Nullable String ownProblem(int vmid) {
+    ObservedGuest guest = seen.guest(vmid);
+    if (guest == null || guest.template() || guest.rehearsalCopy()) {
+      return guest == null ? "it doesn't exist" : "it is a template or a copy";
+    }
+    if (backup(guest) == null) {
+      return "no backup of it was found; make one: pivm guest backup " + vmid;
+    }
+    GuestConfig config = guest.config();
+    if (config == null) {
+      return "its configuration can't be read";
+    }
+    SortedSet<String> keys = GuestCopy.hostKeys(config);
+    return keys.isEmpty() || seen.rights().everything()
+        ? null
+        : "only root can restore and remove " + SpelledNumbers.list(keys) + "; add --via cli";
+  }
+
+  private @Nullable FoundBackup backup(ObservedGuest guest) {
+    return FoundBackup.of(guest.vmid(), guest.type(), RestoreOptions.LATEST, null, seen);
+  }
+
+  /** Returns the nodes that can read a group's backups, those with the least work first. */
+  private List<String> nodes(RehearsalGroup group) {
+    List<FoundBackup> backups =
+        group.all().stream().map(guest -> Objects.requireNonNull(backup(guest))).toList();
+    String home = group.guests().getFirst().node();
+    // A VM may depend on its node's processor, ISO images and snippets.
+    boolean vm = group.guests().getFirst().type() == GuestType.QEMU;
+    return seen.nodes().keySet().stream()
+        .filter(node ->
+            backups.stream().allMatch(one -> one.preferring(node, seen).node().equals(node)))
+        .sorted(
+            Comparator.<String, Boolean>comparing(node -> vm && !node.equals(home))
+                .thenComparingInt(node -> on(node).stream().mapToInt(one -> one.all().size()).sum())
+                .thenComparing(node -> !node.equals(home)))
+        .toList();
+  }
+
+  private List<RehearsalGroup> on(String node) {
+    return placed.stream().filter(one -> one.node().equals(node)).map(Placed::group).toList();
+  }
+
+  private @Nullable String unfit(RehearsalGroup group, String node) {
+    return group.all().stream()
+        .map(guest -> group.copy(guest).problem(node, seen))
+        .filter(Objects::nonNull)
+        .findFirst()
+        .orElseGet(() -> settings.room().lack(seen, node, group.memory(), group.disks()));
+  }
+
+  /** Joins a group that restores the same needed guests if possible. */
+  private void place(RehearsalGroup group) {
+    List<String> nodes = nodes(group).stream().filter(node -> unfit(group, node) == null).toList();
+    for (int i = 0; i < placed.size(); i++) {
+      RehearsalGroup both = placed.get(i).group().with(group);
+      if (both != null && nodes.contains(placed.get(i).node())) {
+        placed.set(i, new Placed(both, placed.get(i).node()));
+        return;
+      }
+    }
+    placed.add(new Placed(group, nodes.getFirst()));
+  }
+
+  private void add(Placed one, SortedSet<String> first) {
+    RehearsalGroup group = one.group();
+    List<RehearsalOperation.Member> members = new ArrayList<>();
+    group.needed().forEach(guest -> members.add(member(guest, true)));
+    group.guests().forEach(guest -> members.add(member(guest, false)));
+    var rehearsal = new RehearsalOperation.Rehearse(members, settings.storage());
+    // Only a removal on the same node frees memory, and a failed one must not stop all others.
+    var after = new TreeSet<>(first);
+    after.retainAll(
+        steps.stream().filter(step -> step.node().equals(one.node())).map(Step::id).toList());
+    steps.add(
+        new Step(
+            "rehearse/" + group.guests().getFirst().vmid(),
+            after,
+            rehearsal,
+            one.node(),
+            ChangeEffect.NONE,
+            0,
+            lanes(one)));
+    List<FieldChange> fields = new ArrayList<>();
+    if (!group.needed().isEmpty()) {
+      fields.add(
+          field("with", SpelledNumbers.list(group.needed().stream().map(this::name).toList())));
+    }
+    fields.add(field("memory", Long.toString(group.memory() >> 20)));
+    group.disks().forEach((id, bytes) -> fields.add(field(id, SpelledNumbers.size(bytes))));
+    changes.add(
+        new Change(
+            RehearsalOperation.KIND,
+            rehearsal.subject(),
+            null,
+            one.node(),
+            ChangeAction.CREATE,
+            "asked",
+            fields,
+            List.of()));
+  }
+
+  private static FieldChange field(String path, String value) {
+    return new FieldChange(path, null, value, ChangeEffect.NONE, "");
+  }
+
+  private RehearsalOperation.Member member(ObservedGuest guest, boolean needed) {
+    while (seen.guest(nextCopy) != null
+        || desired.guest(nextCopy) != null
+        || seen.cluster().claims().containsKey(nextCopy)) {
+      nextCopy++;
+    }
+    DesiredGuest entry = desired.guest(guest.vmid());
+    return new RehearsalOperation.Member(
+        guest.type(),
+        guest.vmid(),
+        name(guest),
+        nextCopy++,
+        Objects.requireNonNull(backup(guest)).volume().id(),
+        entry == null ? null : entry.health(),
+        needed);
+  }
+
+  private String name(ObservedGuest guest) {
+    boolean shared =
+        seen.guests().values().stream()
+            .anyMatch(other ->
+                other.vmid() != guest.vmid()
+                    && !other.rehearsalCopy()
+                    && other.name().equals(guest.name()));
+    return guest.name().isEmpty() || shared ? Integer.toString(guest.vmid()) : guest.name();
+  }
+
+  /** Lets only as many groups run at a time as fit even if they are the largest ones. */
+  private SortedSet<String> lanes(Placed one) {
+    String node = one.node();
+    var lanes = new TreeSet<String>();
+    lanes.add(
+        "copies on "
+            + node
+            + "#"
+            + fitting(on(node), RehearsalGroup::memory, settings.room().memory(seen, node)));
+    for (String id : one.group().disks().keySet()) {
+      boolean shared = Objects.requireNonNull(seen.storage(id)).shared();
+      List<RehearsalGroup> rivals = shared ? placed.stream().map(Placed::group).toList() : on(node);
+      lanes.add(
+          "copies in "
+              + id
+              + (shared ? "" : " of " + node)
+              + "#"
+              + fitting(
+                  rivals,
+                  group -> group.disks().getOrDefault(id, 0L),
+                  settings.room().space(seen, node, id)));
+    }
+    return lanes;
+  }
+
+  private static int fitting(
+      List<RehearsalGroup> groups, ToLongFunction<RehearsalGroup> takes, long room) {
+    long[] sizes = groups.stream().mapToLong(takes).sorted().toArray();
+    int count = 0;
+    for (long sum = 0;
+        count < sizes.length && sum + sizes[sizes.length - 1 - count] <= room;
+        count++) {
+      sum += sizes[sizes.length - 1 - count];
+    }
+    return Math.max(1, count);
+  }
+}

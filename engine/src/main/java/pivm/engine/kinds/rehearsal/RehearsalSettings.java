@@ -1,0 +1,24 @@
+package pivm.engine.kinds.rehearsal;
+
+import org.jspecify.annotations.Nullable;
+import pivm.engine.model.settings.SettingKeys;
+import pivm.engine.model.settings.Settings;
+
+/**
+ * The settings of rehearsals.
+ *
+ * @param firstVmid the lowest VMID of a copy
+ * @param storage for the copies' disks; null for the storages of the originals
+ */
+public record RehearsalSettings(int firstVmid, @Nullable String storage, CopyRoom room) {
+
+  /**
+   * @param storage overrides the setting; null to use it
+   */
+  public static RehearsalSettings of(Settings settings, @Nullable String storage) {
+    return new RehearsalSettings(
+        settings.whole(SettingKeys.REHEARSAL_VMID),
+        storage == null ? settings.text(SettingKeys.REHEARSAL_STORAGE) : storage,
+        new CopyRoom(settings.railPolicy(), settings.whole(SettingKeys.STORAGE_LIMIT)));
+  }
+}

@@ -1,0 +1,146 @@
+package pivm.engine.model.plan;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.model.manifest.GuestHealth;
+import pivm.proxmox.GuestType;
+
+/** Work on temporary copies of guests. It never changes the guests themselves. */
+public sealed interface RehearsalOperation extends Work {
+
+  ObjectKind KIND =
+      new ObjectKind("rehearsals", "rehearsal", "guest", ObjectKind.Made.REHEARSED, false);
+
+  /**
+   * The names of the operations in journals. They must never change, because existing journals
+   * contain them.
+   */
+  Map<String, Class<? extends Record>> JOURNAL_WORDS =
+      Map.of("rehearse", Rehearse.class, "remove-copy", RemoveCopy.class);
+
+  @Override
+  default int vmid() {
+    return 0;
+  }
+
+  @Override
+  default ObjectKind kind() {
+    return KIND;
+  }
+
+  @Override
+  default @Nullable String consent() {
+    return null;
+  }
+
+  /** Proxmox has no call that runs a command in a container, or makes a temporary bridge. */
+  @Override
+  default boolean needsShell() {
+    return true;
+  }
+
+  /**
+   * A guest in a rehearsal.
+   *
+   * @param copy the VMID of its copy
+   * @param backup the backup's volume
+   * @param health null if none is declared
+   * @param needed true if later guests need it, so that its copy stays until the end
+   */
+  record Member(
+      GuestType type,
+      int vmid,
+      String name,
+      int copy,
+      String backup,
+      @Nullable GuestHealth health,
+      boolean needed) {}
+
+  /**
+   * Restores, starts, checks and removes copies of guests, in this order.
+   *
+   * @param storage for the copies' disks; null for the storages in the backups
+   */
+  record Rehearse(List<Member> members, @Nullable String storage) implements RehearsalOperation {
+    public Rehearse {
+      members = List.copyOf(members);
+    }
+
+    @Override
+    public String subject() {
+      return "rehearsal "
+          + String.join(
+              ", ", members.stream().filter(one -> !one.needed()).map(Member::name).toList());
+    }
+
+    @Override
+    public WorkDescription description() {
+      return new WorkDescription("rehearsing", "rehearsed", List.of(), null, Set.of());
+    }
+
+    @Override
+    public List<RequiredPrivileges> privileges(String node, boolean byCommit) {
+      List<RequiredPrivileges> all = new ArrayList<>();
+      for (Member one : members) {
+        String holder = one.backup().substring(0, one.backup().indexOf(':'));
+        all.add(RequiredPrivileges.on("/vms/" + one.vmid(), "read its backups", "VM.Backup"));
+        all.add(
+            RequiredPrivileges.on(
+                "/storage/" + holder, "read a backup there", "Datastore.AllocateSpace"));
+        for (String privilege :
+            List.of(
+                "VM.Allocate",
+                "VM.PowerMgmt",
+                "VM.Config.Options",
+                "VM.Config.Network",
+                "VM.Config.Disk")) {
+          all.add(RequiredPrivileges.on("/vms/" + one.copy(), "make a copy", privilege));
+        }
+      }
+      return all;
+    }
+
+    @Override
+    public List<String> commands(String node) {
+      List<String> all = new ArrayList<>();
+      for (Member one : members) {
+        String restore =
+            one.type() == GuestType.QEMU
+                ? "qmrestore " + one.backup() + " " + one.copy()
+                : "pct restore " + one.copy() + " " + one.backup();
+        all.add(restore + "   # then take it off the network, start, check and destroy it");
+      }
+      return all;
+    }
+  }
+
+  /** Removes a copy that an interrupted rehearsal has left. */
+  record RemoveCopy(GuestType type, int copy) implements RehearsalOperation {
+    @Override
+    public String subject() {
+      return "leftover " + copy;
+    }
+
+    @Override
+    public WorkDescription description() {
+      return new WorkDescription("removing", "removed", List.of(), null, Set.of());
+    }
+
+    @Override
+    public List<RequiredPrivileges> privileges(String node, boolean byCommit) {
+      return List.of(
+          RequiredPrivileges.on("/vms/" + copy, "stop it", "VM.PowerMgmt"),
+          RequiredPrivileges.on("/vms/" + copy, "destroy it", "VM.Allocate"));
+    }
+
+    @Override
+    public List<String> commands(String node) {
+      return List.of(
+          StepCommand.of(new Operation.Stop(type, copy), node),
+          StepCommand.of(new Operation.Destroy(type, copy), node));
+    }
+  }
+}

@@ -1,0 +1,86 @@
+package pivm.engine.report;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import pivm.engine.model.backup.RehearsalResult;
+import pivm.engine.rails.SpelledNumbers;
+import pivm.proxmox.json.Json;
+
+/** The results of rehearsals, for users and programs. */
+public final class RehearsalText {
+
+  private RehearsalText() {}
+
+  /** {@code 41 of 41 came back, the slowest in 6 min 2 s.} */
+  public static String summary(Collection<RehearsalResult> results) {
+    List<RehearsalResult> back = results.stream().filter(RehearsalResult::cameBack).toList();
+    long failed = results.stream().filter(RehearsalResult::failed).count();
+    long started = results.size() - back.size() - failed;
+    return back.size()
+        + " of "
+        + results.size()
+        + " came back"
+        + back.stream()
+            .map(RehearsalResult::took)
+            .max(Comparator.naturalOrder())
+            .map(most ->
+                (back.size() == 1 ? ", in " : ", the slowest in ") + SpelledNumbers.took(most))
+            .orElse("")
+        + "."
+        + (failed == 0 ? "" : " " + failed + " failed.")
+        + (started == 0 ? "" : " " + started + " started, but couldn't be checked.");
+  }
+
+  /** The end of a sentence that starts with the guest's name. */
+  public static String result(RehearsalResult result) {
+    return switch (result.outcome()) {
+      case CAME_BACK -> "came back in " + SpelledNumbers.took(result.took());
+      case STARTED -> "started, but " + result.reason();
+      case FAILED -> "didn't come back: " + result.reason();
+    };
+  }
+
+  /** Lists failures first. */
+  public static TextTable table(
+      Collection<RehearsalResult> results, Map<Integer, String> names, DateText dates) {
+    var table =
+        TextTable.of("VMID", "Name", "Rehearsed", "Restore", "Start", "Result")
+            .right("VMID")
+            .spare("Rehearsed", "Restore", "Start");
+    results.stream()
+        .sorted(Comparator.comparing(RehearsalResult::outcome).reversed())
+        .forEach(one ->
+            table.row(
+                Integer.toString(one.vmid()),
+                names.getOrDefault(one.vmid(), ""),
+                dates.since(one.at()),
+                took(one.restoring()),
+                took(one.starting()),
+                result(one)));
+    return table.build();
+  }
+
+  private static String took(Duration time) {
+    return time.isZero() ? "" : SpelledNumbers.took(time);
+  }
+
+  public static Json.Obj json(RehearsalResult result) {
+    Instant proven = result.proven();
+    return Json.object()
+        .put("vmid", result.vmid())
+        .put("at", result.at().toString())
+        .put("backup", result.backup())
+        .put("outcome", result.outcome().name().toLowerCase(Locale.ROOT).replace('_', '-'))
+        .put("restoreSeconds", result.restoring().toSeconds())
+        .put("startSeconds", result.starting().toSeconds())
+        .put("reason", result.reason())
+        .put("output", Json.array(result.output().stream().<Json>map(Json::of).toList()))
+        .put("proven", proven == null ? Json.Null.NULL : Json.of(proven.toString()))
+        .build();
+  }
+}

@@ -1,0 +1,197 @@
+package pivm.engine.kinds.rehearsal;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import pivm.engine.kinds.guest.PlanningWorld;
+import pivm.engine.manager.Proposal;
+import pivm.engine.manager.RehearsalPlanning;
+import pivm.engine.manager.Request;
+import pivm.engine.manager.pipeline.PipelineContext;
+import pivm.engine.manager.pipeline.PlanApplier;
+import pivm.engine.model.backup.RehearsalResult;
+import pivm.engine.model.plan.RehearsalOperation;
+import pivm.engine.model.settings.RailPolicy;
+import pivm.engine.observe.Observer;
+import pivm.engine.observe.preflight.ContainerShell;
+import pivm.engine.observe.preflight.PreflightReader;
+import pivm.engine.rails.Actor;
+import pivm.engine.rails.Answer;
+import pivm.engine.run.follow.StopSignal;
+import pivm.engine.run.follow.WaitLimits;
+import pivm.engine.run.lock.ClusterLock;
+import pivm.engine.run.progress.RunEventListener;
+import pivm.engine.run.progress.RunResult;
+import pivm.engine.run.settle.GuestUnlocker;
+import pivm.engine.run.work.OperationWorkers;
+import pivm.engine.store.FileStore;
+import pivm.engine.testing.SimulatedNodes;
+import pivm.engine.testing.SimulatedProxmox;
+import pivm.proxmox.ApiCall;
+import pivm.proxmox.Proxmox;
+import pivm.simulator.SimulatedCluster;
+import pivm.simulator.config.Kind;
+import pivm.simulator.state.Guest;
+import pivm.simulator.state.SimulatedTime;
+import pivm.simulator.state.Volume;
+
+/** A simulated cluster with backed-up containers: web (202) needs db (201); mail (203) is alone. */
+final class RehearsalWorld {
+
+  static final String MANIFEST =
+      """
+      [{"type": "lxc", "vmid": 201, "hostname": "db", "template": "local:vztmpl/EXISTING",
+        "health": {"tcp": 22}},
+       {"type": "lxc", "vmid": 202, "hostname": "web", "template": "local:vztmpl/EXISTING",
+        "health": {"tcp": 22}, "needs": ["db"]},
+       {"type": "lxc", "vmid": 203, "hostname": "mail", "template": "local:vztmpl/EXISTING",
+        "health": {"command": "true"}}]
+      """;
+
+  final SimulatedCluster cluster;
+  final SimulatedProxmox proxmox;
+  final SimulatedNodes nodes;
+  final RehearsalRecords records;
+  RehearsalSettings settings =
+      new RehearsalSettings(9000, null, new CopyRoom(RailPolicy.defaults(), 90));
+  String manifest = MANIFEST;
+
+  /** Sees each call of PIVM, and may change it or its answer. */
+  Function<ApiCall, Proxmox.Answer> way;
+
+  RehearsalWorld(Path folder) {
+    var builder =
+        SimulatedCluster.builder()
+            .seed(1)
+            .time(SimulatedTime.manual(Instant.parse("2026-11-24T01:00:00Z")))
+            .nodes("pve-01", "pve-02")
+            .hardware(16, 16L << 30);
+    Map.of(201, "db", 202, "web", 203, "mail")
+        .forEach((vmid, name) ->
+            builder.guest(
+                Kind.LXC,
+                vmid,
+                "pve-01",
+                """
+                hostname: %2$s
+                memory: 512
+                net0: name=eth0,bridge=vmbr0,hwaddr=BC:24:11:00:0%3$d:01,ip=10.0.0.%1$d/24,type=veth
+                onboot: 1
+                ostype: debian
+                rootfs: local-lvm:vm-%1$d-disk-0,size=8G
+                unprivileged: 1
+                """
+                    .formatted(vmid, name, vmid % 10),
+                true));
+    cluster = builder.build();
+    proxmox = new SimulatedProxmox(cluster, null);
+    way = proxmox::answer;
+    nodes = new SimulatedNodes(cluster);
+    records = new RehearsalRecords(new FileStore(folder));
+    backUp(201, 202, 203);
+  }
+
+  void backUp(int... vmids) {
+    for (int vmid : vmids) {
+      proxmox.call(
+          ApiCall.post("/nodes/pve-01/vzdump").with("vmid", vmid).with("storage", "local"));
+      cluster.advance(Duration.ofSeconds(15));
+    }
+  }
+
+  void guest(int vmid, Consumer<Guest> change) {
+    cluster.change(state -> change.accept(Objects.requireNonNull(state.findGuest(vmid))));
+  }
+
+  void backups(int vmid, Consumer<Volume> change) {
+    cluster.change(state ->
+        state.storages().get("local").space("pve-01").volumes().stream()
+            .filter(one -> one.owner() == vmid)
+            .forEach(change));
+  }
+
+  /** Returns everything that a rehearsal must leave as it was. */
+  String state() {
+    return cluster.with(state ->
+        state.guests().stream()
+                .map(one ->
+                    one.vmid()
+                        + " "
+                        + one.isRunning()
+                        + " "
+                        + one.startedMillis()
+                        + " "
+                        + one.config().text()
+                        + one.system().packages())
+                .toList()
+            + "\n"
+            + state.storages().get("local-lvm").space("pve-01").volumes().stream()
+                .map(Volume::id)
+                .toList()
+            + state.node("pve-01").temporaryBridges());
+  }
+
+  List<Integer> vmids() {
+    return cluster.with(state -> state.guests().stream().map(Guest::vmid).toList());
+  }
+
+  PipelineContext around() {
+    Proxmox seen =
+        new Proxmox() {
+          @Override
+          public Answer answer(ApiCall call) {
+            return way.apply(call);
+          }
+
+          @Override
+          public void close() {}
+        };
+    var worker = new RehearsalWorker(nodes, GuestUnlocker.none(), settings.room(), records);
+    return new PipelineContext(
+            seen,
+            Observer.overAsRoot(seen),
+            new Actor.Timer("pivm-rehearse"),
+            "root@pam",
+            RailPolicy.defaults(),
+            records.store(),
+            "test",
+            WaitLimits.defaults().withParallelism(1, 1),
+            _ -> "",
+            new PreflightReader(seen, ContainerShell.none(), proxmox)::read,
+            ClusterLock.none(),
+            GuestUnlocker.none(),
+            proxmox)
+        .with(new OperationWorkers(Map.of(RehearsalOperation.KIND, worker)), nodes);
+  }
+
+  Proposal plan(int share, Integer... vmids) throws InterruptedException {
+    return new RehearsalPlanning(around(), PlanningWorld.read(manifest), settings)
+        .plan(new Request.Rehearse(new TreeSet<>(List.of(vmids)), share, null));
+  }
+
+  RunResult run(Proposal proposal) throws InterruptedException {
+    try (PlanApplier applier = PlanApplier.begin(around(), "test")) {
+      return applier.run(proposal.planned(), new StopSignal(), RunEventListener.none());
+    }
+  }
+
+  RunResult rehearse(Integer... vmids) throws InterruptedException {
+    return run(plan(100, vmids));
+  }
+
+  void settle() throws InterruptedException {
+    try (PlanApplier applier = PlanApplier.begin(around(), "test")) {
+      applier.settle(new StopSignal());
+    }
+  }
+
+  RehearsalResult result(int vmid) {
+    return Objects.requireNonNull(records.last().get(vmid), "no result");
+  }
+}
