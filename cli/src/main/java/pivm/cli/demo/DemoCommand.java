@@ -16,8 +16,6 @@ import pivm.simulator.Simulation;
 
 /** {@code pivm demo}: demonstrates the main features with real commands on a simulated cluster. */
 public final class DemoCommand implements Command {
-  private static final int NODES = 3;
-  private static final int GUESTS = 9;
   private static final int LONGEST_SECONDS = 10;
 
   @Override
@@ -30,8 +28,7 @@ public final class DemoCommand implements Command {
   @Override
   public ExitCode run(CommandCall call) throws IOException, InterruptedException {
     Path folder = Files.createTempDirectory("pivm-demo-");
-    var options = Simulation.Options.standard().withNodes(NODES).withGuests(GUESTS);
-    try (Simulation simulation = Simulation.start(options)) {
+    try (Simulation simulation = DemoCluster.start()) {
       var stage = new DemoStage(call.shell(), folder, simulation);
       if (call.parsed().has("--serve")) {
         var over = new CountDownLatch(1);

@@ -10,6 +10,7 @@ import java.net.ServerSocket;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -21,7 +22,11 @@ import pivm.cli.terminal.CommandEnvironment;
 import pivm.cli.terminal.Terminal;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
+import pivm.engine.observe.GuestLocation;
+import pivm.engine.observe.Observer;
 import pivm.engine.report.ScreenStyle;
+import pivm.engine.workspace.GuestManifests;
+import pivm.proxmox.ApiCall;
 import pivm.proxmox.Proxmox;
 import pivm.proxmox.https.CertificateFingerprint;
 import pivm.proxmox.https.Credentials;
@@ -38,6 +43,8 @@ final class DemoStage {
 
   /** The default port of {@code pivm serve}. */
   private static final int USUAL = 8007;
+
+  private static final Duration READING = Duration.ofSeconds(4);
 
   private final CommandEnvironment shell;
   private final Path folder;
@@ -56,13 +63,40 @@ final class DemoStage {
     return folder;
   }
 
-  /** Returns a connection as another user, for changes that are made in Proxmox's web interface. */
-  Proxmox somebodyElse() {
-    return new HttpsProxmox(
-        HttpsSettings.of(
-            URI.create(simulation.endpoint()),
-            Credentials.ApiToken.parse(simulation.token()),
-            CertificateFingerprint.parse(simulation.fingerprint())));
+  Simulation simulation() {
+    return simulation;
+  }
+
+  Path manifest() {
+    return folder.resolve(GuestManifests.FOLDER).resolve(GuestManifests.FILE);
+  }
+
+  /** Sets how long Proxmox's tasks take, as a factor of their usual time. */
+  void pace(double factor) {
+    simulation.cluster().change(state -> state.tasks().pace(factor));
+  }
+
+  /** Changes a container's memory as somebody would in Proxmox's web interface. */
+  void changeManually(int vmid, int memory) {
+    try (Proxmox somebody =
+        new HttpsProxmox(
+            HttpsSettings.of(
+                URI.create(simulation.endpoint()),
+                Credentials.ApiToken.parse(simulation.token()),
+                CertificateFingerprint.parse(simulation.fingerprint())))) {
+      GuestLocation guest = Observer.over(somebody).locate(vmid);
+      if (guest == null) {
+        throw new PivmException(ExitCode.FAILED, "The demo's container " + vmid + " is gone.");
+      }
+      somebody.call(ApiCall.put(guest.path() + "/config").with("memory", memory));
+    }
+  }
+
+  /** Gives a person at a terminal the time to read. */
+  void pause() throws InterruptedException {
+    if (shell.terminal().out()) {
+      Thread.sleep(READING);
+    }
   }
 
   /** Prints a heading. */
@@ -86,8 +120,24 @@ final class DemoStage {
     shell.out().println(style.faint("$ ") + "pivm " + String.join(" ", words));
     shell.out().flush();
     var kept = new ByteArrayOutputStream();
-    ExitCode exit = new CommandLineInterface(typing(kept)).run(words);
+    ExitCode exit =
+        new CommandLineInterface(typing(shell.out(), new Both(shell.err(), kept))).run(words);
     said = kept.toString(StandardCharsets.UTF_8);
+    check(exit, expected, "", words);
+  }
+
+  /**
+   * Runs a command without printing anything.
+   *
+   * @throws PivmException if its exit code is not the expected one
+   */
+  void silently(ExitCode expected, String... words) {
+    var kept = new ByteArrayOutputStream();
+    ExitCode exit = new CommandLineInterface(typing(kept, kept)).run(words);
+    check(exit, expected, "\n" + kept.toString(StandardCharsets.UTF_8).strip(), words);
+  }
+
+  private static void check(ExitCode exit, ExitCode expected, String output, String... words) {
     if (exit != expected) {
       throw new PivmException(
           ExitCode.FAILED,
@@ -98,7 +148,8 @@ final class DemoStage {
                   + exit.code()
                   + " where "
                   + expected.code()
-                  + " was expected."),
+                  + " was expected."
+                  + output),
           null);
     }
   }
@@ -109,7 +160,7 @@ final class DemoStage {
     return asked.find() ? asked.group(1) : "none";
   }
 
-  private CommandEnvironment typing(OutputStream kept) {
+  private CommandEnvironment typing(OutputStream out, OutputStream err) {
     Terminal outer = shell.terminal();
     Map<String, String> environment = new HashMap<>(shell.environment());
     // The user counts as a person even if an AI client started the demo, because only the
@@ -127,8 +178,8 @@ final class DemoStage {
         folder,
         environment,
         InputStream.nullInputStream(),
-        shell.out(),
-        new PrintStream(new Both(shell.err(), kept), true, StandardCharsets.UTF_8),
+        new PrintStream(out, true, StandardCharsets.UTF_8),
+        new PrintStream(err, true, StandardCharsets.UTF_8),
         new Terminal(
             false,
             outer.out(),
@@ -141,7 +192,7 @@ final class DemoStage {
 
   /** Serves the web page until it is stopped. */
   ExitCode serve() {
-    return new CommandLineInterface(typing(OutputStream.nullOutputStream()))
+    return new CommandLineInterface(typing(shell.out(), shell.err()))
         .run("serve", "--listen", "127.0.0.1:" + (isFree(USUAL) ? USUAL : 0));
   }
 

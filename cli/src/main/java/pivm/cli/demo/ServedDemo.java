@@ -2,16 +2,39 @@ package pivm.cli.demo;
 
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CountDownLatch;
+import java.util.function.UnaryOperator;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
+import pivm.engine.model.manifest.edit.ManifestEditor;
 import pivm.engine.workspace.GuestManifests;
+import pivm.engine.workspace.SafeFile;
 import pivm.proxmox.command.CommandRunner;
+import pivm.proxmox.json.Json;
+import pivm.proxmox.json.JsonText;
 
-/** A demo of the web page and the git agent, with a simulated cluster and a new repository. */
+/**
+ * A demo of the web page and the git agent. Its cluster has a past, made by real commits and
+ * commands, and a colleague commits a change when the user logs in.
+ */
 final class ServedDemo {
+  private static final String REGISTRY =
+      """
+      {"type": "lxc", "vmid": 117, "hostname": "registry", "node": "pve-2", "state": "running",
+       "template": "local:vztmpl/debian-13-standard_13.1-2_amd64.tar.zst",
+       "memory": 2048, "cores": 2, "storage": "local-lvm:32",
+       "net0": "name=eth0,bridge=vmbr0,ip=10.0.0.117/24,gw=10.0.0.1", "options": {"onboot": 1}}
+      """;
+
+  /** Tasks take this much longer during the colleague's run, so that it can be watched. */
+  private static final int SLOW = 12;
+
+  private static final Duration SLOW_FOR = Duration.ofSeconds(20);
+
   private final DemoStage stage;
   private final CommandRunner commands = CommandRunner.local(null);
 
@@ -21,32 +44,94 @@ final class ServedDemo {
 
   /** Runs until the user stops it. */
   ExitCode play() throws IOException, InterruptedException {
-    Path manifest = stage.folder().resolve(GuestManifests.FOLDER).resolve(GuestManifests.FILE);
-    Files.createDirectories(manifest.resolveSibling(""));
-    Files.writeString(manifest, "[]\n");
-    Files.writeString(stage.folder().resolve(".gitignore"), "state\n");
-    stage.tell("An existing cluster, declared in a git repository");
-    stage.type(ExitCode.DONE, "import");
-    git("init", "-q", "-b", "main");
-    git("add", "-A");
-    git("commit", "-q", "-m", "What runs today");
-    stage.tell("From now on commits change it");
-    stage.type(ExitCode.DONE, "gitops", "enable", stage.folder().toString(), "--yes");
-    stage.tell("Try it: log in as root@pam with the password \"simulated\". In another shell:");
+    prepare();
+    stage.tell("To change it yourself, in another shell:");
     stage.show(
         "  cd "
             + stage.folder()
-            + "\n  sed -i '0,/\"memory\": 512/s//\"memory\": 768/' "
+            + "\n  sed -i '0,/\"cores\": 2/s//\"cores\": 3/' "
             + GuestManifests.FOLDER
             + "/"
             + GuestManifests.FILE
-            + "\n  git commit -am 'More memory'\n");
+            + "\n  git commit -am 'One more core'\n");
+    stage.tell("Open the page, and log in as root@pam with the password \"simulated\":");
+    var login = new CountDownLatch(1);
+    stage
+        .simulation()
+        .cluster()
+        .intercept((request, cluster) -> {
+          var answer = cluster.apply(request);
+          if (answer.isOk() && request.path().equals("/access/ticket")) {
+            login.countDown();
+          }
+          return answer;
+        });
+    Thread.ofVirtual().name("colleague").start(() -> commitAfter(login));
     return stage.serve();
   }
 
-  private void git(String... words) throws IOException, InterruptedException {
+  /** Leaves a finished run, a change that needs approval, drift and a proposal. */
+  void prepare() throws IOException, InterruptedException {
+    stage.pace(0.05);
+    stage.tell("A simulated cluster that follows a git repository");
+    SafeFile.write(stage.manifest(), "[]\n");
+    Files.writeString(stage.folder().resolve(".gitignore"), "state\n");
+    stage.silently(ExitCode.DONE, "import");
+    git("Anna", "init", "-q", "-b", "main");
+    git("Anna", "add", "-A");
+    git("Anna", "commit", "-q", "-m", "Import what runs today");
+    stage.silently(ExitCode.DONE, "gitops", "enable", stage.folder().toString(), "--yes");
+
+    stage.show("  Anna gives the web servers more cores\n");
+    commit("Anna", "More cores for the web servers", set(DemoCluster.WEB, "cores", Json.of(4)));
+    stage.silently(ExitCode.DONE, "gitops", "run", "--once");
+
+    stage.show("  and moves postgres, which needs a restart and your approval.\n");
+    commit("Anna", "Move postgres to pve-2", set(List.of(DemoCluster.POSTGRES), "node", Json.of("pve-2")));
+    stage.show("  Somebody changes jellyfin manually.\n");
+    stage.changeManually(DemoCluster.JELLYFIN, 6144);
+    stage.silently(ExitCode.UNCONFIRMED, "gitops", "run", "--once");
+
+    stage.show("  Jonas proposes a registry.\n");
+    git("Jonas", "switch", "-q", "-c", "pivm/registry");
+    commit(
+        "Jonas",
+        "Add a registry",
+        text -> ManifestEditor.add(text, JsonText.read(REGISTRY).asObject()));
+    git("Jonas", "switch", "-q", "main");
+    stage.pace(1);
+  }
+
+  private void commitAfter(CountDownLatch login) {
+    try {
+      login.await();
+      // The user may be editing the repository.
+      if (git("Anna", "status", "--porcelain").isBlank()) {
+        stage.pace(SLOW);
+        commit("Anna", "More memory for the web servers", set(DemoCluster.WEB, "memory", Json.of(3072)));
+        Thread.sleep(SLOW_FOR);
+      }
+    } catch (IOException | InterruptedException | RuntimeException changed) {
+      // The user has changed the repository or ended the demo, which goes on without this commit.
+    } finally {
+      stage.pace(1);
+    }
+  }
+
+  private static UnaryOperator<String> set(List<Integer> vmids, String key, Json value) {
+    return text -> ManifestEditor.set(text, Set.copyOf(vmids), List.of(key), value);
+  }
+
+  private void commit(String author, String subject, UnaryOperator<String> edit)
+      throws IOException, InterruptedException {
+    SafeFile.write(stage.manifest(), edit.apply(Files.readString(stage.manifest())));
+    git(author, "commit", "-q", "-a", "-m", subject);
+  }
+
+  private String git(String author, String... words) throws InterruptedException {
     var command = new ArrayList<>(List.of("git", "-C", stage.folder().toString()));
-    command.addAll(List.of("-c", "user.name=PIVM", "-c", "user.email=demo@localhost"));
+    command.addAll(List.of("-c", "user.name=" + author, "-c", "user.email=demo@localhost"));
+    command.addAll(List.of("-c", "commit.gpgsign=false"));
     command.addAll(List.of(words));
     CommandRunner.Result result;
     try {
@@ -59,5 +144,6 @@ final class ServedDemo {
       throw new PivmException(
           ExitCode.FAILED, "git can't make a repository: " + result.errors().strip());
     }
+    return result.output();
   }
 }

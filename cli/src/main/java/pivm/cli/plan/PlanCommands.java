@@ -20,9 +20,9 @@ public final class PlanCommands {
                 + " try more commands.",
             DemoCommand::new,
             "pivm demo",
-            "declare, plan, apply, drift, rollback, destroy",
+            "import, create, drift, a node failure, destroy",
             "pivm demo --serve",
-            "the web page, and a git repository that controls the cluster"),
+            "the web page, with changes to approve and a run to watch"),
         CommandEntry.of(
             "init",
             "create a folder for manifests",
