@@ -19,6 +19,7 @@ import pivm.cli.terminal.ParsedArguments;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.model.manifest.schema.NearestName;
+import pivm.engine.workspace.Workspace;
 
 /**
  * The entry point for commands: finds the command, parses its options, runs it and reports errors.
@@ -50,9 +51,10 @@ public final class CommandLineInterface {
 
   /**
    * The first two options write files; {@code --debug} needs its own process for meaningful stack
-   * traces.
+   * traces, and {@code --all-clusters} may leave threads that wait for a cluster.
    */
-  private static final Set<String> NOT_ONLY_LOOKING = Set.of("--html", "--save", "--debug");
+  private static final Set<String> NOT_ONLY_LOOKING =
+      Set.of("--html", "--save", "--debug", CommandOptions.ALL_CLUSTERS);
 
   private final CommandEnvironment shell;
   private final CommandCatalogue catalogue = new CommandCatalogue();
@@ -163,7 +165,19 @@ public final class CommandLineInterface {
       shell.out().print(new HelpText(shell.terminal()).of(entry, line));
       return ExitCode.DONE;
     }
-    return command.run(new CommandCall(shell, parse(entry, options, line, args)));
+    var call = new CommandCall(shell, parse(entry, options, line, args));
+    if (!call.parsed().has(CommandOptions.ALL_CLUSTERS)) {
+      return command.run(call);
+    }
+    return new AllClusters(call, entry, cluster -> onCluster(entry, args, cluster)).run();
+  }
+
+  private static ParsedArguments onCluster(CommandEntry entry, List<String> args, String cluster) {
+    CommandSpec spec = CommandSpec.create().name("pivm " + entry.name());
+    CommandOptions options = CommandOptions.of(entry.command().get(), spec);
+    List<String> words = new ArrayList<>(List.of(Workspace.CLUSTER, cluster));
+    args.stream().filter(word -> !word.equals(CommandOptions.ALL_CLUSTERS)).forEach(words::add);
+    return parse(entry, options, new CommandLine(spec), words);
   }
 
   /**

@@ -26,35 +26,7 @@ final class ErrorReporter {
   }
 
   ExitCode tell(Throwable thrown) {
-    PivmException failure =
-        switch (thrown) {
-          case PivmException known -> known;
-          case ProxmoxException proxmox -> ProxmoxFailure.of(proxmox);
-          case FileSystemException file -> ofFile(file);
-          case UncheckedIOException file
-              when file.getCause() instanceof FileSystemException cause ->
-              new PivmException(
-                  ExitCode.FAILED,
-                  List.of(
-                      file.getMessage()
-                          + " ("
-                          + cause.getFile()
-                          + ": "
-                          + SafeFile.why(cause)
-                          + ").",
-                      "Records are kept in setup.STATE_DIR (or PIVM_SETUP_STATE_DIR): use a"
-                          + " writable folder with free space."),
-                  file);
-          case UncheckedIOException file ->
-              new PivmException(ExitCode.FAILED, List.of(file.getMessage() + "."), file);
-          default ->
-              new PivmException(
-                  ExitCode.FAILED,
-                  List.of(
-                      "This is a bug in PIVM: " + thrown,
-                      "Please report it, with the output of the same command with --debug."),
-                  thrown);
-        };
+    PivmException failure = explain(thrown);
     var style = ScreenStyle.of(shell.terminal().err() && shell.terminal().colour());
     shell.out().flush();
     boolean first = true;
@@ -72,6 +44,32 @@ final class ErrorReporter {
       shell.err().print(trace);
     }
     return failure.exit();
+  }
+
+  /** Converts any failure to a message for the user, with its exit code. */
+  static PivmException explain(Throwable thrown) {
+    return switch (thrown) {
+      case PivmException known -> known;
+      case ProxmoxException proxmox -> ProxmoxFailure.of(proxmox);
+      case FileSystemException file -> ofFile(file);
+      case UncheckedIOException file when file.getCause() instanceof FileSystemException cause ->
+          new PivmException(
+              ExitCode.FAILED,
+              List.of(
+                  file.getMessage() + " (" + cause.getFile() + ": " + SafeFile.why(cause) + ").",
+                  "Records are kept in setup.STATE_DIR (or PIVM_SETUP_STATE_DIR): use a"
+                      + " writable folder with free space."),
+              file);
+      case UncheckedIOException file ->
+          new PivmException(ExitCode.FAILED, List.of(file.getMessage() + "."), file);
+      default ->
+          new PivmException(
+              ExitCode.FAILED,
+              List.of(
+                  "This is a bug in PIVM: " + thrown,
+                  "Please report it, with the output of the same command with --debug."),
+              thrown);
+    };
   }
 
   private static PivmException ofFile(FileSystemException file) {

@@ -9,6 +9,9 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
+import pivm.proxmox.json.JsonText;
+import java.util.concurrent.Semaphore;
+import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
@@ -235,5 +238,55 @@ class SeveralClustersTest {
     assertThat(Files.readString(folder.resolve("state/gitops/clusters/hamburg/variables.json")))
         .contains("file:/root/forge", "clusters/hamburg")
         .doesNotContain("correct");
+  }
+
+  @Test
+  void commandsThatLookCoverAllClusters() throws IOException {
+    run(ExitCode.FAILED, "status", "--all-clusters");
+    both();
+    run(ExitCode.DONE, "gitops", "run", "--once");
+    assertThat(run(ExitCode.DONE, "guest", "list", "CT100", "--all-clusters").out().lines())
+        .satisfiesExactly(
+            head -> assertThat(head).startsWith("Cluster"),
+            row -> assertThat(row).contains("berlin", "640 MiB"),
+            row -> assertThat(row).contains("hamburg", "704 MiB"));
+    for (String command : List.of("status", "nodes", "storages", "health", "plan", "drift", "changes", "history", "backups")) {
+      assertThat(pivm().run(command, "--all-clusters").out()).as(command).contains("berlin", "hamburg");
+      assertThat(JsonText.read(pivm().run(command, "--all-clusters", "--json").out()).asObject().get("clusters").objects())
+          .as(command)
+          .hasSize(2)
+          .allMatch(one -> one.text("error") == null && one.has("result"));
+    }
+    assertThat(run(ExitCode.WRONG_USAGE, "nodes", "--all-clusters", "--cluster", "berlin").err())
+        .contains("--cluster is for one cluster");
+    run(ExitCode.WRONG_USAGE, "apply", "--all-clusters");
+
+    berlin.close();
+    InProcess.Result partly = run(ExitCode.UNREACHABLE, "nodes", "--all-clusters");
+    assertThat(partly.out()).contains("hamburg").doesNotContain("berlin");
+    assertThat(partly.err()).contains("error: berlin: ");
+  }
+
+  @Test
+  void aClusterThatHangsIsNamedAndHoldsUpNoOther() throws IOException {
+    both();
+    var released = new Semaphore(0);
+    berlin.cluster().intercept((request, answer) -> {
+      released.acquireUninterruptibly();
+      released.release();
+      return answer.apply(request);
+    });
+    try {
+      assertThat(run(ExitCode.UNREACHABLE, "nodes", "--all-clusters", "--cluster-timeout", "1s").err())
+          .contains("error: berlin: No answer within 1 s.");
+      // Berlin, the first by name, only answers once Hamburg has been asked.
+      hamburg.cluster().intercept((request, answer) -> {
+        released.release();
+        return answer.apply(request);
+      });
+      run(ExitCode.DONE, "nodes", "--all-clusters");
+    } finally {
+      released.release();
+    }
   }
 }

@@ -86,8 +86,12 @@ final class ServedDemo {
     commit("Anna", "More cores for the web servers", set(DemoCluster.WEB, "cores", Json.of(4)));
     stage.silently(ExitCode.DONE, "gitops", "run", "--once");
 
+    List<Integer> postgres = List.of(DemoCluster.POSTGRES);
     stage.show("  and moves postgres, which needs a restart and your approval.\n");
-    commit("Anna", "Move postgres to pve-2", set(List.of(DemoCluster.POSTGRES), "node", Json.of("pve-2")));
+    commit(
+        "Anna",
+        "Move postgres to pve-2",
+        text -> set(postgres, "node_policy", Json.of("pin")).apply(set(postgres, "node", Json.of("pve-2")).apply(text)));
     stage.show("  Somebody changes jellyfin manually.\n");
     stage.changeManually(DemoCluster.JELLYFIN, 6144);
     stage.silently(ExitCode.UNCONFIRMED, "gitops", "run", "--once");
@@ -108,7 +112,10 @@ final class ServedDemo {
       // The user may be editing the repository.
       if (git("Anna", "status", "--porcelain").isBlank()) {
         stage.pace(SLOW);
-        commit("Anna", "More memory for the web servers", set(DemoCluster.WEB, "memory", Json.of(3072)));
+        commit(
+            "Anna",
+            "More memory for the web servers",
+            set(DemoCluster.WEB, "memory", Json.of(3072)));
         Thread.sleep(SLOW_FOR);
       }
     } catch (IOException | InterruptedException | RuntimeException changed) {

@@ -25,6 +25,8 @@ public final class GuestCommands {
             "who has this address; also a MAC address, or vlan:20",
             "pivm guest list --show start",
             "the order in which each node starts its guests",
+            "pivm guest list nextcloud --all-clusters",
+            "find a guest on any cluster",
             "pivm guest list --foreign",
             "guests that aren't in a manifest"),
         CommandEntry.of(

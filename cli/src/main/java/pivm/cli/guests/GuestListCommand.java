@@ -59,7 +59,7 @@ public final class GuestListCommand implements Command {
     options.value("--show", "FACT", "network, load (busiest first), or start (order at boot)");
     options.flag("--declared", "only guests that are in a manifest");
     options.flag("--foreign", "only guests that aren't in a manifest");
-    options.connection().manifest();
+    options.allClusters().connection().manifest();
   }
 
   @Override

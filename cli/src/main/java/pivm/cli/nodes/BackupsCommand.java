@@ -29,7 +29,7 @@ public final class BackupsCommand implements Command {
 
   @Override
   public void declare(CommandOptions options) {
-    options.connection();
+    options.allClusters().connection();
   }
 
   @Override

@@ -37,6 +37,7 @@ public final class HealthCommand implements Command {
         .value("--if-down", "NODE", "predict where each guest starts if this node fails now")
         .flag("--power-cut", "predict which guests start after a power cut")
         .flag("--no-outages", "skip the predictions, which read every guest's configuration")
+        .allClusters()
         .connection();
   }
 
@@ -115,11 +116,8 @@ public final class HealthCommand implements Command {
 
   private static void show(CommandCall call, TextTable table) {
     CommandOutput output = call.output();
-    if (call.parsed().has("--output") ? !output.markdown() : output.terminal()) {
-      output.table(table);
-    } else {
-      output.text(table.markdown());
-    }
+    boolean plain = call.parsed().has("--output") ? !output.markdown() : output.terminal();
+    output.table(table, plain ? call.format() : CommandCall.Format.MARKDOWN);
   }
 
   static Json form(List<UnreadPart> unread) {

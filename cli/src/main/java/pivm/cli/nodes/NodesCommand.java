@@ -57,7 +57,7 @@ public final class NodesCommand implements Command {
 
   @Override
   public void declare(CommandOptions options) {
-    options.connection();
+    options.allClusters().connection();
   }
 
   @Override
@@ -86,7 +86,10 @@ public final class NodesCommand implements Command {
     output.table(table(nodes, seen, policy, loads));
     RebalancingMove relief = RebalancingMove.of(seen, policy);
     if (relief != null) {
-      call.say("\nNext: pivm guest migrate " + word(relief.guest(), seen) + " " + relief.target());
+      call.say(
+          "\nNext: "
+              + call.workspace()
+                  .command("guest migrate " + word(relief.guest(), seen) + " " + relief.target()));
     }
     return ExitCode.DONE;
   }

@@ -55,7 +55,7 @@ public final class StatusCommand implements Command {
 
   @Override
   public void declare(CommandOptions options) {
-    options.connection().manifest();
+    options.allClusters().connection().manifest();
   }
 
   @Override

@@ -40,7 +40,7 @@ public final class StoragesCommand implements Command {
 
   @Override
   public void declare(CommandOptions options) {
-    options.parameters("STORAGE", 0, 1, "list its contents").connection();
+    options.parameters("STORAGE", 0, 1, "list its contents").allClusters().connection();
   }
 
   @Override

@@ -37,6 +37,7 @@ public final class ChangesCommand implements Command {
         .value(SINCE, "TIME", "24h (default), 7d, or a day such as 2026-12-17")
         .value("--by", "USER", "only changes by this user, including API tokens")
         .flag("--others", "leave out PIVM's own changes")
+        .allClusters()
         .connection();
   }
 

@@ -52,6 +52,7 @@ public final class DriftCommand implements Command {
   public void declare(CommandOptions options) {
     options
         .flag("--detailed-exitcode", "exit with 2 if there are differences")
+        .allClusters()
         .connection()
         .manifest();
   }

@@ -32,6 +32,7 @@ public final class HistoryCommand implements Command {
         .parameters("RUN|GUEST", 0, 1, "a run, by the last characters of its id, or a guest")
         .value("--by --actor", "WHO", "only runs of that person, timer or assistant")
         .value("--since", "TIME", "only runs since then: 24h, 7d, or a day such as 2026-12-17")
+        .allClusters()
         .connection();
   }
 

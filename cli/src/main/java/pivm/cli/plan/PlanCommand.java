@@ -42,6 +42,7 @@ public final class PlanCommand implements Command {
         .flag("--markdown", "same as --output markdown, for a pull request")
         .value("--html", "FILE", "also write the plan as an HTML page")
         .value("--save", "FILE", "save the plan as JSON, for pivm apply FILE")
+        .allClusters()
         .connection()
         .manifest();
   }

@@ -2,12 +2,15 @@ package pivm.cli.terminal;
 
 import java.io.IOException;
 import java.util.Locale;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import pivm.engine.PivmException;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.ManagerCaller;
 import pivm.engine.manager.connection.NewerKeys;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.settings.Settings;
+import pivm.engine.report.TextTable;
 import pivm.engine.report.WrappedText;
 import pivm.engine.workspace.GuestManifests;
 import pivm.engine.workspace.Workspace;
@@ -27,8 +30,18 @@ public final class CommandCall {
   private final ParsedArguments parsed;
   private final Format format;
   private final Workspace workspace;
+  private final @Nullable Consumer<TextTable> tables;
 
   public CommandCall(CommandEnvironment shell, ParsedArguments parsed) {
+    this(shell, parsed, null);
+  }
+
+  /**
+   * @param tables receives the tables of the result instead of the output; null to print them
+   */
+  public CommandCall(
+      CommandEnvironment shell, ParsedArguments parsed, @Nullable Consumer<TextTable> tables) {
+    this.tables = tables;
     this.shell = shell;
     this.parsed = parsed;
     this.format = format(parsed);
@@ -72,7 +85,7 @@ public final class CommandCall {
 
   /** Writes a result. */
   public CommandOutput output() {
-    return new CommandOutput(shell, format);
+    return new CommandOutput(shell, format, tables);
   }
 
   /** Prints a progress message, unless the call is quiet. */

@@ -12,6 +12,9 @@ import pivm.engine.workspace.Workspace;
  * slow.
  */
 public final class CommandOptions {
+  public static final String ALL_CLUSTERS = "--all-clusters";
+  public static final String CLUSTER_TIMEOUT = "--cluster-timeout";
+
   private final CommandSpec spec;
   private final boolean told;
 
@@ -37,7 +40,7 @@ public final class CommandOptions {
   /** Returns the common options, for the help text that explains them. */
   public static CommandSpec common() {
     CommandSpec spec = CommandSpec.create();
-    new CommandOptions(spec, true).manifest().connection().always();
+    new CommandOptions(spec, true).manifest().connection().allClusters().always();
     return spec;
   }
 
@@ -133,6 +136,15 @@ public final class CommandOptions {
         valueSpec(
             "--pmxcfs", "PATH", "read the cluster file system: /etc/pve on a node, or a copy"));
     common(valueSpec("--via", "WAY", "api (default), or cli to use this node's commands"));
+    return this;
+  }
+
+  /** Lets a read-only command run on all clusters at once. */
+  public CommandOptions allClusters() {
+    flag(ALL_CLUSTERS, "on every cluster that follows git from this machine");
+    common(
+        valueSpec(
+            CLUSTER_TIMEOUT, "TIME", "with --all-clusters, the time limit for each (default: 1m)"));
     return this;
   }
 

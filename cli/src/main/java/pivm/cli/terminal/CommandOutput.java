@@ -2,6 +2,8 @@ package pivm.cli.terminal;
 
 import java.time.Instant;
 import java.time.ZoneId;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import pivm.engine.report.DateText;
 import pivm.engine.report.OutputMedium;
 import pivm.engine.report.ScreenStyle;
@@ -14,8 +16,11 @@ import pivm.proxmox.json.JsonText;
 public final class CommandOutput {
   private final CommandEnvironment shell;
   private final CommandCall.Format format;
+  private final @Nullable Consumer<TextTable> tables;
 
-  public CommandOutput(CommandEnvironment shell, CommandCall.Format format) {
+  CommandOutput(
+      CommandEnvironment shell, CommandCall.Format format, @Nullable Consumer<TextTable> tables) {
+    this.tables = tables;
     this.shell = shell;
     this.format = format;
   }
@@ -57,7 +62,16 @@ public final class CommandOutput {
 
   /** Writes a table in any of the forms. */
   public void table(TextTable table) {
-    switch (format) {
+    table(table, format);
+  }
+
+  /** Writes a table in another form than the one that was asked for. */
+  public void table(TextTable table, CommandCall.Format form) {
+    if (tables != null) {
+      tables.accept(table);
+      return;
+    }
+    switch (form) {
       case TABLE -> text(table.text(tableWidth(), style()));
       case MARKDOWN -> text(table.markdown());
       case JSON -> json(table.json());

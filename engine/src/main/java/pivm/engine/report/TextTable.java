@@ -1,7 +1,9 @@
 package pivm.engine.report;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import pivm.proxmox.json.Json;
 
@@ -24,6 +26,39 @@ public record TextTable(
   /** Starts a table with the given columns. */
   public static Builder of(String... columns) {
     return new Builder(List.of(columns));
+  }
+
+  /**
+   * Joins tables, with their names in a new first column. Cells of columns that a table lacks are
+   * empty.
+   */
+  public static TextTable joined(String title, Map<String, TextTable> tables) {
+    TextTable names = of(title).whole(title).build();
+    List<String> columns = new ArrayList<>(names.columns());
+    List<ColumnGrid.Column> layout = new ArrayList<>(names.layout());
+    for (TextTable table : tables.values()) {
+      int next = 1;
+      for (int i = 0; i < table.columns().size(); i++) {
+        String column = table.columns().get(i);
+        if (!columns.contains(column)) {
+          columns.add(next, column);
+          layout.add(next, table.layout().get(i));
+        }
+        next = columns.indexOf(column) + 1;
+      }
+    }
+    List<List<String>> rows = new ArrayList<>();
+    tables.forEach((name, table) -> {
+      for (List<String> cells : table.rows()) {
+        List<String> row = new ArrayList<>(Collections.nCopies(columns.size(), ""));
+        row.set(0, name);
+        for (int i = 0; i < cells.size(); i++) {
+          row.set(columns.indexOf(table.columns().get(i)), cells.get(i));
+        }
+        rows.add(row);
+      }
+    });
+    return new TextTable(columns, rows, layout);
   }
 
   /** Collects the rows of a table. */

@@ -1,0 +1,28 @@
+package pivm.cli;
+
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.ExitCode;
+import pivm.engine.PivmException;
+import pivm.engine.report.TextTable;
+
+/**
+ * The result of a command on one of several clusters.
+ *
+ * @param text its standard output, without the tables
+ * @param remarks its standard error
+ * @param error null if the command ran to its end
+ */
+record ClusterAnswer(
+    String cluster,
+    ExitCode exit,
+    String text,
+    List<TextTable> tables,
+    String remarks,
+    @Nullable String error) {
+
+  static ClusterAnswer failed(String cluster, PivmException failure) {
+    return new ClusterAnswer(
+        cluster, failure.exit(), "", List.of(), "", String.join(" ", failure.lines()));
+  }
+}
