@@ -7,11 +7,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import pivm.proxmox.json.JsonText;
 import java.util.concurrent.Semaphore;
-import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
@@ -22,6 +21,7 @@ import pivm.cli.terminal.Terminal;
 import pivm.engine.ExitCode;
 import pivm.engine.model.manifest.edit.SectionEditor;
 import pivm.proxmox.json.Json;
+import pivm.proxmox.json.JsonText;
 import pivm.simulator.Simulation;
 
 /** One manager lets several clusters follow a repository, with a folder for each. */
@@ -250,9 +250,25 @@ class SeveralClustersTest {
             head -> assertThat(head).startsWith("Cluster"),
             row -> assertThat(row).contains("berlin", "640 MiB"),
             row -> assertThat(row).contains("hamburg", "704 MiB"));
-    for (String command : List.of("status", "nodes", "storages", "health", "plan", "drift", "changes", "history", "backups")) {
-      assertThat(pivm().run(command, "--all-clusters").out()).as(command).contains("berlin", "hamburg");
-      assertThat(JsonText.read(pivm().run(command, "--all-clusters", "--json").out()).asObject().get("clusters").objects())
+    for (String command :
+        List.of(
+            "status",
+            "nodes",
+            "storages",
+            "health",
+            "plan",
+            "drift",
+            "changes",
+            "history",
+            "backups")) {
+      assertThat(pivm().run(command, "--all-clusters").out())
+          .as(command)
+          .contains("berlin", "hamburg");
+      assertThat(
+              JsonText.read(pivm().run(command, "--all-clusters", "--json").out())
+                  .asObject()
+                  .get("clusters")
+                  .objects())
           .as(command)
           .hasSize(2)
           .allMatch(one -> one.text("error") == null && one.has("result"));
@@ -271,19 +287,24 @@ class SeveralClustersTest {
   void aClusterThatHangsIsNamedAndHoldsUpNoOther() throws IOException {
     both();
     var released = new Semaphore(0);
-    berlin.cluster().intercept((request, answer) -> {
-      released.acquireUninterruptibly();
-      released.release();
-      return answer.apply(request);
-    });
+    berlin
+        .cluster()
+        .intercept((request, answer) -> {
+          released.acquireUninterruptibly();
+          released.release();
+          return answer.apply(request);
+        });
     try {
-      assertThat(run(ExitCode.UNREACHABLE, "nodes", "--all-clusters", "--cluster-timeout", "1s").err())
+      assertThat(
+              run(ExitCode.UNREACHABLE, "nodes", "--all-clusters", "--cluster-timeout", "1s").err())
           .contains("error: berlin: No answer within 1 s.");
       // Berlin, the first by name, only answers once Hamburg has been asked.
-      hamburg.cluster().intercept((request, answer) -> {
-        released.release();
-        return answer.apply(request);
-      });
+      hamburg
+          .cluster()
+          .intercept((request, answer) -> {
+            released.release();
+            return answer.apply(request);
+          });
       run(ExitCode.DONE, "nodes", "--all-clusters");
     } finally {
       released.release();

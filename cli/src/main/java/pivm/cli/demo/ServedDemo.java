@@ -86,12 +86,8 @@ final class ServedDemo {
     commit("Anna", "More cores for the web servers", set(DemoCluster.WEB, "cores", Json.of(4)));
     stage.silently(ExitCode.DONE, "gitops", "run", "--once");
 
-    List<Integer> postgres = List.of(DemoCluster.POSTGRES);
-    stage.show("  and moves postgres, which needs a restart and your approval.\n");
-    commit(
-        "Anna",
-        "Move postgres to pve-2",
-        text -> set(postgres, "node_policy", Json.of("pin")).apply(set(postgres, "node", Json.of("pve-2")).apply(text)));
+    stage.show("  and retires the old wiki, which needs your approval.\n");
+    commit("Anna", "Retire the old wiki", set(List.of(DemoCluster.OLD_WIKI), "state", Json.of("absent")));
     stage.show("  Somebody changes jellyfin manually.\n");
     stage.changeManually(DemoCluster.JELLYFIN, 6144);
     stage.silently(ExitCode.UNCONFIRMED, "gitops", "run", "--once");
