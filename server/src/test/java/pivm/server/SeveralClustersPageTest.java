@@ -38,6 +38,7 @@ import pivm.server.web.PageServer;
 import pivm.simulator.Simulation;
 import pivm.simulator.state.Access;
 import pivm.simulator.state.Cluster;
+import pivm.simulator.state.HaResource;
 import pivm.simulator.state.User;
 
 /** One manager shows the pages of several clusters, to those who may see each. */
@@ -234,5 +235,56 @@ class SeveralClustersPageTest {
     hamburg().close();
     assertThat(get("/clusters")).contains("berlin", "hamburg");
     assertThat(get("/clusters/berlin/guests")).contains("vm101");
+  }
+
+  /** The list doesn't wait for a cluster's first observation, so its own pages are opened first. */
+  private void read(String page) throws Exception {
+    for (String name : clusters.keySet()) {
+      get("/clusters/" + name + page);
+    }
+  }
+
+  @Test
+  void oneSearchFindsWhatAPersonMaySeeInEachCluster() throws Exception {
+    assertThat(get("/clusters?q=ct100"))
+        .contains("you are not logged in: berlin, hamburg")
+        .doesNotContain("guests/100");
+    login("berlin", MARA, "mara");
+    read("/guests");
+
+    assertThat(get("/clusters?q=VM101"))
+        .contains(
+            "2 guests in 2 clusters match",
+            "/clusters/berlin/guests/101",
+            "/clusters/hamburg/guests/101");
+    assertThat(get("/clusters?q="))
+        .contains("7 guests in 2 clusters")
+        .doesNotContain("/clusters/hamburg/guests/100");
+    assertThat(get("/clusters?q=%3Cb%3E%22")).contains("No guest matches").doesNotContain("<b>\"");
+  }
+
+  @Test
+  void aGuestThatHaCannotRecoverPutsItsClusterAtRisk() throws Exception {
+    for (Simulation one : clusters.values()) {
+      one.cluster()
+          .change(cluster -> cluster.haResources().put("ct:100", new HaResource("ct:100")));
+    }
+    keep("other", "other");
+    keep("corp", "corp");
+    login("berlin", MARA, "mara");
+    read("/guests");
+
+    assertThat(get("/clusters/berlin/outages"))
+        .contains(
+            "If pve-1 fails, 1 guest would not come back",
+            "its disk is on the local storage local-lvm",
+            "/clusters/berlin/guests/100");
+    assertThat(get("/clusters/hamburg/outages"))
+        .contains("takes Sys.Audit")
+        .doesNotContain("ct100");
+    assertThat(get("/clusters"))
+        .contains("berlin is at risk.", "href=\"/clusters/berlin/outages\"", "3 nodes, 1 guest<")
+        .doesNotContain("hamburg/outages");
+    assertThat(get("/clusters?only=at-risk")).doesNotContain("/clusters/hamburg/");
   }
 }

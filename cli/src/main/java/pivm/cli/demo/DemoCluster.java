@@ -11,6 +11,7 @@ final class DemoCluster {
   static final int OLD_WIKI = 107;
   static final int JELLYFIN = 112;
   static final List<Integer> WEB = List.of(104, 114, 124);
+  static final List<Integer> MONITORING = List.of(113, 115);
 
   /** The ways in which a guest starts without a person. */
   private enum Start {

@@ -82,12 +82,15 @@ final class ServedDemo {
     git("Anna", "commit", "-q", "-m", "Import what runs today");
     stage.silently(ExitCode.DONE, "gitops", "enable", stage.folder().toString(), "--yes");
 
-    stage.show("  Anna gives the web servers more cores\n");
-    commit("Anna", "More cores for the web servers", set(DemoCluster.WEB, "cores", Json.of(4)));
+    stage.show("  Anna gives the monitoring more cores\n");
+    commit("Anna", "More cores for monitoring", set(DemoCluster.MONITORING, "cores", Json.of(4)));
     stage.silently(ExitCode.DONE, "gitops", "run", "--once");
 
     stage.show("  and retires the old wiki, which needs your approval.\n");
-    commit("Anna", "Retire the old wiki", set(List.of(DemoCluster.OLD_WIKI), "state", Json.of("absent")));
+    commit(
+        "Anna",
+        "Retire the old wiki",
+        set(List.of(DemoCluster.OLD_WIKI), "state", Json.of("absent")));
     stage.show("  Somebody changes jellyfin manually.\n");
     stage.changeManually(DemoCluster.JELLYFIN, 6144);
     stage.silently(ExitCode.UNCONFIRMED, "gitops", "run", "--once");

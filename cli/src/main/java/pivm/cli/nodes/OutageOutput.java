@@ -1,7 +1,5 @@
 package pivm.cli.nodes;
 
-import java.util.ArrayList;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOutput;
@@ -18,22 +16,17 @@ import pivm.proxmox.json.Json;
 
 /** Shows the predicted outages in {@code pivm health}. */
 record OutageOutput(CommandCall call, OutageForecast forecast) {
-  /** Returns the failure of each node, and then the power cut. */
-  private List<Outage> all() {
-    List<Outage> all = new ArrayList<>(forecast.nodes());
-    all.add(forecast.powerCut());
-    return all;
-  }
-
   TextTable summary() {
     TextTable.Builder table = TextTable.of("Outage", "Result");
-    all().forEach(outage -> table.row(OutageText.event(outage), OutageText.result(outage)));
+    forecast
+        .all()
+        .forEach(outage -> table.row(OutageText.event(outage), OutageText.result(outage)));
     return table.build();
   }
 
   /** Returns the command that explains the first outage that does harm; null if none does. */
   @Nullable String next() {
-    return all().stream()
+    return forecast.all().stream()
         .filter(outage -> outage.harmful() || outage.uncertain())
         .findFirst()
         .map(outage -> outage.node() == null ? "--power-cut" : "--if-down " + outage.node())

@@ -2,9 +2,11 @@ package pivm.engine.report;
 
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.outage.GuestOutcome;
 import pivm.engine.model.outage.GuestOutcome.Fate;
@@ -57,10 +59,23 @@ public record OutageText(DateText dates) {
 
   /** Returns a line for each outage: {@code If pve-2 fails: 3 guests stay down.} */
   public static List<String> summary(OutageForecast forecast) {
-    List<String> lines = new ArrayList<>();
-    forecast.nodes().forEach(outage -> lines.add(headline(outage)));
-    lines.add(headline(forecast.powerCut()));
-    return lines;
+    return forecast.all().stream().map(OutageText::headline).toList();
+  }
+
+  /**
+   * Describes the outage after which most guests fail that are set up to come back; null if there
+   * is none.
+   */
+  public static @Nullable String risk(OutageForecast forecast) {
+    return forecast.all().stream()
+        .filter(outage -> !outage.letDown().isEmpty())
+        .max(Comparator.comparingInt(outage -> outage.letDown().size()))
+        .map(outage ->
+            event(outage)
+                + ", "
+                + CountedNouns.of(outage.letDown().size(), "guest")
+                + " would not come back as configured.")
+        .orElse(null);
   }
 
   public static String headline(Outage outage) {

@@ -26,6 +26,7 @@ import pivm.server.service.LoggedInUser;
 import pivm.server.service.LoginResult;
 import pivm.server.service.NetworksView;
 import pivm.server.service.NodeService;
+import pivm.server.service.OutagesView;
 import pivm.server.service.Overview;
 import pivm.server.service.PageHeader;
 import pivm.server.service.PlanService;
@@ -191,7 +192,12 @@ public final class ClusterApi implements ClusterService, AutoCloseable {
 
   @Override
   public ClusterStanding standing(LoggedInUser visitor) {
-    return OverviewBuilder.standing(visitors.rights(visitor), latest.last(), latest.asOf());
+    return new StandingApi(latest).standing(visitors.rights(visitor));
+  }
+
+  @Override
+  public OutagesView outages(LoggedInUser visitor) {
+    return new OutageApi(latest).outages(visitors.rights(visitor));
   }
 
   /** True if the users of a realm are the same on other clusters. */

@@ -23,7 +23,6 @@ import pivm.engine.report.ClusterHeadline;
 import pivm.engine.report.GuestState;
 import pivm.gitops.agent.AgentState;
 import pivm.gitops.agent.SyncStatus;
-import pivm.server.service.ClusterStanding;
 import pivm.server.service.CommitLine;
 import pivm.server.service.GuestLine;
 import pivm.server.service.GuestView.Field;
@@ -56,21 +55,6 @@ record OverviewBuilder(
           SyncStatus.State.NEEDS_APPROVAL,
           SyncStatus.State.DIFFERS,
           SyncStatus.State.SCHEDULED);
-
-  /**
-   * @param view the last look; null before the first
-   */
-  static ClusterStanding standing(
-      AccessRights rights, ClusterCache.@Nullable View view, @Nullable PastMoment asOf) {
-    if (view == null) {
-      return new ClusterStanding("It is being looked at", 0, null);
-    }
-    var glance = new OverviewBuilder(GuestOverview.of(view), RunIndex.NONE, rights, asOf);
-    return new ClusterStanding(
-        glance.headline().title(),
-        PlanApi.changes(PlanApi.answerable(view, rights)),
-        view.dates().now());
-  }
 
   /**
    * @param untold notifications that a channel rejected
@@ -130,7 +114,7 @@ record OverviewBuilder(
   }
 
   /** Returns the messages, the most severe first; at least that everything is in sync. */
-  private ClusterHeadline headline() {
+  ClusterHeadline headline() {
     ClusterCache.View view = fleet.view();
     List<GuestLine> guests = fleet.listed(rights);
     var headline = new ClusterHeadline();

@@ -14,13 +14,14 @@ public final class NodePage {
     return Html.of(
         """
         <header class="lead"><h1>{}</h1><p>{}</p></header>
-        <div class="split"><div class="stack">{}{}</div><aside class="stack facts">{}</aside></div>
+        <div class="split"><div class="stack">{}{}</div><aside class="stack facts">{}{}</aside></div>
         """,
         title(seen),
         count(seen),
         LoadTable.of(seen.load()),
         guests(seen),
-        NodeMap.alone(node, seen.guests()));
+        NodeMap.alone(node, seen.guests()),
+Html.when(node.online(), Html.of("<p><a href=\"/outages#{}\">What if {} fails?</a></p>", node.name(), node.name())));
   }
 
   private static String title(NodeSheet seen) {

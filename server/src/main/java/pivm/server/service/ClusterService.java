@@ -43,6 +43,9 @@ public interface ClusterService {
   /** Returns the last known status of the cluster without waiting for a new one. */
   ClusterStanding standing(LoggedInUser visitor);
 
+  /** Predicts the failure of each node, and a power cut. */
+  OutagesView outages(LoggedInUser visitor);
+
   Overview overview(LoggedInUser visitor);
 
   /** Searches guests, nodes and runs. */

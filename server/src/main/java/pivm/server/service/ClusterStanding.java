@@ -1,13 +1,46 @@
 package pivm.server.service;
 
 import java.time.Instant;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
+import pivm.server.service.Overview.NodeView;
 
 /**
  * The status of a cluster, limited to what the user may see.
  *
- * @param answer a summary in one sentence
- * @param questions number of changes that need an approval
+ * @param answer the most urgent fact, in one sentence
+ * @param rest the other facts; may be empty
+ * @param questions number of changes that the user can approve
  * @param seen time of the last observation; null before the first one
+ * @param nodes without guests; empty if the cluster has not been seen
+ * @param path of the cluster's page that explains the answer
  */
-public record ClusterStanding(String answer, int questions, @Nullable Instant seen) {}
+public record ClusterStanding(
+    Group group,
+    String answer,
+    String rest,
+    int questions,
+    @Nullable Instant seen,
+    List<NodeView> nodes,
+    int guests,
+    String path) {
+
+  /** The groups in the list of clusters, worst first. */
+  public enum Group {
+    UNREACHABLE,
+    NODE_DOWN,
+    APPROVAL,
+    AT_RISK,
+    /** A commit has errors, or guests are blocked or differ from git. */
+    DIFFERS,
+    /** Not read yet, or only in part. */
+    NOT_KNOWN,
+    WELL,
+    LOGGED_OUT
+  }
+
+  /** Returns the status of a cluster about which nothing else is known. */
+  public static ClusterStanding unseen(Group group, String answer) {
+    return new ClusterStanding(group, answer, "", 0, null, List.of(), 0, "/");
+  }
+}

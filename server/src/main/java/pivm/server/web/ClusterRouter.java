@@ -4,18 +4,9 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import org.eclipse.jetty.http.HttpStatus;
 import org.eclipse.jetty.server.Handler;
@@ -24,11 +15,9 @@ import org.eclipse.jetty.server.Response;
 import org.eclipse.jetty.util.Callback;
 import org.jspecify.annotations.Nullable;
 import pivm.proxmox.TimeSource;
-import pivm.server.page.ClustersPage;
 import pivm.server.page.PageFrame;
 import pivm.server.service.AssistantService;
 import pivm.server.service.ClusterList;
-import pivm.server.service.ClusterStanding;
 import pivm.server.service.LoggedInUser;
 import pivm.server.service.PageHeader;
 import pivm.server.web.LoginSessions.Session;
@@ -40,7 +29,6 @@ import pivm.server.web.LoginSessions.Session;
 final class ClusterRouter extends Handler.Abstract implements OtherClusterLogins {
   private static final String ALL = "/clusters";
   private static final Duration FRESH = Duration.ofSeconds(2);
-  private static final long PATIENCE_SECONDS = 3;
 
   private final ClusterList clusters;
   private final @Nullable Function<String, AssistantService> assistants;
@@ -103,7 +91,8 @@ final class ClusterRouter extends Handler.Abstract implements OtherClusterLogins
           response,
           callback,
           HttpStatus.OK_200,
-          frame.page("", "Clusters", ClustersPage.of(standings(all, request), time.now())));
+          frame.page(
+              "", "Clusters", new AllClustersPages(all, this::room, request).page(time.now())));
     }
     return true;
   }
@@ -158,28 +147,5 @@ final class ClusterRouter extends Handler.Abstract implements OtherClusterLogins
   @Override
   public void end(String id) {
     rooms.values().forEach(room -> room.entrance().sessions().end(id));
-  }
-
-  /** The status of each cluster. A cluster that doesn't answer doesn't delay the others. */
-  private SortedMap<String, @Nullable ClusterStanding> standings(
-      List<String> all, Request request) {
-    SortedMap<String, @Nullable ClusterStanding> standings = new TreeMap<>();
-    Map<String, Future<@Nullable ClusterStanding>> asked = new LinkedHashMap<>();
-    ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
-    for (String name : all) {
-      asked.put(name, threads.submit(() -> room(name).standing(request)));
-    }
-    threads.shutdown();
-    long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS);
-    asked.forEach((name, one) -> {
-      try {
-        standings.put(name, one.get(Math.max(0, end - System.nanoTime()), TimeUnit.NANOSECONDS));
-      } catch (TimeoutException | ExecutionException away) {
-        standings.put(name, new ClusterStanding("It doesn't answer", 0, Instant.EPOCH));
-      } catch (InterruptedException interrupted) {
-        Thread.currentThread().interrupt();
-      }
-    });
-    return standings;
   }
 }

@@ -5,6 +5,8 @@ import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
+import java.util.Optional;
+import java.util.function.BiFunction;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.eclipse.jetty.http.HttpStatus;
@@ -13,14 +15,13 @@ import org.eclipse.jetty.server.Handler;
 import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.server.Response;
 import org.eclipse.jetty.util.Callback;
-import org.jspecify.annotations.Nullable;
 import pivm.proxmox.TimeSource;
 import pivm.server.page.Html;
 import pivm.server.page.PageFrame;
 import pivm.server.page.Pages;
 import pivm.server.service.AccessRefused;
 import pivm.server.service.ClusterService;
-import pivm.server.service.ClusterStanding;
+import pivm.server.service.LoggedInUser;
 import pivm.server.service.PageHeader;
 import pivm.server.service.ServiceUnavailable;
 import pivm.server.web.LoginSessions.Session;
@@ -43,7 +44,7 @@ final class PageRoutes extends Handler.Abstract {
 
   /** Matches the start of local addresses in templates. */
   private static final Pattern OWN =
-      Pattern.compile("(?<= (?:href|src|action|formaction)=\")/(?!clusters[/\"])");
+      Pattern.compile("(?<= (?:href|src|action|formaction)=\")/(?!clusters[/?\"])");
 
   private final ClusterService service;
   private final CrossSiteGuard guard;
@@ -281,13 +282,13 @@ final class PageRoutes extends Handler.Abstract {
     return entrance;
   }
 
-  /** Returns the status of the cluster for the sender; null if a login is required. */
-  @Nullable ClusterStanding standing(Request request) {
-    Session session = entrance.sender(request);
+  /** Asks the cluster for the sender of a request; empty if they are not logged in here. */
+  <T> Optional<T> ask(Request request, BiFunction<ClusterService, LoggedInUser, T> question) {
     try {
-      return session == null ? null : service.standing(session.visitor());
+      return Optional.ofNullable(entrance.sender(request))
+          .map(session -> question.apply(service, session.visitor()));
     } catch (AccessRefused stranger) {
-      return null;
+      return Optional.empty();
     }
   }
 

@@ -15,6 +15,7 @@ import pivm.server.page.ImagesPage;
 import pivm.server.page.MapPage;
 import pivm.server.page.NetworksPage;
 import pivm.server.page.NodePage;
+import pivm.server.page.OutagesPage;
 import pivm.server.page.PageFrame;
 import pivm.server.page.PageRequestForm;
 import pivm.server.page.PlanPage;
@@ -71,6 +72,7 @@ record PageViews(ClusterService service) {
       case "/run" -> frame.page(path, "Run", RunPage.of(service.runs().run(visitor, ""), frame));
       case "/proposals" ->
           frame.page(path, "Proposals", ProposalsPage.of(service.proposals().all(visitor)));
+      case "/outages" -> frame.page(path, "Outages", OutagesPage.of(service.outages(visitor)));
       case "/images" -> frame.page(path, "Images", ImagesPage.of(service.images(visitor)));
       case NETWORKS -> frame.page(path, "Networks", NetworksPage.of(service.networks(visitor)));
       case "/updates" -> frame.page(path, "Updates", UpdatesPage.of(service.updates(visitor)));

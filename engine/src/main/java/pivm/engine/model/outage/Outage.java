@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.outage.GuestOutcome.Cause;
 import pivm.engine.model.outage.GuestOutcome.Fate;
 
 /**
@@ -52,8 +53,19 @@ public record Outage(
     return quorate == null || !with(Fate.UNKNOWN).isEmpty();
   }
 
-  /** Leaves out guests, such as those that a user may not see. */
-  public Outage only(Predicate<ObservedGuest> shown) {
+  /**
+   * Returns the guests that are set up to come back, and would not. A guest without HA or {@code
+   * onboot} stays down by design.
+   */
+  public List<GuestOutcome> letDown() {
+    return guests.stream()
+        .filter(one -> one.fate() == Fate.NO_ROOM || one.fate() == Fate.STAYS_DOWN)
+        .filter(one -> one.cause() != Cause.NO_HA && one.cause() != Cause.NO_ONBOOT)
+        .filter(one -> one.cause() != Cause.NO_QUORUM || one.guest().byHa())
+        .toList();
+  }
+
+  Outage only(Predicate<ObservedGuest> shown) {
     return new Outage(
         node,
         quorate,

@@ -1,8 +1,11 @@
 package pivm.engine.model.outage;
 
 import java.util.List;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.Node;
+import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.UnreadPart;
 
 /**
@@ -26,6 +29,17 @@ public record OutageForecast(List<Outage> nodes, Outage powerCut, List<UnreadPar
             .toList(),
         prediction.powerCut(),
         facts.unread());
+  }
+
+  /** Returns the failure of each node, and then the power cut. */
+  public List<Outage> all() {
+    return Stream.concat(nodes.stream(), Stream.of(powerCut)).toList();
+  }
+
+  /** Leaves out guests, such as those that a user may not see. */
+  public OutageForecast only(Predicate<ObservedGuest> shown) {
+    return new OutageForecast(
+        nodes.stream().map(outage -> outage.only(shown)).toList(), powerCut.only(shown), unread);
   }
 
   /** Returns the failure of a node, in any letter case; null if it is not an online node. */

@@ -1,0 +1,86 @@
+package pivm.server.manager;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.manager.ClusterManager;
+import pivm.engine.model.inventory.AccessRights;
+import pivm.engine.model.outage.Outage;
+import pivm.engine.model.outage.OutageForecast;
+import pivm.engine.observe.OutageReader;
+import pivm.engine.report.OutageText;
+import pivm.server.service.AccessRefused;
+import pivm.server.service.OutagesView;
+import pivm.server.service.OutagesView.NamedGuest;
+import pivm.server.service.OutagesView.OutcomeRow;
+import pivm.server.service.OutagesView.Prediction;
+
+/** Predicts outages from the observation that the other pages show. */
+record OutageApi(ClusterCache latest) {
+  private static final String KEY = "outages";
+  private static final Duration FRESH = Duration.ofMinutes(1);
+  private static final int MOST_NAMES = 30;
+
+  /** Proxmox requires this to read votes and HA rules. */
+  static boolean may(AccessRights rights) {
+    return rights.has("/", "Sys.Audit");
+  }
+
+  OutagesView outages(AccessRights rights) {
+    if (!may(rights)) {
+      throw new AccessRefused(
+          false, "You may not see what outages would do: that takes Sys.Audit on /.");
+    }
+    ClusterCache.View view = latest.view();
+    OutageForecast forecast =
+        visible(latest.look(KEY, FRESH, manager -> read(manager, view)), rights);
+    List<String> unread = new ArrayList<>();
+    forecast.unread().forEach(one -> unread.add(one.subject() + ": " + one.reason()));
+    if (!rights.hasBelow("/vms", "VM.Audit")) {
+      unread.add("Guests that you may not see are left out.");
+    }
+    var text = new OutageText(view.dates());
+    return new OutagesView(
+        Objects.requireNonNullElseGet(
+            OutageText.risk(forecast), () -> OutageText.headline(forecast.powerCut())),
+        forecast.all().stream().map(outage -> prediction(outage, text)).toList(),
+        unread,
+        view.dates().now());
+  }
+
+  /** Returns the last forecast, and renews it in the background; null before the first one. */
+  @Nullable OutageForecast last(ClusterCache.View view, AccessRights rights) {
+    OutageForecast forecast =
+        latest.shortly(KEY, ClusterCache.SLOWLY, manager -> read(manager, view));
+    return forecast == null ? null : visible(forecast, rights);
+  }
+
+  private static OutageForecast read(ClusterManager manager, ClusterCache.View view) {
+    return OutageReader.forecast(
+        manager.connection().proxmox(),
+        manager.connection().observer(),
+        view.planned().inventory());
+  }
+
+  private static OutageForecast visible(OutageForecast forecast, AccessRights rights) {
+    return forecast.only(guest -> GuestOverview.sees(rights, guest.vmid()));
+  }
+
+  private static Prediction prediction(Outage outage, OutageText text) {
+    List<OutcomeRow> rows = new ArrayList<>();
+    for (OutageText.SameOutcome group : text.groups(outage)) {
+      List<NamedGuest> first =
+          group.guests().stream()
+              .limit(MOST_NAMES)
+              .map(guest -> new NamedGuest(guest.vmid(), guest.name()))
+              .toList();
+      rows.add(
+          new OutcomeRow(
+              group.fate(), group.outcome(), group.reason(), first, group.guests().size()));
+    }
+    return new Prediction(
+        outage.node(), OutageText.headline(outage), OutageText.remarks(outage), rows);
+  }
+}

@@ -1,0 +1,120 @@
+package pivm.server.manager;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Collectors;
+import pivm.engine.model.inventory.AccessRights;
+import pivm.engine.model.inventory.ClusterHealth;
+import pivm.engine.model.inventory.HealthLimits;
+import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.inventory.NodeConditions;
+import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.outage.OutageForecast;
+import pivm.engine.report.ClusterConcern;
+import pivm.engine.report.ClusterHeadline;
+import pivm.engine.report.OutageText;
+import pivm.server.service.ClusterStanding;
+import pivm.server.service.ClusterStanding.Group;
+import pivm.server.service.PastMoment;
+
+/** Summarizes a cluster for the list of all clusters, from its last observation. */
+record StandingApi(ClusterCache latest) {
+  private static final int MOST_RISKS = 3;
+
+  /** A risk, with the page that explains it. */
+  private record Danger(String sentence, String path) {}
+
+  ClusterStanding standing(AccessRights rights) {
+    ClusterCache.View view = latest.last();
+    if (view == null) {
+      return latest.isAway()
+          ? ClusterStanding.unseen(Group.UNREACHABLE, "Unreachable")
+          : ClusterStanding.unseen(Group.NOT_KNOWN, "It is being read");
+    }
+    PastMoment past = latest.asOf();
+    GuestOverview guests = GuestOverview.of(view);
+    ClusterHeadline headline = new OverviewBuilder(guests, RunIndex.NONE, rights, past).headline();
+    Group group = group(Objects.requireNonNullElse(headline.worst(), ClusterConcern.WELL));
+    String answer = headline.title();
+    String rest = headline.rest();
+    String path = group == Group.APPROVAL ? "/plan" : "/";
+    if (group != Group.UNREACHABLE && OutageApi.may(rights)) {
+      OutageForecast forecast = new OutageApi(latest).last(view, rights);
+      List<Danger> dangers = dangers(view, rights);
+      String outage = forecast == null ? null : OutageText.risk(forecast);
+      if (outage != null) {
+        dangers.add(new Danger(outage, "/outages"));
+      }
+      if (!dangers.isEmpty() && group.compareTo(Group.AT_RISK) > 0) {
+        Danger first = dangers.removeFirst();
+        rest = group == Group.WELL ? "" : headline.text();
+        group = Group.AT_RISK;
+        answer = first.sentence();
+        path = first.path();
+      } else if (forecast == null && group == Group.WELL) {
+        group = Group.NOT_KNOWN;
+        rest = "Its outages have not been predicted yet.";
+      }
+      rest = (rest + " " + some(dangers)).strip();
+    } else if (group == Group.WELL) {
+ group = Group.NOT_KNOWN; rest = "You may not see its risks: that takes Sys.Audit.";
+}
+    return new ClusterStanding(
+        group,
+        answer,
+        rest,
+        PlanApi.changes(PlanApi.answerable(view, rights)),
+        view.dates().now(),
+        guests.nodes(rights, List.of()),
+        guests.listed(rights).size(),
+        path);
+  }
+
+  private static Group group(ClusterConcern worst) {
+    return switch (worst) {
+      case UNREACHABLE -> Group.UNREACHABLE;
+      case NO_QUORUM, NODE_OFFLINE -> Group.NODE_DOWN;
+      case APPROVAL -> Group.APPROVAL;
+      case FAULTY_COMMIT, BLOCKED, DIFFERS -> Group.DIFFERS;
+      case UNCHECKED -> Group.NOT_KNOWN;
+      case SCHEDULED, WELL -> Group.WELL;
+    };
+  }
+
+  /** Returns the risks of {@code pivm status} that the headline doesn't contain. */
+  private List<Danger> dangers(ClusterCache.View view, AccessRights rights) {
+    Inventory seen = view.planned().inventory();
+    HealthLimits limits =
+        latest.lasting("limits", manager -> manager.site().settings().healthLimits());
+    List<Danger> dangers = new ArrayList<>();
+    for (ClusterHealth.Risk risk :
+        ClusterHealth.of(seen, limits, NodeConditions.none(), view.dates().now()).risks()) {
+      String path =
+          switch (risk.cause()) {
+            case OFFLINE, NO_QUORUM -> null;
+            case DISK_FULL ->
+                seen.guests().values().stream()
+                    .filter(guest -> guest.diskFull() && guest.subject().equals(risk.subject()))
+                    .map(ObservedGuest::vmid)
+                    .filter(vmid -> GuestOverview.sees(rights, vmid))
+                    .map(vmid -> "/guests/" + vmid)
+                    .findFirst()
+                    .orElse(null);
+            case STORAGE_FULL -> rights.hasBelow("/storage", "Datastore.Audit") ? "/" : null;
+            case CPU, MEMORY_USED, MEMORY_PROMISED, SERVICE_FAILED, TASK_STUCK, REBOOT_PENDING ->
+                rights.has("/nodes/" + risk.node(), "Sys.Audit") ? "/nodes/" + risk.node() : null;
+          };
+      if (path != null) {
+        dangers.add(new Danger(risk.subject() + ": " + risk.message() + ".", path));
+      }
+    }
+    return dangers;
+  }
+
+  private static String some(List<Danger> dangers) {
+    int more = dangers.size() - MOST_RISKS;
+    return dangers.stream().limit(MOST_RISKS).map(Danger::sentence).collect(Collectors.joining(" "))
+        + (more > 0 ? " And " + more + " more." : "");
+  }
+}

@@ -1,0 +1,113 @@
+package pivm.server.page;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.SortedMap;
+import pivm.engine.report.GuestState;
+import pivm.server.service.GuestLine;
+import pivm.server.service.SearchResult;
+
+/** The guests of all clusters that match a search. */
+public final class ClusterSearchPage {
+  private static final int ROWS = 200;
+
+  private record Hit(String cluster, GuestLine guest) {}
+
+  /**
+   * @param found by cluster, for those that answered
+   * @param silent clusters that didn't answer in time
+   * @param closed clusters at which the user is not logged in
+   */
+  public static Html of(
+      String words,
+      SortedMap<String, SearchResult> found,
+      List<String> silent,
+      List<String> closed) {
+    List<Hit> hits = new ArrayList<>();
+    List<Html> links = new ArrayList<>();
+    found.forEach((cluster, result) -> {
+      result.guests().forEach(guest -> hits.add(new Hit(cluster, guest)));
+      if (result.number() > 0) {
+        links.add(
+            Html.of(
+                "<a href=\"/clusters/{}/guests?q={}\">{} <b>{}</b></a>",
+                cluster,
+                GuestsPage.query(words),
+                cluster,
+                NumberText.of(result.number())));
+      }
+    });
+    hits.sort(Comparator.comparing(hit -> hit.guest().state()));
+    List<Hit> shown = hits.subList(0, Math.min(ROWS, hits.size()));
+    int number = found.values().stream().mapToInt(SearchResult::number).sum();
+    List<String> notes = new ArrayList<>();
+    if (!silent.isEmpty()) {
+      notes.add("Not searched, because there was no answer: " + String.join(", ", silent) + ".");
+    }
+    if (!closed.isEmpty()) {
+      notes.add("Not searched, because you are not logged in: " + String.join(", ", closed) + ".");
+    }
+    if (shown.size() < number) {
+      notes.add("Those that need a person come first. Choose a cluster to see all of its guests.");
+    }
+    return Html.of(
+        """
+        <header class="lead across"><h1>{}</h1>{}<p>{}</p></header>
+        <nav class="balance" aria-label="Guests by cluster"><a class="all" href="/clusters">All clusters</a>{}</nav>{}
+        """,
+        title(words, number, links.size()),
+        form(words),
+        String.join(" ", notes),
+        Html.all(links),
+        Html.when(!shown.isEmpty(), table(shown)));
+  }
+
+  private static String title(String words, int guests, int clusters) {
+    String found =
+        guests == 0
+            ? "No guest"
+            : NumberText.of(guests, "guest") + " in " + NumberText.of(clusters, "cluster");
+    return words.isBlank()
+        ? found
+        : found + (guests > 1 ? " match “" : " matches “") + words.strip() + "”";
+  }
+
+  static Html form(String words) {
+    return Html.of(
+        """
+        <form class="find" action="/clusters" role="search"><input type="search" name="q" value="{}" aria-label="Search all clusters" placeholder="Guest, address, tag in all clusters"><button aria-label="Search">{}</button></form>
+        """,
+        words,
+        Icons.icon("see"));
+  }
+
+  private static Html table(List<Hit> hits) {
+    return Html.of(
+        """
+        <table class="hits"><thead><tr><th scope="col">Guest</th><th scope="col">Cluster</th><th scope="col">VMID</th><th scope="col">Node</th><th scope="col">Power</th><th scope="col">State</th></tr></thead><tbody>{}</tbody></table>
+        """,
+        Html.all(hits.stream().map(ClusterSearchPage::row).toList()));
+  }
+
+  private static Html row(Hit hit) {
+    GuestLine guest = hit.guest();
+    GuestState state = guest.state();
+    return Html.of(
+        """
+        <tr><td><a href="/clusters/{}{}"><strong>{}</strong></a></td><td>{}</td><td>{}</td><td>{}</td><td>{}</td><td>{}{} <span class="soft">{}</span></td></tr>
+        """,
+        hit.cluster(),
+        guest.path(),
+        guest.name(),
+        hit.cluster(),
+        guest.vmid(),
+        guest.node(),
+        guest.power(),
+        Html.when(state != GuestState.SYNC, Icons.swatch(state)),
+        GuestStateText.title(state),
+        guest.why());
+  }
+
+  private ClusterSearchPage() {}
+}

@@ -1,0 +1,63 @@
+package pivm.server.page;
+
+import java.util.List;
+import java.util.Objects;
+import pivm.server.service.OutagesView;
+import pivm.server.service.OutagesView.OutcomeRow;
+import pivm.server.service.OutagesView.Prediction;
+
+/** The predicted results of each node's failure, and of a power cut. */
+public final class OutagesPage {
+  public static Html of(OutagesView seen) {
+    return Html.of(
+        """
+        <header class="lead"><h1>{}</h1><p>Predicted from the cluster as it was {}. Nothing was switched off.</p></header>
+        <div class="stack">{}{}</div>
+        """,
+        seen.answer(),
+        MomentText.past(seen.seen()),
+        Html.all(seen.events().stream().map(OutagesPage::section).toList()),
+        Html.when(
+            !seen.unread().isEmpty(),
+            Html.of(
+                "<section><h2>Not known</h2><ul class=\"list\">{}</ul></section>",
+                Html.all(
+                    seen.unread().stream().map(one -> Html.of("<li>{}</li>", one)).toList()))));
+  }
+
+  private static Html section(Prediction event) {
+    return Html.of(
+        "<section id=\"{}\"><h2>{}</h2>{}<ul class=\"list outcomes\">{}</ul></section>",
+        Objects.requireNonNullElse(event.node(), "power-cut"),
+        event.headline(),
+        Html.when(
+            !event.remarks().isEmpty(),
+            Html.of("<p class=\"soft\">{}</p>", String.join(" ", event.remarks()))),
+        Html.all(event.rows().stream().map(OutagesPage::row).toList()));
+  }
+
+  private static Html row(OutcomeRow row) {
+    List<Html> links =
+        row.guests().stream()
+            .map(guest ->
+                Html.of(
+                    "<a href=\"/guests/{}\">{}</a> ",
+                    guest.vmid(),
+                    guest.name().isEmpty() ? guest.vmid() : guest.name()))
+            .toList();
+    int more = row.number() - links.size();
+    return Html.of(
+        "<li><strong>{} {}</strong><div>{}{}<small class=\"soft\">{}</small></div></li>",
+        switch (row.fate()) {
+          case STAYS_DOWN, NO_ROOM -> Icons.icon("no", "stir");
+          case UNKNOWN -> Icons.icon("see", "stir");
+          case STARTS -> Icons.icon("ok", "calm");
+        },
+        row.outcome(),
+        Html.all(links),
+        more > 0 ? "and " + NumberText.of(more) + " more" : "",
+        row.reason());
+  }
+
+  private OutagesPage() {}
+}

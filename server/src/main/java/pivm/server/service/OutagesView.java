@@ -1,0 +1,37 @@
+package pivm.server.service;
+
+import java.time.Instant;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.model.outage.GuestOutcome.Fate;
+
+/**
+ * The predicted outages, for the guests that the user may see.
+ *
+ * @param answer the worst result, in one sentence
+ * @param events the failure of each node, and then the power cut
+ * @param unread information that could change the prediction
+ * @param seen the time of the observation
+ */
+public record OutagesView(
+    String answer, List<Prediction> events, List<String> unread, Instant seen) {
+  /**
+   * One outage.
+   *
+   * @param node null for the power cut
+   */
+  public record Prediction(
+      @Nullable String node, String headline, List<String> remarks, List<OutcomeRow> rows) {}
+
+  /**
+   * Guests with the same outcome.
+   *
+   * @param guests the first ones
+   * @param number of all of them
+   */
+  public record OutcomeRow(
+      Fate fate, String outcome, String reason, List<NamedGuest> guests, int number) {}
+
+  /** A link to a guest. */
+  public record NamedGuest(int vmid, String name) {}
+}

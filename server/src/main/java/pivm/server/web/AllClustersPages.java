@@ -1,0 +1,84 @@
+package pivm.server.web;
+
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import org.eclipse.jetty.server.Request;
+import pivm.server.page.ClusterSearchPage;
+import pivm.server.page.ClustersPage;
+import pivm.server.page.Html;
+import pivm.server.service.ClusterService;
+import pivm.server.service.ClusterStanding;
+import pivm.server.service.ClusterStanding.Group;
+import pivm.server.service.LoggedInUser;
+import pivm.server.service.SearchQuery;
+import pivm.server.service.SearchResult;
+
+/**
+ * The list of all clusters, and the search across them. Each cluster answers from its own last
+ * observation, with the user's rights there; one that doesn't answer doesn't delay the others.
+ *
+ * @param routes returns the pages of a cluster by its name
+ */
+record AllClustersPages(List<String> names, Function<String, PageRoutes> routes, Request request) {
+  private static final long PATIENCE_SECONDS = 3;
+
+  /**
+   * The answers to one question.
+   *
+   * @param closed clusters at which the user is not logged in
+   */
+  private record Replies<T>(SortedMap<String, T> given, List<String> silent, List<String> closed) {}
+
+  Html page(Instant now) {
+    FormData query = FormData.of(request.getHttpURI().getQuery());
+    if (query.fields().containsKey("q")) {
+      var search = new SearchQuery(query.text("q"), null, 1);
+      Replies<SearchResult> found = ask((service, user) -> service.find(user, search));
+      return ClusterSearchPage.of(search.words(), found.given(), found.silent(), found.closed());
+    }
+    Replies<ClusterStanding> replies = ask(ClusterService::standing);
+    SortedMap<String, ClusterStanding> all = new TreeMap<>(replies.given());
+    replies
+        .silent()
+        .forEach(
+            name -> all.put(name, ClusterStanding.unseen(Group.UNREACHABLE, "It doesn't answer")));
+    replies.closed().forEach(name -> all.put(name, ClusterStanding.unseen(Group.LOGGED_OUT, "")));
+    return ClustersPage.of(all, query.text("only"), now);
+  }
+
+  private <T> Replies<T> ask(BiFunction<ClusterService, LoggedInUser, T> question) {
+    Map<String, Future<Optional<T>>> asked = new TreeMap<>();
+    for (String name : names) {
+      var task = new FutureTask<>(() -> routes.apply(name).ask(request, question));
+      Thread.ofVirtual().start(task);
+      asked.put(name, task);
+    }
+    var replies = new Replies<T>(new TreeMap<>(), new ArrayList<>(), new ArrayList<>());
+    long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS);
+    asked.forEach((name, task) -> {
+      try {
+        task.get(Math.max(0, end - System.nanoTime()), TimeUnit.NANOSECONDS)
+            .ifPresentOrElse(
+                answer -> replies.given().put(name, answer), () -> replies.closed().add(name));
+      } catch (TimeoutException | ExecutionException away) {
+        replies.silent().add(name);
+      } catch (InterruptedException interrupted) {
+        Thread.currentThread().interrupt();
+        replies.silent().add(name);
+      }
+    });
+    return replies;
+  }
+}
