@@ -58,8 +58,9 @@ record StandingApi(ClusterCache latest) {
       }
       rest = (rest + " " + some(dangers)).strip();
     } else if (group == Group.WELL) {
- group = Group.NOT_KNOWN; rest = "You may not see its risks: that takes Sys.Audit.";
-}
+      group = Group.NOT_KNOWN;
+      rest = "You may not see its risks: that takes Sys.Audit.";
+    }
     return new ClusterStanding(
         group,
         answer,

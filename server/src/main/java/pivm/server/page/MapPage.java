@@ -42,6 +42,8 @@ public final class MapPage {
                 ? Html.NONE
                 : Html.of(
                     "<section><h2>Next maintenance window</h2><p>{}</p></section>", seen.window()),
+            new Html(
+                "<section><h2>Outages</h2><p><a href=\"/outages\">What if a node fails, or the power?</a></p></section>"),
             seen.git() == null ? Html.NONE : hold(seen, frame),
             seen.assistants() == null ? Html.NONE : assistants(seen.assistants(), frame),
             told("Not seen", seen.risks()),

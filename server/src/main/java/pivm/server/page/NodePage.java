@@ -21,7 +21,10 @@ public final class NodePage {
         LoadTable.of(seen.load()),
         guests(seen),
         NodeMap.alone(node, seen.guests()),
-Html.when(node.online(), Html.of("<p><a href=\"/outages#{}\">What if {} fails?</a></p>", node.name(), node.name())));
+        Html.when(
+            node.online(),
+            Html.of(
+                "<p><a href=\"/outages#{}\">What if {} fails?</a></p>", node.name(), node.name())));
   }
 
   private static String title(NodeSheet seen) {
