@@ -109,6 +109,11 @@ public final class NodeMaintenanceCommand implements Command {
    */
   private static @Nullable ExitCode awaitWindow(
       CommandCall call, ClusterManager manager, ApplyFlow flow) throws InterruptedException {
+    if (call.parsed().has("--confirm")) {
+      throw call.parsed()
+          .usage(
+              "--confirm would expire before the window opens. Leave it out, and approve with pivm approve.");
+    }
     Proposal shown = flow.show();
     Instant opens = manager.around().window().opens();
     if (opens == null || shown.planned().reviewed().blocked() || shown.planned().plan().isEmpty()) {
@@ -118,7 +123,10 @@ public final class NodeMaintenanceCommand implements Command {
     Actor actor = manager.around().actor();
     if (!shown.planned().reviewed().openConfirmations().isEmpty()) {
       if (!prompt.present() || !(actor instanceof Actor.Human)) {
-        prompt.tell(shown.planned(), actor, false);
+        call.sayWhyNot(
+            "\nNothing was changed: this needs approval. Run pivm approve "
+                + shown.planned().plan().id()
+                + " at a terminal, then this command again.");
         return ExitCode.UNCONFIRMED;
       }
       List<Answer> answers = prompt.approve(shown.planned(), false);

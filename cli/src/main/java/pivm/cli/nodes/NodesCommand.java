@@ -113,7 +113,9 @@ public final class NodesCommand implements Command {
       said.add("The cluster has no quorum: nothing can be changed.");
     }
     for (Room one : nodes) {
-      if (!one.node().online()) {
+      if (seen.cluster().isOutOfService(one.node().name())) {
+        said.add(one.node().name() + " is out of service.");
+      } else if (!one.node().online()) {
         said.add(one.node().name() + " is offline.");
       } else if (one.memory() == null) {
         said.add("The memory of " + one.node().name() + " could not be read.");
@@ -161,7 +163,9 @@ public final class NodesCommand implements Command {
             one.node().name(),
             bar(one.allocated(), memory.total(), policy.ramHeadroomPercent()),
             100 * free / memory.total() + " %",
-            DisplayUnits.roughly(one.room()),
+            seen.cluster().isOutOfService(one.node().name())
+                ? "none"
+                : DisplayUnits.roughly(one.room()),
             DisplayUnits.roughly(memory.total()),
             DisplayUnits.percent(one.node().cpu()),
             LoadText.waits(loads.get(one.node().name())),
@@ -201,6 +205,7 @@ public final class NodesCommand implements Command {
     return Json.object()
         .put("node", one.node().name())
         .put("online", one.node().online())
+        .put("outOfService", seen.cluster().isOutOfService(one.node().name()))
         .put("memory", memory == null ? Json.Null.NULL : Json.of(memory.total()))
         .put("allocated", memory == null ? Json.Null.NULL : Json.of(one.allocated()))
         .put("room", memory == null ? Json.Null.NULL : Json.of(one.room()))

@@ -135,7 +135,7 @@ final class ClusterParts {
                 patching.worker(TimeSource.system().now()),
                 HostOperation.KIND,
                 hostUpdate.worker(UpdateParts.continuation(site), policy)));
-    workers.put(MaintenanceOperation.KIND, maintenance.worker(caller.actor().label()));
+    workers.put(MaintenanceOperation.KIND, maintenance.worker(caller.actor().displayName()));
     kinds.forEach(kind -> workers.put(kind.kind().object(), kind.worker()));
     this.around =
         new PipelineContext(

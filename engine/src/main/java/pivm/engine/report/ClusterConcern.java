@@ -19,6 +19,8 @@ public enum ClusterConcern {
   DIFFERS,
   /** A declared object could not be compared. */
   UNCHECKED,
+  /** A node is in maintenance. */
+  OUT_OF_SERVICE,
   SCHEDULED,
   /** No action by a user is needed. */
   WELL;
@@ -30,7 +32,7 @@ public enum ClusterConcern {
       case BLOCKED -> CountedNouns.of(guests, "guest is", "guests are") + " blocked.";
       case DIFFERS -> CountedNouns.of(guests, "guest differs", "guests differ") + " from git.";
       case UNCHECKED -> CountedNouns.of(guests, "guest") + " could not be checked.";
-      case UNREACHABLE, NO_QUORUM, NODE_OFFLINE, FAULTY_COMMIT, SCHEDULED, WELL ->
+      case UNREACHABLE, NO_QUORUM, NODE_OFFLINE, FAULTY_COMMIT, OUT_OF_SERVICE, SCHEDULED, WELL ->
           throw new IllegalArgumentException(this + " is told in other words");
     };
   }

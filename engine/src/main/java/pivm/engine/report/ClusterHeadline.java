@@ -40,7 +40,11 @@ public final class ClusterHeadline {
       add(ClusterConcern.NO_QUORUM, "The cluster has no quorum: nothing can be changed.");
     }
     for (Node node : seen.nodes().values()) {
-      if (!node.online()) {
+      if (seen.cluster().isOutOfService(node.name())) {
+        add(
+            ClusterConcern.OUT_OF_SERVICE,
+            node.name() + " is out of service" + (node.online() ? "." : ", and offline."));
+      } else if (!node.online()) {
         Instant first = since.get(node.name());
         long guests =
             seen.guests().values().stream()

@@ -24,6 +24,7 @@ import pivm.server.service.HistoryView;
 import pivm.server.service.ImagesView;
 import pivm.server.service.LoggedInUser;
 import pivm.server.service.LoginResult;
+import pivm.server.service.MaintenanceService;
 import pivm.server.service.NetworksView;
 import pivm.server.service.NodeService;
 import pivm.server.service.OutagesView;
@@ -281,6 +282,11 @@ public final class ClusterApi implements ClusterService, AutoCloseable {
   @Override
   public GuestService guests() {
     return guests;
+  }
+
+  @Override
+  public MaintenanceService maintenance() {
+    return new MaintenanceApi(visitors, latest, index, plans);
   }
 
   @Override

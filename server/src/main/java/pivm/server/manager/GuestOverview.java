@@ -275,6 +275,7 @@ record GuestOverview(
     return new NodeView(
         name,
         view.planned().inventory().online(name),
+        view.planned().inventory().cluster().isOutOfService(name),
         known instanceof NodeMemory.Known is ? is.total() : 0,
         known instanceof NodeMemory.Known is ? is.committed() : 0,
         piles);

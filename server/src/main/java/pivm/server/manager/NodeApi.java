@@ -14,6 +14,7 @@ import pivm.server.service.LoggedInUser;
 import pivm.server.service.NodeService;
 import pivm.server.service.NodeSheet;
 import pivm.server.service.Overview.NodeView;
+import pivm.server.service.PageRequest;
 import pivm.server.service.ServiceUnavailable;
 
 /** The page of a node. */
@@ -31,8 +32,10 @@ record NodeApi(UserLookup visitors, ClusterCache latest, ClusterIndex index)
     List<GuestLine> guests =
         all.seenBy(rights).stream().filter(one -> one.node().equals(name)).toList();
     NodeLoad load = node.online() && rights.has("/nodes/" + name, "Sys.Audit") ? load(name) : null;
+    boolean maintains =
+        PageRequests.may(new PageRequest(PageRequest.Verb.EMPTY_NODE, name, ""), rights);
     if (load == null) {
-      return new NodeSheet(node, guests, null);
+      return new NodeSheet(node, guests, null, maintains);
     }
     DateText dates = all.view().dates();
     // Tasks name their guests.
@@ -43,8 +46,8 @@ record NodeApi(UserLookup visitors, ClusterCache latest, ClusterIndex index)
     return new NodeSheet(
         node,
         guests,
-        LoadCharts.of(
-            new NodeLoad(name, load.series(), tasks, load.unread()), node.total(), dates));
+        LoadCharts.of(new NodeLoad(name, load.series(), tasks, load.unread()), node.total(), dates),
+        maintains);
   }
 
   private @Nullable NodeLoad load(String name) {

@@ -23,7 +23,9 @@ import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.settings.SettingType;
 import pivm.engine.rails.backup.BackupName;
+import pivm.engine.rails.move.StayingGuests;
 import pivm.server.service.AccessRefused;
+import pivm.server.service.MaintenanceChoices;
 import pivm.server.service.PageRequest;
 
 /** Translates requests of the page into those of the engine, and checks who may make them. */
@@ -47,6 +49,9 @@ final class PageRequests {
     if (vmid(request) != 0) {
       guests.add(vmid(request));
     }
+    MaintenanceChoices chosen =
+        MaintenanceChoices.of(
+            request.verb().detail() == PageRequest.Detail.CHOICES ? request.detail() : "");
     try {
       return RequestAction.of(request.verb().name())
           .request(
@@ -54,9 +59,10 @@ final class PageRequests {
                   guests,
                   request.object().isEmpty() ? List.of() : List.of(request.object()),
                   request.detail(),
-                  "",
+                  chosen.reason(),
                   NetworkOptions.DEFAULT,
-                  RestoreOptions.of(backup(request), null)));
+                  RestoreOptions.of(backup(request), null),
+                  new StayingGuests(chosen.shutDown(), chosen.stay())));
     } catch (IllegalArgumentException wrong) {
       String reason = String.valueOf(wrong.getMessage());
       throw new AccessRefused(

@@ -78,6 +78,7 @@ record StandingApi(ClusterCache latest) {
       case NO_QUORUM, NODE_OFFLINE -> Group.NODE_DOWN;
       case APPROVAL -> Group.APPROVAL;
       case FAULTY_COMMIT, BLOCKED, DIFFERS -> Group.DIFFERS;
+      case OUT_OF_SERVICE -> Group.AT_RISK;
       case UNCHECKED -> Group.NOT_KNOWN;
       case SCHEDULED, WELL -> Group.WELL;
     };

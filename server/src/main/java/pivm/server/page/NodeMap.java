@@ -312,6 +312,9 @@ final class NodeMap {
   }
 
   static Html free(NodeView node) {
+    if (node.outOfService()) {
+      return Html.of("<span class=\"risk\">out of service</span>");
+    }
     if (!node.online()) {
       return Html.of("<span class=\"risk\">offline</span>");
     }
@@ -327,6 +330,9 @@ final class NodeMap {
   }
 
   private static String room(NodeView node) {
+    if (node.outOfService()) {
+      return "takes no guests";
+    }
     if (node.total() == 0) {
       return "memory not known";
     }

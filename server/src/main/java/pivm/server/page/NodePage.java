@@ -14,13 +14,14 @@ public final class NodePage {
     return Html.of(
         """
         <header class="lead"><h1>{}</h1><p>{}</p></header>
-        <div class="split"><div class="stack">{}{}</div><aside class="stack facts">{}{}</aside></div>
+        <div class="split"><div class="stack">{}{}</div><aside class="stack facts">{}{}{}</aside></div>
         """,
         title(seen),
         count(seen),
         LoadTable.of(seen.load()),
         guests(seen),
         NodeMap.alone(node, seen.guests()),
+        Html.when(seen.maintains(), MaintenancePage.button(node)),
         Html.when(
             node.online(),
             Html.of(
@@ -29,6 +30,9 @@ public final class NodePage {
 
   private static String title(NodeSheet seen) {
     NodeView node = seen.node();
+    if (node.outOfService()) {
+      return node.name() + " is out of service" + (node.online() ? "" : ", and offline");
+    }
     return node.name()
         + (!node.online()
             ? " is offline"

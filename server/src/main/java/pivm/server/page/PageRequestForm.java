@@ -59,7 +59,7 @@ public final class PageRequestForm {
         return switch (one.detail()) {
           case NONE -> new PageRequest(one, object, "");
           case NEW_SNAPSHOT -> new PageRequest(one, object, detail.isEmpty() ? name(now) : detail);
-          case UNTIL, SNAPSHOT, BACKUP -> new PageRequest(one, object, detail);
+          case UNTIL, CHOICES, SNAPSHOT, BACKUP -> new PageRequest(one, object, detail);
         };
       }
     }

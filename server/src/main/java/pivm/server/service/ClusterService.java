@@ -80,6 +80,8 @@ public interface ClusterService {
 
   NodeService nodes();
 
+  MaintenanceService maintenance();
+
   ProposalService proposals();
 
   ImagesView images(LoggedInUser visitor);

@@ -8,5 +8,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param guests those on the node that the user may see
  * @param load null if the node can't be reached, or the user may not see its load
+ * @param maintains true if the user may take it out of service
  */
-public record NodeSheet(Overview.NodeView node, List<GuestLine> guests, @Nullable LoadView load) {}
+public record NodeSheet(
+    Overview.NodeView node, List<GuestLine> guests, @Nullable LoadView load, boolean maintains) {}

@@ -60,13 +60,18 @@ public record Overview(
    * @param piles its running guests, largest first; only used for large clusters
    */
   public record NodeView(
-      String name, boolean online, long total, long allocated, List<Pile> piles) {
+      String name,
+      boolean online,
+      boolean outOfService,
+      long total,
+      long allocated,
+      List<Pile> piles) {
 
     /** Returns the node with one more pile. */
     public NodeView with(Pile more) {
       List<Pile> all = new ArrayList<>(piles);
       all.add(more);
-      return new NodeView(name, online, total, allocated, all);
+      return new NodeView(name, online, outOfService, total, allocated, all);
     }
   }
 

@@ -16,6 +16,8 @@ public record PageRequest(Verb verb, String object, String detail) {
     NONE,
     /** Duration for which the guest keeps this power state if git declares another one. */
     UNTIL,
+    /** See {@link MaintenanceChoices}. */
+    CHOICES,
     /** The name of a snapshot. */
     NEW_SNAPSHOT,
     SNAPSHOT,
@@ -47,6 +49,8 @@ public record PageRequest(Verb verb, String object, String detail) {
     APPLY_NETWORK("Apply", "", "Apply networks", Detail.NONE),
     /** Restores a node's network from before the last confirmed change. */
     REVERT_NETWORK("Revert", "Revert the network of NAME", "", Detail.NONE),
+    EMPTY_NODE("Empty", "Empty NAME", "", Detail.CHOICES),
+    BRING_BACK_NODE("Bring back", "Bring NAME back", "", Detail.CHOICES),
     UPDATE_NODES("Update", "Update NAME", "Update all nodes", Detail.NONE),
     UPDATE_CONTAINERS("Update", "Update packages in NAME", "Update containers", Detail.NONE);
 

@@ -69,6 +69,9 @@ record FormActions(ClusterService service) {
       case "/hold-all" -> Next.of(service.guests().holdAll(visitor, form.text("with")), "/");
       case "/release" -> Next.of(service.guests().release(visitor, vmid), guest);
       default -> {
+        if (MaintenanceForms.serves(path)) {
+          yield Next.of(new MaintenanceForms(service).take(path, form, visitor), RUN);
+        }
         if (path.startsWith(PageViews.PLANS)) {
           yield answer(path.substring(PageViews.PLANS.length()), form, visitor);
         }

@@ -92,6 +92,9 @@ record PageViews(ClusterService service) {
         if (path.startsWith(NETWORKS + "/")) {
           yield confirm(path.substring(NETWORKS.length() + 1), visitor, frame);
         }
+        if (MaintenanceForms.serves(path)) {
+          yield new MaintenanceForms(service).page(path, visitor, frame);
+        }
         if (path.startsWith(NODES)) {
           String node = path.substring(NODES.length());
           yield frame.page("/", node, NodePage.of(service.nodes().node(visitor, node)));

@@ -181,7 +181,13 @@ public final class HostUpdate {
     if (HostPlan.moves(manifest)) {
       boolean ha = manifest.drain() == HostUpdates.Drain.HA_MAINTENANCE;
       var planner = new EvacuationPlanner(inventory, policy, declared, chosen, ha, Map.of());
-      nodes.forEach(node -> evacuations.put(node, planner.plan(node)));
+      var withoutHa = new EvacuationPlanner(inventory, policy, declared, chosen, false, Map.of());
+      for (String node : nodes) {
+        // If a guest stays, the node isn't drained, so nothing happens to the others.
+        List<Evacuation.Fate> staying = withoutHa.plan(node).of(Evacuation.Way.STAYS);
+        evacuations.put(
+            node, staying.isEmpty() ? planner.plan(node) : new Evacuation(node, staying));
+      }
     }
     return evacuations;
   }

@@ -8,6 +8,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.plan.CountedNouns;
+import pivm.engine.model.plan.Obstacle;
 import pivm.engine.model.plan.Plan;
 import pivm.engine.rails.move.Evacuation;
 import pivm.engine.rails.move.Evacuation.Fate;
@@ -20,6 +21,7 @@ import pivm.engine.rails.move.Evacuation.Way;
  * @param guests for a return: those that move back, those that were shut down and start, and those
  *     that stay elsewhere
  * @param risks the reasons not to switch the node off, once the plan has run
+ * @param remarks further effects, which are also notes of the plan
  */
 public record MaintenanceForecast(
     Inventory inventory,
@@ -28,10 +30,25 @@ public record MaintenanceForecast(
     Evacuation guests,
     Duration takes,
     List<String> risks,
+    List<String> remarks,
     Plan plan) {
 
   public MaintenanceForecast {
     risks = List.copyOf(risks);
+    remarks = List.copyOf(remarks);
+  }
+
+  /** The obstacles that remain when each guest that can't move has a choice. */
+  public List<String> obstaclesBeyondChoices() {
+    List<String> open =
+        new ArrayList<>(new Evacuation(guests.node(), guests.of(Way.UNDECIDED)).obstacles());
+    guests.fates().stream()
+        .filter(fate -> returns && fate.way() == Way.UNDECIDED)
+        .forEach(fate -> open.add(MaintenancePlan.cannotReturn(fate)));
+    return plan.obstacles().stream()
+        .map(Obstacle::message)
+        .filter(one -> !open.contains(one))
+        .toList();
   }
 
   /** True if the node is out of service and empty, and the cluster can do without it. */

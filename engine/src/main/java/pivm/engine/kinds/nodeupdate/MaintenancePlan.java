@@ -25,6 +25,7 @@ final class MaintenancePlan {
   private final Evacuation guests;
   private final String node;
   private final List<String> notes = new ArrayList<>();
+  private final List<String> remarks = new ArrayList<>();
   private final List<String> obstacles = new ArrayList<>();
 
   MaintenancePlan(Inventory inventory, Evacuation guests) {
@@ -35,6 +36,12 @@ final class MaintenancePlan {
 
   void note(String note) {
     notes.add(note);
+    remarks.add(note);
+  }
+
+  /** The notes other than the lists of guests. */
+  List<String> remarks() {
+    return remarks;
   }
 
   void obstacle(String reason) {
@@ -78,9 +85,9 @@ final class MaintenancePlan {
   }
 
   Plan bringBack(boolean ha, boolean ceph, int parallel, boolean windowed) {
-    for (Fate fate : guests.of(Way.REFUSES)) {
-      obstacle(fate.guest().subject() + " can't return: " + fate.reason());
-    }
+    guests.fates().stream()
+        .filter(fate -> fate.way() == Way.REFUSES || fate.way() == Way.UNDECIDED)
+        .forEach(fate -> obstacle(cannotReturn(fate)));
     list("keep running while they return", fate -> fate.moves() && !fate.restarts());
     interruptions(Fate::restarts);
     list("restart when they return", Fate::restarts);
@@ -105,6 +112,15 @@ final class MaintenancePlan {
         "in service");
   }
 
+  static String cannotReturn(Fate fate) {
+    return fate.guest().subject()
+        + " can't return: "
+        + fate.reason()
+        + (fate.way() == Way.UNDECIDED
+            ? ". To leave it where it is: --stay " + fate.guest().vmid()
+            : "");
+  }
+
   private static String key(Fate fate) {
     return Integer.toString(fate.guest().vmid());
   }
@@ -113,14 +129,14 @@ final class MaintenancePlan {
     var stopped =
         new StoppedGuests(guests.fates().stream().filter(which).map(Fate::guest).toList());
     obstacles.addAll(stopped.losses());
-    notes.addAll(stopped.notes());
+    stopped.notes().forEach(this::note);
   }
 
   private void list(String heading, Predicate<Fate> which) {
     List<String> names =
         guests.fates().stream().filter(which).map(fate -> fate.guest().subject()).toList();
     if (!names.isEmpty()) {
-      note(heading + ": " + String.join(", ", names));
+      notes.add(heading + ": " + String.join(", ", names));
     }
   }
 

@@ -102,7 +102,7 @@ public record NodeMaintenance(
         plan.obstacle(absent(node, inventory));
       }
       return new MaintenanceForecast(
-          inventory, out, false, nobody, Duration.ZERO, List.of(), plan.withoutStep());
+          inventory, out, false, nobody, Duration.ZERO, List.of(), List.of(), plan.withoutStep());
     }
     boolean usesHa = inventory.guests().values().stream().anyMatch(ObservedGuest::byHa);
     boolean ha = usesHa && shell.reaches(node);
@@ -126,7 +126,10 @@ public record NodeMaintenance(
           "warning: HA can still place guests on it, since HA's maintenance mode takes root on a node");
     }
     checkWindow(terms, plan);
-    boolean ceph = !done && hasOsds(node, inventory, plan);
+    Plan made =
+        done
+            ? plan.withoutStep()
+            : plan.empty(reason, ha, hasOsds(node, inventory, plan), parallel, terms.windowed());
     return new MaintenanceForecast(
         inventory,
         out,
@@ -134,7 +137,8 @@ public record NodeMaintenance(
         guests,
         Evacuation.takes(guests.fates(), parallel),
         risks(guests, inventory, terms.now()),
-        done ? plan.withoutStep() : plan.empty(reason, ha, ceph, parallel, terms.windowed()));
+        plan.remarks(),
+        made);
   }
 
   private static String absent(String node, Inventory inventory) {
@@ -274,7 +278,14 @@ public record NodeMaintenance(
               terms.windowed());
     }
     return new MaintenanceForecast(
-        inventory, out, true, guests, Evacuation.takes(guests.fates(), parallel), List.of(), made);
+        inventory,
+        out,
+        true,
+        guests,
+        Evacuation.takes(guests.fates(), parallel),
+        List.of(),
+        plan.remarks(),
+        made);
   }
 
   private List<Fate> fates(Terms terms, Json.Obj known, Inventory inventory) {
@@ -322,8 +333,8 @@ public record NodeMaintenance(
     if (found.isEmpty()) {
       return Evacuation.move(guest, byHa ? Way.BY_HA : Way.MOVES, terms.node(), inventory);
     }
-    String remedy = byHa ? "" : ". To leave it where it is: --stay " + guest.vmid();
-    return new Fate(guest, Way.REFUSES, "", String.join(". Also, ", found) + remedy, 0);
+    return new Fate(
+        guest, byHa ? Way.REFUSES : Way.UNDECIDED, "", String.join(". Also, ", found), 0);
   }
 
   /** Reads the cluster, with the configuration and the snapshots of some guests. */
@@ -333,6 +344,7 @@ public record NodeMaintenance(
     Inventory seen = observer.observe(ObservationRequest.of(vmids));
     return observer.details(
         seen,
-        new PlanningNeeds(vmids, vmids, new TreeMap<>(), new TreeSet<>(seen.nodes().keySet())));
+        new PlanningNeeds(
+            vmids, new TreeSet<>(), new TreeMap<>(), new TreeSet<>(seen.nodes().keySet())));
   }
 }

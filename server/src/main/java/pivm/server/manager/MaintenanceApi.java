@@ -1,0 +1,156 @@
+package pivm.server.manager;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SortedSet;
+import pivm.engine.kinds.nodeupdate.MaintenanceForecast;
+import pivm.engine.kinds.nodeupdate.OutOfService;
+import pivm.engine.manager.Request;
+import pivm.engine.model.inventory.AccessRights;
+import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.plan.MaintenanceOperation;
+import pivm.engine.model.plan.Plan;
+import pivm.engine.model.plan.Step;
+import pivm.engine.rails.Answer;
+import pivm.engine.rails.move.Evacuation.Fate;
+import pivm.engine.rails.move.Evacuation.Way;
+import pivm.server.service.AccessRefused;
+import pivm.server.service.GuestLine;
+import pivm.server.service.LoggedInUser;
+import pivm.server.service.MaintenanceChoices;
+import pivm.server.service.MaintenanceService;
+import pivm.server.service.MaintenanceView;
+import pivm.server.service.MaintenanceView.GuestFate;
+import pivm.server.service.Overview.NodeView;
+import pivm.server.service.PageRequest;
+import pivm.server.service.PlanService;
+import pivm.server.service.PlanView;
+import pivm.server.service.QuestionAnswer;
+import pivm.server.service.RequestResult;
+
+/** The pages on which a node is emptied or brought back. */
+record MaintenanceApi(
+    UserLookup visitors, ClusterCache latest, ClusterIndex index, PlanService plans)
+    implements MaintenanceService {
+  private static final int MOST_DRAWN = 600;
+
+  @Override
+  public MaintenanceView forecast(LoggedInUser visitor, String node, boolean returns) {
+    AccessRights rights = visitors.rights(visitor);
+    var asked =
+        new PageRequest(
+            returns ? PageRequest.Verb.BRING_BACK_NODE : PageRequest.Verb.EMPTY_NODE, node, "");
+    PageRequests.check(asked, rights);
+    var request = (Request.Maintenance) PageRequests.request(asked);
+    MaintenanceForecast seen =
+        latest.look(
+            List.of("forecast", request),
+            ClusterCache.FRESH,
+            manager -> manager.maintenance().forecast(request));
+    GuestOverview all = index.guests();
+    List<Fate> fates = seen.guests().fates();
+    if (!fates.stream().allMatch(fate -> GuestOverview.sees(rights, fate.guest().vmid()))) {
+      throw new AccessRefused(false, "You may not see all guests of " + node + ".");
+    }
+    OutOfService out = seen.out();
+    List<String> obstacles = seen.obstaclesBeyondChoices();
+    List<GuestLine> guests = all.seenBy(rights);
+    return new MaintenanceView(
+        node,
+        returns,
+        seen.headline(),
+        out == null ? "" : out.words(all.view().dates()),
+        !seen.plan().isEmpty() && obstacles.isEmpty(),
+        seen.time(),
+        seen.inventory().nodes().keySet().stream()
+            .map(name -> all.node(name, rights))
+            .filter(Objects::nonNull)
+            .map(one -> afterwards(one, seen))
+            .toList(),
+        guests.size() > MOST_DRAWN ? List.of() : guests,
+        fates.stream().map(fate -> fate(fate, seen)).toList(),
+        seen.remarks(),
+        seen.risks(),
+        obstacles,
+        guests.stream()
+            .filter(guest -> out != null && out.off().contains(guest.vmid()) && !guest.running())
+            .map(GuestLine::name)
+            .toList());
+  }
+
+  /** The node that the guest goes to; empty if it doesn't move, or if HA chooses. */
+  private static String target(Fate fate, MaintenanceForecast seen) {
+    return fate.way() == Way.BY_HA && !seen.returns() ? "" : fate.target();
+  }
+
+  private static GuestFate fate(Fate fate, MaintenanceForecast seen) {
+    ObservedGuest guest = fate.guest();
+    return new GuestFate(
+        guest.vmid(),
+        guest.type().manifestName(),
+        guest.name(),
+        fate.way(),
+        fate.moves() ? seen.route(fate) : "",
+        target(fate, seen),
+        fate.restarts(),
+        fate.reason());
+  }
+
+  private static NodeView afterwards(NodeView node, MaintenanceForecast seen) {
+    long allocated = node.allocated();
+    for (Fate fate : seen.guests().fates()) {
+      long memory = fate.guest().maxMemory();
+      if (fate.guest().node().equals(node.name())
+          && (fate.moves() || fate.way() == Way.SHUT_DOWN)) {
+        allocated += seen.returns() && !fate.moves() ? memory : -memory;
+      }
+      allocated += target(fate, seen).equals(node.name()) ? memory : 0;
+    }
+    return new NodeView(
+        node.name(),
+        node.online(),
+        node.outOfService(),
+        node.total(),
+        Math.max(0, allocated),
+        List.of());
+  }
+
+  @Override
+  public RequestResult begin(LoggedInUser visitor, PageRequest request, SortedSet<Integer> moving) {
+    PlanView shown = plans.plan(visitor, request);
+    Plan plan = latest.plan(PageRequests.request(request)).planned().plan();
+    if (plan.steps().isEmpty()) {
+      String why =
+          plan.isEmpty() ? "There is nothing to do" : plan.obstacles().getFirst().sentence();
+      return new RequestResult(false, why + ". Nothing was done.");
+    }
+    if (!plan.id().equals(shown.id())
+        || !plan.steps().stream().allMatch(step -> isAsShown(step, request, moving))) {
+      return new RequestResult(
+          false,
+          "The guests of "
+              + request.object()
+              + " have changed. Nothing was done; look at it again.");
+    }
+    List<QuestionAnswer> answers =
+        shown.questions().stream()
+            .map(one -> new QuestionAnswer(one.id(), Answer.When.NOW, "", false))
+            .toList();
+    return plans.apply(visitor, request, shown.id(), answers, true);
+  }
+
+  private static boolean isAsShown(Step step, PageRequest request, SortedSet<Integer> moving) {
+    return switch (step.operation()) {
+      case MaintenanceOperation.Empty empty ->
+          moving.containsAll(vmids(empty.targets()))
+              && MaintenanceChoices.of(request.detail()).shutDown().containsAll(empty.shutDown());
+      case MaintenanceOperation.BringBack back -> moving.containsAll(vmids(back.sources()));
+      default -> false;
+    };
+  }
+
+  private static List<Integer> vmids(Map<String, String> nodes) {
+    return nodes.keySet().stream().map(Integer::valueOf).toList();
+  }
+}

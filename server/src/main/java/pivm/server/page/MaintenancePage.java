@@ -1,0 +1,233 @@
+package pivm.server.page;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import pivm.engine.rails.move.Evacuation.Way;
+import pivm.server.service.MaintenanceChoices;
+import pivm.server.service.MaintenanceView;
+import pivm.server.service.MaintenanceView.GuestFate;
+import pivm.server.service.Overview;
+
+/** The page on which a node is emptied, shown as empty, or brought back. */
+public final class MaintenancePage {
+  /** The start of the name of a guest's choice, which its VMID follows. */
+  public static final String CHOICE = "shutdown-";
+
+  public static Html of(MaintenanceView seen, PageFrame frame) {
+    // Before the return, the guests that were shut down need no choice.
+    List<GuestFate> stuck =
+        seen.fates().stream()
+            .filter(fate -> !fate.moves() && !(seen.returns() && fate.way() == Way.SHUT_DOWN))
+            .toList();
+    return Html.of(
+        "<header class=\"lead\"><h1>{}</h1>{}</header>{}{}{}{}{}{}",
+        seen.headline().replace('\'', '’'),
+        Html.when(!seen.state().isEmpty(), Html.of("<p>{}.</p>", sentence(seen.state()))),
+        Html.all(
+            seen.obstacles().stream()
+                .map(one -> Html.of("<p class=\"refusal\">{}.</p>", sentence(one)))
+                .toList()),
+        MaintenanceMap.of(seen, stuck),
+        Html.when(seen.acts(), form(seen, stuck, frame)),
+        Html.when(
+            !seen.returns() && !seen.state().isEmpty(), backButton(seen.node(), !seen.acts())),
+        routes(seen),
+        facts(seen));
+  }
+
+  /** The button on a node's page. */
+  static Html button(Overview.NodeView node) {
+    return node.outOfService()
+        ? Html.of(
+            "{}<p><a href=\"/nodes/{}/empty\">Can it be switched off?</a></p>",
+            backButton(node.name(), true),
+            node.name())
+        : Html.when(
+            node.online(),
+            Html.of(
+                "<div class=\"with-note after\"><a class=\"button\" href=\"/nodes/{}/empty\">Maintenance</a><small>shows who goes where; changes nothing yet</small></div>",
+                node.name()));
+  }
+
+  private static Html backButton(String node, boolean main) {
+    return Html.of(
+        "<div class=\"with-note after\"><a class=\"button{}\" href=\"/nodes/{}/back\">Bring {} back</a><small>shows who returns; changes nothing yet</small></div>",
+        main ? " main" : "",
+        node,
+        node);
+  }
+
+  private static Html form(MaintenanceView seen, List<GuestFate> stuck, PageFrame frame) {
+    List<Html> items = new ArrayList<>();
+    for (GuestFate fate : stuck) {
+      items.add(
+          item(
+              Icons.pin(items.size() + 1, "stuck"),
+              Html.of(
+                  "{} can’t {} <span class=\"soft\">{} {}</span>",
+                  fate.name(),
+                  seen.returns() ? "return" : "move",
+                  fate.type(),
+                  fate.vmid()),
+              fate.reason().isEmpty() ? "It was chosen not to move it" : sentence(fate.reason()),
+              choice(seen, fate)));
+    }
+    List<Integer> containers =
+        seen.fates().stream()
+            .filter(fate -> seen.returns() && fate.restarts() && fate.way() == Way.MOVES)
+            .map(GuestFate::vmid)
+            .toList();
+    if (!containers.isEmpty()) {
+      items.add(
+          item(
+              Icons.pin(items.size() + 1, "stirs"),
+              Html.of(
+                  "{} once more",
+                  NumberText.of(containers.size(), "container")
+                      + (containers.size() == 1 ? " restarts" : " restart")),
+              "Until then they run where they are",
+              radios(
+                  "Containers",
+                  radio("stay", "", false, "Bring them back", "they restart"),
+                  radio(
+                      "stay",
+                      MaintenanceChoices.text(containers),
+                      false,
+                      "Leave them where they are",
+                      "they keep running"))));
+    }
+    return Html.of(
+        """
+        <form class="asks" method="post" action="/nodes/{}/{}">{}<input type="hidden" name="moving" value="{}">{}
+        <div class="verdict">{}<button class="main">{}</button><small>{}; you can stop it at any time</small></div></form>
+        """,
+        seen.node(),
+        seen.returns() ? "back" : "empty",
+        frame.field(),
+        MaintenanceChoices.text(
+            seen.fates().stream().filter(GuestFate::moves).map(GuestFate::vmid).toList()),
+        Html.when(
+            !items.isEmpty(),
+            Html.of(
+                "<h2>Your choice <span>{}</span></h2><ol class=\"list\">{}</ol>",
+                items.size(),
+                Html.all(items))),
+        Html.when(
+            !seen.returns(),
+            new Html(
+                "<input name=\"reason\" maxlength=\"200\" aria-label=\"Reason\" placeholder=\"Reason, for others\">")),
+        seen.returns() ? "Bring " + seen.node() + " back now" : "Empty " + seen.node() + " now",
+        seen.time());
+  }
+
+  private static Html item(Html pin, Html title, String text, Html reply) {
+    return Html.of(
+        "<li class=\"item\">{}<div><h3>{}</h3><p>{}.</p></div><div class=\"reply\">{}</div></li>",
+        pin,
+        title,
+        text,
+        reply);
+  }
+
+  /** Only a choice in the guest's entry is preselected. */
+  private static Html choice(MaintenanceView seen, GuestFate fate) {
+    String name = CHOICE + fate.vmid();
+    if (seen.returns()) {
+      return radios(
+          fate.name(),
+          radio(name, "no", false, "Leave it where it is", "you can move it later"),
+          Html.NONE);
+    }
+    return radios(
+        fate.name(),
+        radio(
+            name,
+            "yes",
+            fate.way() == Way.SHUT_DOWN,
+            "Shut down",
+            "until " + seen.node() + " is back"),
+        radio(
+            name,
+            "no",
+            fate.way() == Way.STAYS,
+            "Keep running",
+            "then " + seen.node() + " can’t be switched off"));
+  }
+
+  private static Html radios(String legend, Html first, Html second) {
+    return Html.of(
+        "<fieldset class=\"choice\"><legend class=\"hide\">{}</legend>{}{}</fieldset>",
+        legend,
+        first,
+        second);
+  }
+
+  private static Html radio(
+      String name, String value, boolean checked, String label, String effect) {
+    return Html.of(
+        "<label><input type=\"radio\" name=\"{}\" value=\"{}\" required{}><span>{}<small>{}</small></span></label>",
+        name,
+        value,
+        Html.when(checked, new Html(" checked")),
+        label,
+        effect);
+  }
+
+  private static Html routes(MaintenanceView seen) {
+    Map<String, List<GuestFate>> routes =
+        seen.fates().stream()
+            .filter(GuestFate::moves)
+            .collect(Collectors.groupingBy(GuestFate::route, TreeMap::new, Collectors.toList()));
+    List<Html> rows = new ArrayList<>();
+    routes.forEach((route, fates) ->
+        rows.add(
+            Html.of(
+                "<tr><th scope=\"row\">{}</th><td>{}</td><td>{}</td></tr>",
+                route,
+                names(fates, false),
+                names(fates, true))));
+    return Html.when(
+        !rows.isEmpty(),
+        Html.of(
+            "<section class=\"part\"><h2>Who goes where</h2><table><thead><tr><td></td><th scope=\"col\">Move and keep running</th><th scope=\"col\">Restart</th></tr></thead><tbody>{}</tbody></table></section>",
+            Html.all(rows)));
+  }
+
+  private static String names(List<GuestFate> fates, boolean restarts) {
+    return fates.stream()
+        .filter(fate -> fate.restarts() == restarts)
+        .map(GuestFate::name)
+        .collect(Collectors.joining(", "));
+  }
+
+  private static Html facts(MaintenanceView seen) {
+    return Html.of(
+        "<div class=\"four three-of facts\">{}{}{}</div>",
+        fact("Not safe to switch off", seen.risks()),
+        fact(
+            seen.returns() ? "Started again" : "Off until it is back",
+            seen.off().isEmpty() ? List.of() : List.of(String.join(", ", seen.off()))),
+        fact("Also", seen.remarks()));
+  }
+
+  private static Html fact(String title, List<String> lines) {
+    return Html.when(
+        !lines.isEmpty(),
+        Html.of(
+            "<section><h2>{}</h2>{}</section>",
+            title,
+            Html.all(lines.stream().map(line -> Html.of("<p>{}</p>", line)).toList())));
+  }
+
+  /** Names of keys and guests, which contain digits, keep their case. */
+  private static String sentence(String text) {
+    return text.matches("(?s)[a-z]+ .*")
+        ? Character.toUpperCase(text.charAt(0)) + text.substring(1)
+        : text;
+  }
+
+  private MaintenancePage() {}
+}

@@ -1,0 +1,18 @@
+package pivm.server.service;
+
+import java.util.SortedSet;
+
+/** Takes nodes out of service, and brings them back. */
+public interface MaintenanceService {
+  /**
+   * @param returns true for bringing the node back
+   */
+  MaintenanceView forecast(LoggedInUser visitor, String node, boolean returns);
+
+  /**
+   * Approves the request and starts its run.
+   *
+   * @param moving the guests that were shown as moving; if another one would, nothing is done
+   */
+  RequestResult begin(LoggedInUser visitor, PageRequest request, SortedSet<Integer> moving);
+}

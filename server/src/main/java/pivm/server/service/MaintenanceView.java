@@ -1,0 +1,55 @@
+package pivm.server.service;
+
+import java.util.List;
+import pivm.engine.rails.move.Evacuation;
+
+/**
+ * The data of the page on which a node is emptied or brought back.
+ *
+ * @param state {@code out of service since 09:41, by mara@pam}; empty if it is in service
+ * @param acts true if there is something to do, and only the user's choices are missing
+ * @param time the estimate: {@code about 9 minutes}
+ * @param nodes with the memory that is allocated afterwards
+ * @param guests all guests where they are now; empty if there are too many to draw
+ * @param fates the guests that are concerned
+ * @param remarks further effects
+ * @param risks reasons not to switch the node off
+ * @param obstacles reasons why it can't be done
+ * @param off names of the guests that are shut down until the node is back
+ */
+public record MaintenanceView(
+    String node,
+    boolean returns,
+    String headline,
+    String state,
+    boolean acts,
+    String time,
+    List<Overview.NodeView> nodes,
+    List<GuestLine> guests,
+    List<GuestFate> fates,
+    List<String> remarks,
+    List<String> risks,
+    List<String> obstacles,
+    List<String> off) {
+
+  /**
+   * What happens to a guest.
+   *
+   * @param route {@code To pve-1}; empty if it doesn't move
+   * @param target empty if it doesn't move, or if HA chooses
+   * @param reason why it can't move; may be empty
+   */
+  public record GuestFate(
+      int vmid,
+      String type,
+      String name,
+      Evacuation.Way way,
+      String route,
+      String target,
+      boolean restarts,
+      String reason) {
+    public boolean moves() {
+      return !route.isEmpty();
+    }
+  }
+}

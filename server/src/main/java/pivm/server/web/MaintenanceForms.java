@@ -1,0 +1,63 @@
+package pivm.server.web;
+
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import pivm.server.page.MaintenancePage;
+import pivm.server.page.PageFrame;
+import pivm.server.service.AccessRefused;
+import pivm.server.service.ClusterService;
+import pivm.server.service.LoggedInUser;
+import pivm.server.service.MaintenanceChoices;
+import pivm.server.service.MaintenanceView;
+import pivm.server.service.PageRequest;
+import pivm.server.service.RequestResult;
+
+/** Serves {@code /nodes/NAME/empty} and {@code /nodes/NAME/back}, and takes their forms. */
+record MaintenanceForms(ClusterService service) {
+  private static final Pattern PATH = Pattern.compile("/nodes/([^/]+)/(empty|back)");
+
+  static boolean serves(String path) {
+    return PATH.matcher(path).matches();
+  }
+
+  private static Matcher parts(String path) {
+    Matcher parts = PATH.matcher(path);
+    if (!parts.matches()) {
+      throw new AccessRefused(false, PageViews.NO_PAGE);
+    }
+    return parts;
+  }
+
+  String page(String path, LoggedInUser visitor, PageFrame frame) {
+    Matcher parts = parts(path);
+    MaintenanceView seen =
+        service.maintenance().forecast(visitor, parts.group(1), parts.group(2).equals("back"));
+    return frame.page("/", parts.group(1), MaintenancePage.of(seen, frame));
+  }
+
+  /** A choice is the field {@code shutdown-VMID} with yes or no; {@code stay} lists guests. */
+  RequestResult take(String path, FormData form, LoggedInUser visitor) {
+    Matcher parts = parts(path);
+    var shutDown = new TreeSet<Integer>();
+    SortedSet<Integer> stay = MaintenanceChoices.vmids(String.join(",", form.all("stay")));
+    form.fields()
+        .forEach((name, values) -> {
+          if (name.startsWith(MaintenancePage.CHOICE)) {
+            (values.getFirst().equals("yes") ? shutDown : stay)
+                .addAll(MaintenanceChoices.vmids(name.substring(MaintenancePage.CHOICE.length())));
+          }
+        });
+    var request =
+        new PageRequest(
+            parts.group(2).equals("back")
+                ? PageRequest.Verb.BRING_BACK_NODE
+                : PageRequest.Verb.EMPTY_NODE,
+            parts.group(1),
+            new MaintenanceChoices(shutDown, stay, form.text("reason")).detail());
+    return service
+        .maintenance()
+        .begin(visitor, request, MaintenanceChoices.vmids(form.text("moving")));
+  }
+}
