@@ -108,6 +108,7 @@ public final class HealthCommand implements Command {
     if (outages != null) {
       output.line("");
       show(call, outages.summary());
+      outages.sayUnread();
     }
     for (UnreadPart unseen : health.unknown()) {
       call.say("Not known: " + unseen.subject() + ": " + unseen.reason());

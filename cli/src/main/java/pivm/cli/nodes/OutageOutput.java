@@ -34,6 +34,12 @@ record OutageOutput(CommandCall call, OutageForecast forecast) {
         .orElse(null);
   }
 
+  void sayUnread() {
+    for (UnreadPart unseen : forecast.unread()) {
+      call.say("Not part of the prediction: " + unseen.subject() + ": " + unseen.reason());
+    }
+  }
+
   Json json() {
     return Json.object()
         .put("nodes", Json.array(forecast.nodes().stream().map(OutageJson::of).toList()))
@@ -64,9 +70,7 @@ record OutageOutput(CommandCall call, OutageForecast forecast) {
         output.line("");
         output.table(new OutageText(output.dates()).table(outage));
       }
-      for (UnreadPart unseen : forecast.unread()) {
-        call.say("Not known: " + unseen.subject() + ": " + unseen.reason());
-      }
+      sayUnread();
     }
     if (outage.harmful()) {
       return ExitCode.DIFFERENCES;

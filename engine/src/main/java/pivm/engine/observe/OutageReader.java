@@ -53,6 +53,9 @@ public final class OutageReader {
             new TreeSet<>(seen.nodes().keySet()));
     Inventory inventory = observer.details(observer.withAddresses(seen), nodes);
     unread.addAll(UsesReading.hidden(inventory));
+    inventory.nodes().keySet().stream()
+        .filter(node -> !inventory.online(node))
+        .forEach(node -> unread.add(new UnreadPart("guests on " + node, "the node is offline")));
     var images = new TreeSet<String>();
     var mappings = new TreeSet<String>();
     for (ObservedGuest guest : inventory.guests().values()) {

@@ -12,6 +12,13 @@ import pivm.server.service.SearchResult;
 public final class ClusterSearchPage {
   private static final int ROWS = 200;
 
+  /**
+   * The answer of one cluster.
+   *
+   * @param unreachable true if it is from the last observation of a cluster that is away
+   */
+  public record Searched(SearchResult result, boolean unreachable) {}
+
   private record Hit(String cluster, GuestLine guest) {}
 
   /**
@@ -20,13 +27,15 @@ public final class ClusterSearchPage {
    * @param closed clusters at which the user is not logged in
    */
   public static Html of(
-      String words,
-      SortedMap<String, SearchResult> found,
-      List<String> silent,
-      List<String> closed) {
+      String words, SortedMap<String, Searched> found, List<String> silent, List<String> closed) {
     List<Hit> hits = new ArrayList<>();
     List<Html> links = new ArrayList<>();
-    found.forEach((cluster, result) -> {
+    List<String> notes = new ArrayList<>();
+    found.forEach((cluster, searched) -> {
+      SearchResult result = searched.result();
+      if (searched.unreachable()) {
+        notes.add(cluster + " is unreachable, and was searched as it was last seen.");
+      }
       result.guests().forEach(guest -> hits.add(new Hit(cluster, guest)));
       if (result.number() > 0) {
         links.add(
@@ -40,8 +49,7 @@ public final class ClusterSearchPage {
     });
     hits.sort(Comparator.comparing(hit -> hit.guest().state()));
     List<Hit> shown = hits.subList(0, Math.min(ROWS, hits.size()));
-    int number = found.values().stream().mapToInt(SearchResult::number).sum();
-    List<String> notes = new ArrayList<>();
+    int number = found.values().stream().mapToInt(one -> one.result().number()).sum();
     if (!silent.isEmpty()) {
       notes.add("Not searched, because there was no answer: " + String.join(", ", silent) + ".");
     }

@@ -22,8 +22,8 @@ import pivm.server.service.ClusterService;
 import pivm.server.service.ClusterStanding;
 import pivm.server.service.ClusterStanding.Group;
 import pivm.server.service.LoggedInUser;
+import pivm.server.service.PastMoment;
 import pivm.server.service.SearchQuery;
-import pivm.server.service.SearchResult;
 
 /**
  * The list of all clusters, and the search across them. Each cluster answers from its own last
@@ -44,9 +44,7 @@ record AllClustersPages(List<String> names, Function<String, PageRoutes> routes,
   Html page(Instant now) {
     FormData query = FormData.of(request.getHttpURI().getQuery());
     if (query.fields().containsKey("q")) {
-      var search = new SearchQuery(query.text("q"), null, 1);
-      Replies<SearchResult> found = ask((service, user) -> service.find(user, search));
-      return ClusterSearchPage.of(search.words(), found.given(), found.silent(), found.closed());
+      return search(new SearchQuery(query.text("q"), null, 1));
     }
     Replies<ClusterStanding> replies = ask(ClusterService::standing);
     SortedMap<String, ClusterStanding> all = new TreeMap<>(replies.given());
@@ -56,6 +54,16 @@ record AllClustersPages(List<String> names, Function<String, PageRoutes> routes,
             name -> all.put(name, ClusterStanding.unseen(Group.UNREACHABLE, "It doesn't answer")));
     replies.closed().forEach(name -> all.put(name, ClusterStanding.unseen(Group.LOGGED_OUT, "")));
     return ClustersPage.of(all, query.text("only"), now);
+  }
+
+  private Html search(SearchQuery search) {
+    Replies<ClusterSearchPage.Searched> found =
+        ask((service, user) -> {
+          PastMoment past = service.banner(user).asOf();
+          return new ClusterSearchPage.Searched(
+              service.find(user, search), past != null && past.away() != null);
+        });
+    return ClusterSearchPage.of(search.words(), found.given(), found.silent(), found.closed());
   }
 
   private <T> Replies<T> ask(BiFunction<ClusterService, LoggedInUser, T> question) {
