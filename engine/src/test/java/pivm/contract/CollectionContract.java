@@ -45,14 +45,19 @@ abstract class CollectionContract {
   private static final Map<String, List<String>> ENTRIES =
       Map.of(
           "storages",
-              List.of(
-                  "'type': 'dir', 'path': '/var/tmp/pivm-contract', 'content': ['iso', 'backup'], 'prune-backups': {'keep-weekly': 2, 'keep-last': 3}, 'max-protected-backups': 4, 'create-subdirs': true",
-                  "'type': 'dir', 'path': '/var/tmp/pivm-contract', 'content': 'snippets;backup', 'prune-backups': null, 'shared': true, 'disable': false, 'bwlimit': 'restore=100,default=200'"),
-          "pools", List.of("'comment': 'Für den Test: a & b, 100%'", "'comment': null"),
+          List.of(
+              "'type': 'dir', 'path': '/var/tmp/pivm-contract', 'content': ['iso', 'backup'], 'prune-backups': {'keep-weekly': 2, 'keep-last': 3}, 'max-protected-backups': 4, 'create-subdirs': true",
+              "'type': 'dir', 'path': '/var/tmp/pivm-contract', 'content': 'snippets;backup', 'prune-backups': null, 'shared': true, 'disable': false, 'bwlimit': 'restore=100,default=200'"),
+          "metric-servers",
+          List.of(
+              "'type': 'graphite', 'server': 'localhost', 'port': 2003, 'disable': true, 'path': 'pve'",
+              "'type': 'graphite', 'server': 'localhost', 'port': 2003, 'disable': true, 'path': null, 'mtu': 1400"),
+          "pools",
+          List.of("'comment': 'Für den Test: a & b, 100%'", "'comment': null"),
           "backup-jobs",
-              List.of(
-                  "'schedule': 'sat 02:00', 'all': true, 'enabled': false, 'comment': 'Für den Test: a & b', 'exclude-path': ['/tmp/?*', '/var/my cache'], 'prune-backups': 'keep-last=3,keep-daily=7', 'fleecing': 'no', 'mode': 'stop'",
-                  "'schedule': '03:30', 'all': true, 'enabled': false, 'comment': null, 'exclude-path': ['/srv'], 'performance': {'max-workers': 2}, 'compress': 'zstd', 'repeat-missed': true, 'mode': null"));
+          List.of(
+              "'schedule': 'sat 02:00', 'all': true, 'enabled': false, 'comment': 'Für den Test: a & b', 'exclude-path': ['/tmp/?*', '/var/my cache'], 'prune-backups': 'keep-last=3,keep-daily=7', 'fleecing': 'no', 'mode': 'stop'",
+              "'schedule': '03:30', 'all': true, 'enabled': false, 'comment': null, 'exclude-path': ['/srv'], 'performance': {'max-workers': 2}, 'compress': 'zstd', 'repeat-missed': true, 'mode': null"));
 
   @TempDir Path folder;
 

@@ -36,7 +36,7 @@ public final class NodeCommand {
 
   /** Secrets for which no command prompts. */
   private static final Set<String> UNPROMPTED =
-      Set.of("token", "keyring", "encryption-key", "master-pubkey");
+      Set.of("token", "keyring", "encryption-key", "master-pubkey", "otel-headers");
 
   /** The direct commands read these values from files; {@code pvesh} takes them as arguments. */
   private static final Set<String> FILES = Set.of("sshkeys", "ssh-public-keys");

@@ -18,7 +18,7 @@ final class ApiCallTable {
           "/version|/pools.*|/storage.*|/nodes"
               + "|/access/(ticket|permissions|users.*|roles.*|acl)"
               + "|/cluster/(resources|status|nextid|options|tasks|backup.*|ha/.*|replication.*"
-              + "|config/(nodes|join)|log|mapping/.*)"
+              + "|config/(nodes|join)|log|mapping/.*|metrics/server.*)"
               + "|/nodes/\\{node\\}/(status|version|tasks.*|storage.*|vzdump.*|network.*|dns|hosts"
               + "|apt/(update|versions)|certificates/info|rrddata|replication.*|time|services.*|config|lxc.*|qemu.*"
               + "|query-url-metadata|query-oci-repo-tags|aplinfo|capabilities/.*|hardware/.*)");

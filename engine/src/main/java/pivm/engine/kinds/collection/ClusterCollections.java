@@ -101,7 +101,25 @@ public final class ClusterCollections {
           .refers("pool", POOLS)
           .rules(new BackupJobRules());
 
-  public static final List<ClusterCollection> ALL = List.of(STORAGES, POOLS, BACKUP_JOBS);
+  /** From pve-manager, {@code PVE/API2/Cluster/MetricServer.pm}. */
+  public static final ClusterCollection METRIC_SERVERS =
+      new ClusterCollection("metric server", "/cluster/metrics/server", "id")
+          .addressed(ClusterCollection.Addressing.PATH_ALWAYS)
+          .listedBriefly()
+          .field("type", "Protocol of the server")
+          .field("server", "Its address")
+          .field("port", "Its port")
+          .field("disable", "true: Proxmox sends nothing to it")
+          .secret(
+              "token",
+              "Access token for InfluxDB over HTTP",
+              seen -> seen.text("influxdbproto", "").startsWith("http"),
+              "organization")
+          .secret(
+              "otel-headers", "HTTP headers for OpenTelemetry", seen -> seen.has("otel-headers"));
+
+  public static final List<ClusterCollection> ALL =
+      List.of(STORAGES, POOLS, BACKUP_JOBS, METRIC_SERVERS);
 
   /** Finds a collection by its word, such as {@code backup-jobs}; null if not found. */
   public static @Nullable ClusterCollection find(String word) {
