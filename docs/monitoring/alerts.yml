@@ -37,3 +37,8 @@ groups:
         expr: pivm_git_lag_seconds > 172800
         annotations:
           summary: The newest commit has waited for two days
+      - alert: PivmBackupGap
+        expr: pivm_backup_no_job + pivm_backup_overdue + pivm_backup_failed_rehearsal > 0
+        for: 1h
+        annotations:
+          summary: "Backups are missing, too old or didn't come back: pivm backups"

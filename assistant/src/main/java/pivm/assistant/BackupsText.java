@@ -4,6 +4,8 @@ import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
+import pivm.engine.manager.BackupCoverage;
+import pivm.engine.model.backup.BackupGap;
 import pivm.engine.model.backup.BackupJob;
 import pivm.engine.model.backup.BackupStatus;
 import pivm.engine.model.backup.GuestBackup;
@@ -21,8 +23,7 @@ record BackupsText(ToolContext scene) {
 
   /** Compares the backups of all guests with the backup jobs. */
   List<String> all(List<Json.Obj> data) {
-    BackupStatus status =
-        reader().read(scene.seen(), scene.manager().around().time().now(), ZoneId.systemDefault());
+    BackupStatus status = BackupCoverage.read(scene.manager(), scene.seen());
     var text = new BackupText(scene.dates());
     List<String> lines = new ArrayList<>(List.of(text.summary(status)));
     for (State state : State.values()) {
@@ -32,6 +33,12 @@ record BackupsText(ToolContext scene) {
             BackupText.heading(state)
                 + ": "
                 + (guests.size() == status.guests().size() ? "all" : named(guests, text)));
+      }
+    }
+    for (BackupGap gap : List.of(BackupGap.FAILED_REHEARSAL, BackupGap.UNPROVEN)) {
+      List<GuestBackup> guests = status.having(gap);
+      if (!guests.isEmpty()) {
+        lines.add(BackupText.gap(gap, guests.size()) + ": " + named(guests, text));
       }
     }
     String disks =
@@ -48,7 +55,7 @@ record BackupsText(ToolContext scene) {
       jobs.forEach(job -> lines.add("Job " + UntrustedText.value(BackupText.job(job))));
     }
     lines.add(
-        "Jobs are set in Proxmox: Datacenter, Backup. To restore a guest: plan_task restore.");
+        "To add a guest to a job: set its backup_job. To restore a guest: plan_task restore.");
     status.guests().values().forEach(one -> data.add(BackupJson.of(one)));
     return lines;
   }

@@ -195,7 +195,7 @@ class CollectionsTest {
     declare("backup-jobs", "{'id': 'shop', 'state': 'absent'}");
     guests(existing(101, "'pool': null"));
     assertThat(pivm("plan"))
-        .contains("4 need your approval", "lxc 101 db-101 without a backup job");
+        .contains("5 need your approval", "lxc 101 db-101 without a backup job");
     applied(here().confirmed("apply", "--yes"));
     assertThat(pools()).isEmpty();
     assertThat(hasStorage("nas")).isFalse();
@@ -278,6 +278,19 @@ class CollectionsTest {
     assertThat(pivm("apply", "--yes")).contains(question, "--confirm");
     assertThat(job("nightly")).isEqualTo(before);
     applied(here().confirmed("apply", "--yes"));
+  }
+
+  @Test
+  void aGuestLeavesThePoolOfItsOnlyJobOnlyAfterApproval() throws IOException {
+    declare("pools", "{'id': 'shop'}");
+    guests(existing(101, "'pool': 'shop'"));
+    applied(here().run("apply", "--yes"));
+    job("shop", "schedule", "02:00", "pool", "shop");
+
+    guests(existing(101, "'pool': null"));
+    assertThat(pivm("apply", "--yes")).contains("out of its only backup job", "--confirm");
+    job("all", "schedule", "02:00", "all", "1");
+    applied(here().run("apply", "--yes"));
   }
 
   @Test

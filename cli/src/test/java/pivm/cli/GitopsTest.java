@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.Executors;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -20,6 +21,7 @@ import pivm.engine.ExitCode;
 import pivm.engine.model.manifest.edit.SectionEditor;
 import pivm.proxmox.json.Json;
 import pivm.proxmox.json.JsonText;
+import pivm.simulator.state.Pool;
 
 /** The agent applies commits within the safety rails, and nothing else. */
 @Tag("user")
@@ -100,6 +102,32 @@ class GitopsTest extends FollowedScene {
     simulation.cluster().change(cluster -> cluster.loseQuorum(false));
     look(ExitCode.DONE);
     assertThat(memoryOf(100) + memoryOf(102)).isEqualTo("640640");
+  }
+
+  @Test
+  void aCommitCreatesAPoolButOnlyAPersonRemovesItAndAManualChangeIsDrift() throws Exception {
+    git.write(
+        "cluster/pools.json",
+        "{\"others\": \"report\", \"pools\": [{\"id\": \"shop\", \"comment\": \"a\"}]}");
+    commit("A pool");
+    simulation.cluster().change(cluster -> cluster.pools().put("other", new Pool()));
+    follow();
+    assertThat(look(ExitCode.DONE).out()).contains("is applied: ", "pool shop");
+
+    simulation
+        .cluster()
+        .change(cluster -> Objects.requireNonNull(cluster.pools().get("shop")).comment("b"));
+    assertThat(look(ExitCode.DIFFERENCES).out())
+        .contains("1 object differs", "pivm gitops reset pools", "comment b → a");
+    run(ExitCode.DONE, "gitops", "reset", "pools", "--yes");
+    look(ExitCode.DONE);
+    assertThat(run(ExitCode.DONE, "import", "storages").out()).contains("import-4-storages");
+
+    git.write("cluster/pools.json", "{\"pools\": [{\"id\": \"shop\", \"state\": \"absent\"}]}");
+    git.commit("No pool");
+    assertThat(pivm().run("gitops", "run", "--once").out()).contains("needs approval for 1 change");
+    boolean kept = simulation.cluster().with(cluster -> cluster.pools().containsKey("shop"));
+    assertThat(kept).isTrue();
   }
 
   @Test

@@ -85,6 +85,7 @@ class ScreensTest {
               Needs approval    1  ct104
               Differs from git  4  ct100, vm103, cache-03, cache-04
               Not in git        3  vm101, ct102, vm105
+              Backups           6 guests are in no backup job
 
             Next: pivm plan
             $ pivm plan

@@ -10,6 +10,8 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -25,6 +27,7 @@ class TimerNoticesTest {
   @TempDir Path folder;
   private Simulation simulation;
   private Path inbox;
+  private String events = "approval drift done";
 
   @BeforeEach
   void start() throws IOException {
@@ -53,7 +56,7 @@ class TimerNoticesTest {
                     "PIVM_NOTIFICATIONS_SENDMAIL",
                     folder.resolve("sendmail").toString(),
                     "PIVM_NOTIFICATIONS_EVENTS",
-                    "approval drift done",
+                    events,
                     "PIVM_SETUP_STATE_DIR",
                     folder.resolve("state").toString())));
   }
@@ -101,6 +104,33 @@ class TimerNoticesTest {
 
     pivm("human").run("apply", "--yes");
     assertThat(mails()).hasSize(3);
+  }
+
+  @Test
+  void guestsInNoBackupJobAreToldOnceAndAgainIfTheyBecomeOthers() throws IOException {
+    events = "backup";
+    SafeFile.write(folder.resolve(GuestManifests.FOLDER).resolve(GuestManifests.FILE), "[]");
+    pivm("human").run("drift");
+    assertThat(mails()).isEmpty();
+    pivm("timer:pivm-drift").run("drift");
+    pivm("timer:pivm-drift").run("drift");
+    assertThat(mails()).singleElement().asString().startsWith("6 guests are in no backup job.");
+
+    simulation
+        .cluster()
+        .change(cluster ->
+            cluster
+                .backupJobs()
+                .put(
+                    "nightly",
+                    new TreeMap<>(Map.of("schedule", "02:00", "all", "1", "exclude", "102"))));
+    pivm("timer:pivm-drift").run("drift");
+    assertThat(mails())
+        .hasSize(2)
+        .first()
+        .asString()
+        .startsWith("1 guest is in no backup job.")
+        .contains("lxc 102 ct102");
   }
 
   @Test

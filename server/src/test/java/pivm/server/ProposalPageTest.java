@@ -9,6 +9,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -95,6 +97,26 @@ class ProposalPageTest {
         .contains("1 guest to change");
     site.await(() -> root.get("/guests?q=more+for").body().contains("<strong>Proposal</strong>"));
     assertThat(site.value(100, "memory")).isEqualTo("512");
+  }
+
+  @Test
+  void aGuestInNoBackupJobIsAddedToOneByAProposal() throws Exception {
+    site.simulation
+        .cluster()
+        .change(cluster ->
+            cluster
+                .backupJobs()
+                .put("nightly", new TreeMap<>(Map.of("schedule", "02:00", "vmid", "101"))));
+    follow();
+    site.lookAnew();
+    Site.Person root = site.root();
+    assertThat(root.get("/backups").body())
+        .containsOnlyOnce("name=\"f.backup_job\" value=\"nightly\"");
+    String form = root.form("/backups") + "&what=set&of=100&f.backup_job=nightly";
+    assertThat(root.post("/guests/100/edit", form).body())
+        .contains("name=\"f.backup_job\" value=\"nightly\"", "vmid 101 → 100,101", "Open proposal");
+    assertProposes(root.post("/propose", form));
+    assertThat(proposed()).contains("\"backup_job\": \"nightly\"");
   }
 
   @Test

@@ -138,7 +138,7 @@ final class Site implements AutoCloseable {
     desk.close();
   }
 
-  private Workspace workspace(Map<String, String> more) {
+  Workspace workspace(Map<String, String> more) {
     var all = new HashMap<>(environment);
     all.putAll(more);
     return new Workspace(folder, folder, folder, all, Map.of(), _ -> {});

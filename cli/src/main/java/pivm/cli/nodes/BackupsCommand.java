@@ -1,7 +1,6 @@
 package pivm.cli.nodes;
 
 import java.time.Instant;
-import java.time.ZoneId;
 import java.util.Comparator;
 import java.util.List;
 import java.util.TreeSet;
@@ -11,13 +10,14 @@ import pivm.cli.terminal.CommandOptions;
 import pivm.cli.terminal.CommandOutput;
 import pivm.cli.terminal.VisibilityNote;
 import pivm.engine.ExitCode;
+import pivm.engine.manager.BackupCoverage;
 import pivm.engine.manager.connection.ClusterConnection;
+import pivm.engine.model.backup.BackupGap;
 import pivm.engine.model.backup.BackupJob;
 import pivm.engine.model.backup.BackupStatus;
 import pivm.engine.model.backup.GuestBackup;
 import pivm.engine.model.backup.GuestBackup.State;
 import pivm.engine.model.inventory.Inventory;
-import pivm.engine.observe.BackupReader;
 import pivm.engine.observe.ObservationRequest;
 import pivm.engine.report.BackupJson;
 import pivm.engine.report.BackupText;
@@ -39,7 +39,11 @@ public final class BackupsCommand implements Command {
       Inventory seen = connection.observer().observe(ObservationRequest.of(new TreeSet<>()));
       VisibilityNote.warn(call, seen, connection.user());
       status =
-          new BackupReader(connection.proxmox()).read(seen, Instant.now(), ZoneId.systemDefault());
+          BackupCoverage.read(
+              connection.proxmox(),
+              connection.store(call.workspace(), connection.cluster()),
+              seen,
+              Instant.now());
     }
     CommandOutput output = call.output();
     if (output.json()) {
@@ -56,8 +60,9 @@ public final class BackupsCommand implements Command {
         .forEach(part -> call.say("Not known: " + part.subject() + ": " + part.reason()));
     boolean known = status.unread().isEmpty() && status.in(State.UNKNOWN).isEmpty();
     boolean good =
-        status.guests().values().stream()
-            .allMatch(one -> one.state() == State.CURRENT || one.state() == State.UNKNOWN);
+        status.having(BackupGap.FAILED_REHEARSAL).isEmpty()
+            && status.guests().values().stream()
+                .allMatch(one -> one.state() == State.CURRENT || one.state() == State.UNKNOWN);
     return !good ? ExitCode.DIFFERENCES : known ? ExitCode.DONE : ExitCode.PARTLY_DONE;
   }
 
@@ -66,7 +71,7 @@ public final class BackupsCommand implements Command {
     output.line(text.summary(status));
     output.line("");
     TextTable.Builder table =
-        TextTable.of("VMID", "Name", "Last backup", "Storage", "Left out", "State")
+        TextTable.of("VMID", "Name", "Last backup", "Storage", "Left out", "Proven", "State")
             .right("VMID")
             .spare("Storage", "Left out");
     status.guests().values().stream()
@@ -79,6 +84,7 @@ public final class BackupsCommand implements Command {
               text.last(one),
               last == null ? "" : last.storage(),
               String.join(", ", one.excluded()),
+              text.proven(one),
               text.state(one));
         });
     output.table(table.build());

@@ -12,7 +12,9 @@ import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
 import pivm.cli.terminal.CommandOutput;
 import pivm.engine.ExitCode;
+import pivm.engine.manager.BackupCoverage;
 import pivm.engine.manager.connection.ClusterConnection;
+import pivm.engine.model.backup.BackupStatus;
 import pivm.engine.model.inventory.ClusterHealth;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.NodeConditions;
@@ -22,6 +24,8 @@ import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.observe.ConditionReader;
 import pivm.engine.observe.ObservationRequest;
 import pivm.engine.observe.OutageReader;
+import pivm.engine.report.BackupJson;
+import pivm.engine.report.BackupText;
 import pivm.engine.report.TextTable;
 import pivm.proxmox.json.Json;
 
@@ -50,6 +54,7 @@ public final class HealthCommand implements Command {
     ClusterHealth health;
     Inventory seen;
     OutageOutput outages = null;
+    BackupStatus backups;
     try (ClusterConnection connection = ClusterConnection.open(call.workspace())) {
       seen = connection.observer().observe(ObservationRequest.of(new TreeSet<>()));
       if (!call.parsed().has("--no-outages")) {
@@ -64,8 +69,14 @@ public final class HealthCommand implements Command {
         }
       }
       health = of(call, seen, new ConditionReader(connection.proxmox()).read(seen));
+      backups =
+          BackupCoverage.read(
+              connection.proxmox(),
+              connection.store(call.workspace(), connection.cluster()),
+              seen,
+              Instant.now());
     }
-    show(call, health, outages);
+    show(call, health, outages, backups);
     ObservedGuest full =
         seen.guests().values().stream().filter(ObservedGuest::diskFull).findFirst().orElse(null);
     String details = outages == null || call.output().json() ? null : outages.next();
@@ -85,10 +96,14 @@ public final class HealthCommand implements Command {
     return ClusterHealth.of(seen, call.settings().healthLimits(), conditions, Instant.now());
   }
 
-  private static void show(CommandCall call, ClusterHealth health, @Nullable OutageOutput outages) {
+  private static void show(
+      CommandCall call,
+      ClusterHealth health,
+      @Nullable OutageOutput outages,
+      BackupStatus backups) {
     CommandOutput output = call.output();
     if (output.json()) {
-      Json.Builder form = form(health);
+      Json.Builder form = form(health).put("backups", BackupJson.gaps(backups));
       output.json((outages == null ? form : form.put("outages", outages.json())).build());
       return;
     }
@@ -109,6 +124,12 @@ public final class HealthCommand implements Command {
       output.line("");
       show(call, outages.summary());
       outages.sayUnread();
+    }
+    if (!backups.guests().isEmpty()) {
+      TextTable.Builder coverage = TextTable.of("Backups");
+      BackupText.coverage(backups).forEach(coverage::row);
+      output.line("");
+      show(call, coverage.build());
     }
     for (UnreadPart unseen : health.unknown()) {
       call.say("Not known: " + unseen.subject() + ": " + unseen.reason());

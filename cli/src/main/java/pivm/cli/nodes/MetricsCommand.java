@@ -9,6 +9,7 @@ import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
+import pivm.engine.manager.BackupCoverage;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.ClusterMetrics;
 import pivm.engine.manager.Request;
@@ -77,6 +78,7 @@ public final class MetricsCommand implements Command {
           PlanPrinter.report(planned),
           manager.around().store(),
           TimeSource.system().now());
+      metrics.backups(BackupCoverage.read(manager, planned.inventory()));
     }
   }
 }

@@ -15,11 +15,13 @@ import pivm.cli.terminal.VisibilityNote;
 import pivm.engine.ExitCode;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.nodeupdate.OutOfService;
+import pivm.engine.manager.BackupCoverage;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.GitSource;
 import pivm.engine.manager.Request;
 import pivm.engine.manager.connection.NodeAccess;
 import pivm.engine.manager.pipeline.PlanningResult;
+import pivm.engine.model.backup.BackupStatus;
 import pivm.engine.model.inventory.ClusterHealth;
 import pivm.engine.model.inventory.FileSystemUse;
 import pivm.engine.model.inventory.Inventory;
@@ -27,6 +29,8 @@ import pivm.engine.model.inventory.Node;
 import pivm.engine.model.inventory.NodeConditions;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.settings.SettingKeys;
+import pivm.engine.report.BackupJson;
+import pivm.engine.report.BackupText;
 import pivm.engine.report.ClusterConcern;
 import pivm.engine.report.ClusterHeadline;
 import pivm.engine.report.DateText;
@@ -72,11 +76,13 @@ public final class StatusCommand implements Command {
     List<String> waiting;
     String holder;
     List<OutOfService> out;
+    BackupStatus backups;
     try (ClusterManager manager = followed.manager(call)) {
       planned = manager.plan(Request.Reconcile.of(ResourceKinds.GUESTS)).planned();
       store = manager.around().store();
       last = new History(store).runs().stream().findFirst().orElse(null);
       waiting = manager.unfinished();
+      backups = BackupCoverage.read(manager, planned.inventory());
       out = manager.maintenance().outOfService(planned.inventory());
       holder = last != null && last.ended() == null ? manager.changing() : null;
     }
@@ -85,11 +91,12 @@ public final class StatusCommand implements Command {
       call.output()
           .json(
               form(call, store, planned, last, waiting)
+                  .with("backups", BackupJson.gaps(backups))
                   .with(
                       "outOfService",
                       Json.array(out.stream().map(one -> (Json) one.form()).toList())));
     } else {
-      show(call, store, planned, last, holder, waiting, out);
+      show(call, store, planned, last, holder, waiting, out, backups);
     }
     return ExitCode.DONE;
   }
@@ -116,7 +123,8 @@ public final class StatusCommand implements Command {
       @Nullable Run last,
       @Nullable String holder,
       List<String> waiting,
-      List<OutOfService> out)
+      List<OutOfService> out,
+      BackupStatus backups)
       throws IOException {
     CommandOutput output = call.output();
     Inventory seen = planned.inventory();
@@ -140,6 +148,7 @@ public final class StatusCommand implements Command {
                   ? ". To bring it back: " + command + " --end"
                   : ". Its guests have not all moved: " + command + " [--end]"));
     }
+    BackupText.coverage(backups).forEach(one -> rows.add("Backups", one));
     waiting.forEach(one -> rows.add("Open", one));
     NoticeSender.refused(call.workspace()).forEach(one -> rows.add("Notices", one));
     if (last != null) {

@@ -74,6 +74,9 @@ public final class DriftCommand implements Command {
       if (manager.around().actor() instanceof Actor.Timer && !isSettled(planned.plan())) {
         TimerNotices.drift(call, manager, answer(planned.plan()), fields(planned.plan()));
       }
+      if (manager.around().actor() instanceof Actor.Timer) {
+        TimerNotices.backups(call, manager, planned.inventory());
+      }
     }
     VisibilityNote.warn(call, planned.inventory(), planned.request().identity());
     Plan plan = planned.plan();

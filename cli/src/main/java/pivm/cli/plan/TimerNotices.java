@@ -5,7 +5,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import pivm.cli.terminal.CommandCall;
 import pivm.engine.manager.ApplyOutcome;
+import pivm.engine.manager.BackupCoverage;
 import pivm.engine.manager.ClusterManager;
+import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.plan.StepStatus;
 import pivm.engine.report.notice.Notice;
 import pivm.engine.report.notice.NoticeSender;
@@ -37,6 +39,16 @@ final class TimerNotices {
         PlanNotices.of(PlanPrinter.report(outcome.proposal().planned()), call.output().dates())) {
       notices.tell(notice.on(pages), now);
     }
+  }
+
+  /** Reports gaps in the backups. */
+  static void backups(CommandCall call, ClusterManager manager, Inventory seen)
+      throws InterruptedException {
+    BackupCoverage.notify(
+        manager,
+        seen,
+        NoticeSender.of(call.workspace(), manager.connection().place()),
+        PageAddress.of(call.workspace()));
   }
 
   /** Reports manual changes. */

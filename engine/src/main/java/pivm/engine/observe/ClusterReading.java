@@ -6,6 +6,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.AccessRights;
+import pivm.engine.model.inventory.BackupSelection;
 import pivm.engine.model.inventory.Cluster;
 import pivm.engine.model.inventory.HaResource;
 import pivm.engine.model.inventory.HaRule;
@@ -32,7 +33,10 @@ final class ClusterReading {
         rules(),
         pools(),
         forbiddenTags(rights),
-        answers.get(ClusterQuestion.HA_RESOURCES) != null);
+        answers.get(ClusterQuestion.HA_RESOURCES) != null,
+        answers.rows(ClusterQuestion.BACKUPS).stream()
+            .map(job -> BackupSelection.of(job::text))
+            .toList());
   }
 
   /** A standalone node has no entry of type cluster and needs no quorum. */

@@ -7,6 +7,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.inventory.BackupSelection;
 import pivm.engine.model.inventory.Cluster;
 import pivm.engine.model.inventory.HaResource;
 import pivm.engine.model.inventory.HaRule;
@@ -97,7 +98,11 @@ final class FilesystemReading {
         rules(),
         pools(),
         false,
-        true);
+        true,
+        files.sections("jobs.cfg").stream()
+            .filter(job -> job.type().equals("vzdump"))
+            .map(job -> BackupSelection.of(job::value))
+            .toList());
   }
 
   private SortedMap<Integer, String> claims(SortedSet<Integer> existing) {

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.backup.RehearsalResult;
 import pivm.engine.model.inventory.PowerState;
 import pivm.engine.rails.review.PreflightText;
 import pivm.proxmox.GuestType;
@@ -26,6 +27,7 @@ import pivm.proxmox.config.GuestConfig;
  * @param goesToo jobs, access rules and firewall rules that are deleted with it
  * @param lastDown its downtime when PIVM last restarted it; null if it never did
  * @param duty its role for PIVM and its cluster
+ * @param rehearsal the last rehearsal of its backups; null if none is recorded
  */
 public record Preflight(
     GuestType type,
@@ -50,7 +52,8 @@ public record Preflight(
     Reading<List<String>> dependents,
     Reading<List<String>> goesToo,
     @Nullable Duration lastDown,
-    GuestRole duty) {
+    GuestRole duty,
+    @Nullable RehearsalResult rehearsal) {
 
   /**
    * A disk.
@@ -101,14 +104,18 @@ public record Preflight(
   }
 
   public Preflight withLastDown(@Nullable Duration known) {
-    return with(known, duty);
+    return with(known, duty, rehearsal);
   }
 
   public Preflight with(GuestRole known) {
-    return with(lastDown, known);
+    return with(lastDown, known, rehearsal);
   }
 
-  private Preflight with(@Nullable Duration down, GuestRole does) {
+  public Preflight withRehearsal(RehearsalResult last) {
+    return with(lastDown, duty, last);
+  }
+
+  private Preflight with(@Nullable Duration down, GuestRole does, @Nullable RehearsalResult last) {
     return new Preflight(
         type,
         vmid,
@@ -132,7 +139,8 @@ public record Preflight(
         dependents,
         goesToo,
         down,
-        does);
+        does,
+        last);
   }
 
   public String subject() {

@@ -1,13 +1,29 @@
 package pivm.engine.report;
 
+import java.util.List;
 import java.util.Locale;
+import pivm.engine.model.backup.BackupGap;
 import pivm.engine.model.backup.BackupJob;
+import pivm.engine.model.backup.BackupStatus;
 import pivm.engine.model.backup.GuestBackup;
 import pivm.proxmox.json.Json;
 
 /** The backups of a guest as JSON. */
 public final class BackupJson {
   private BackupJson() {}
+
+  /** Returns the VMIDs for each kind of gap, and those that can't be checked. */
+  public static Json.Obj gaps(BackupStatus status) {
+    Json.Builder form = Json.object();
+    for (BackupGap gap : BackupGap.values()) {
+      form.put(gap.word(), vmids(status.having(gap)));
+    }
+    return form.put("unknown", vmids(status.in(GuestBackup.State.UNKNOWN))).build();
+  }
+
+  private static Json vmids(List<GuestBackup> guests) {
+    return Json.array(guests.stream().map(one -> Json.of(one.guest().vmid())).toList());
+  }
 
   public static Json.Obj of(GuestBackup guest) {
     Json.Builder form =
@@ -27,6 +43,8 @@ public final class BackupJson {
               .put("size", last.size())
               .build());
     }
+    var proven = guest.proven();
+    form.putIfPresent("proven", proven == null ? null : proven.toString());
     var missed = guest.missed();
     return missed == null ? form.build() : form.put("missed", missed.toString()).build();
   }

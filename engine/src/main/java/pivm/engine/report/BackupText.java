@@ -1,7 +1,9 @@
 package pivm.engine.report;
 
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import pivm.engine.model.backup.BackupGap;
 import pivm.engine.model.backup.BackupJob;
 import pivm.engine.model.backup.BackupStatus;
 import pivm.engine.model.backup.GuestBackup;
@@ -10,6 +12,7 @@ import pivm.engine.model.plan.CountedNouns;
 
 /** Describes the backups of guests. */
 public record BackupText(DateText dates) {
+  private static final int MOST_NAMES = 4;
 
   /** {@code 38 of 40 guests have a current backup.} */
   public String summary(BackupStatus status) {
@@ -25,6 +28,70 @@ public record BackupText(DateText dates) {
         + (jobs != null && jobs.stream().noneMatch(BackupJob::enabled)
             ? " No backup job is enabled."
             : "");
+  }
+
+  /** {@code 2 guests are in no backup job}. */
+  public static String gap(BackupGap gap, int guests) {
+    return switch (gap) {
+      case FAILED_REHEARSAL ->
+          CountedNouns.of(guests, "guest") + " didn't come back in the last rehearsal";
+      case NO_JOB -> CountedNouns.of(guests, "guest is", "guests are") + " in no backup job";
+      case OVERDUE ->
+          CountedNouns.of(guests, "backup is", "backups are") + " older than the job allows";
+      case NO_BACKUP_YET -> CountedNouns.of(guests, "guest has", "guests have") + " no backup yet";
+      case UNPROVEN -> CountedNouns.of(guests, "backup was", "backups were") + " never proven";
+    };
+  }
+
+  /**
+   * Returns a sentence without a full stop for each kind of gap, and for what isn't known; empty if
+   * all is well.
+   */
+  public static List<String> gaps(BackupStatus status) {
+    List<String> gaps = new ArrayList<>();
+    for (BackupGap gap : BackupGap.values()) {
+      List<GuestBackup> guests = status.having(gap);
+      if (!guests.isEmpty()) {
+        gaps.add(
+            gap(gap, guests.size())
+                + (guests.size() > 1 && guests.size() == status.guests().size()
+                    ? ""
+                    : ": "
+                        + NameList.some(
+                            guests.stream().map(BackupText::name).toList(), MOST_NAMES)));
+      }
+    }
+    int unknown = status.in(State.UNKNOWN).size();
+    if (unknown > 0) {
+      gaps.add(
+          CountedNouns.of(unknown, "guest's backups", "guests' backups") + " can't be checked");
+    }
+    return gaps;
+  }
+
+  /** Like {@link #gaps}, but says so if all is well. */
+  public static List<String> coverage(BackupStatus status) {
+    List<String> gaps = gaps(status);
+    return gaps.isEmpty() && !status.guests().isEmpty()
+        ? List.of("all are current, and each guest has come back in a rehearsal")
+        : gaps;
+  }
+
+  /** Returns a guest's name, or its VMID if it has none. */
+  public static String name(GuestBackup one) {
+    return one.guest().name().isEmpty() ? Integer.toString(one.guest().vmid()) : one.guest().name();
+  }
+
+  /**
+   * {@code 17 Dec 03:10}, {@code failed} or {@code never}; empty for a guest without a known
+   * backup.
+   */
+  public String proven(GuestBackup guest) {
+    Instant proven = guest.proven();
+    if (guest.rehearsal() != null && guest.rehearsal().failed()) {
+      return "failed";
+    }
+    return proven != null ? dates.moment(proven) : guest.last() == null ? "" : "never";
   }
 
   /** Describes what is wrong with a guest's backups; empty if they are current. */

@@ -5,6 +5,8 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
+import pivm.engine.model.backup.RehearsalResult;
 import pivm.engine.model.inventory.PowerState;
 import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.rails.Preflight;
@@ -36,6 +38,18 @@ final class LossText {
     losses.list(check.dependents(), "Needed by: ");
     losses.list(check.goesToo(), "Also destroyed: ");
     return losses.sentences;
+  }
+
+  /** The way back for data that is lost although the guest stays, such as by a rollback. */
+  static String recovery(Preflight check, DateText dates) {
+    var losses = new LossText(check, dates);
+    losses.backup();
+    if (!(check.backup() instanceof Reading.Known(var all))) {
+      return losses.sentences.getFirst();
+    }
+    return all.isEmpty()
+        ? "No backup has the data that is lost."
+        : losses.sentences.getFirst() + " Backups contain no unused or excluded disks.";
   }
 
   /** The consequences of stopping a guest, temporarily or permanently. */
@@ -90,11 +104,34 @@ final class LossText {
 
   private String backup(Preflight.Backup last) {
     Instant taken = last.taken();
-    long days = Math.max(0, Duration.between(taken, dates.now()).toDays());
+    Duration age =
+        taken.isAfter(dates.now()) ? Duration.ZERO : Duration.between(taken, dates.now());
+    long days = age.toDays();
     return "Last backup: "
-        + (days == 0 ? dates.moment(taken) : dates.day(taken) + ", " + CountedNouns.of(days, "day"))
-        + (days == 0 ? "" : " old")
-        + (last.certain() ? "." : ", perhaps of an earlier guest " + check.vmid() + ".");
+        + (days == 0
+            ? dates.moment(taken)
+                + (age.toHours() == 0
+                    ? ", less than an hour"
+                    : ", " + CountedNouns.of(age.toHours(), "hour"))
+            : dates.day(taken) + ", " + CountedNouns.of(days, "day"))
+        + " old"
+        + (last.certain() ? "." : ", perhaps of an earlier guest " + check.vmid() + ".")
+        + " "
+        + proof();
+  }
+
+  private String proof() {
+    RehearsalResult last = check.rehearsal();
+    if (last == null || (last.proven() == null && !last.failed())) {
+      return "Never proven by a rehearsal.";
+    }
+    if (last.failed()) {
+      return "The rehearsal of " + dates.day(last.at()) + " failed.";
+    }
+    return "Proven restorable on "
+        + dates.day(Objects.requireNonNull(last.proven()))
+        + (last.cameBack() ? ", in " + SpelledNumbers.took(last.took()) : "")
+        + ".";
   }
 
   /**

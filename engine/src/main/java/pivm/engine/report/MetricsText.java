@@ -8,6 +8,9 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.backup.BackupGap;
+import pivm.engine.model.backup.BackupStatus;
+import pivm.engine.model.backup.GuestBackup;
 import pivm.engine.model.plan.ObjectKind;
 
 /** Exports metrics in Prometheus's text format. */
@@ -81,6 +84,25 @@ public final class MetricsText {
       gauge("pivm_last_run_failed", "Whether the last run failed", run.failed() ? 1 : 0);
     }
     gauge("pivm_looked_timestamp_seconds", "When these were read", now.getEpochSecond());
+  }
+
+  /** Reports the gaps in the backups. */
+  public void backups(BackupStatus status) {
+    for (BackupGap gap : BackupGap.values()) {
+      String help =
+          switch (gap) {
+            case FAILED_REHEARSAL -> "Guests that did not come back in their last rehearsal";
+            case NO_JOB -> "Guests in no enabled backup job";
+            case OVERDUE -> "Guests whose last backup is older than their job allows";
+            case NO_BACKUP_YET -> "Guests in a backup job, but without a backup";
+            case UNPROVEN -> "Guests whose backups no rehearsal has proven";
+          };
+      gauge("pivm_backup_" + gap.word(), help, status.having(gap).size());
+    }
+    gauge(
+        "pivm_backup_unknown",
+        "Guests whose backups or jobs could not be read",
+        status.in(GuestBackup.State.UNKNOWN).size());
   }
 
   /** Reports if a newer commit is waiting to be applied. */

@@ -271,6 +271,13 @@ final class PlanLines {
           happening.destroys()
               ? LossText.byDestroying(check, dates)
               : LossText.byStopping(check, dates));
+      if (!happening.destroys()
+          && report.confirmations().stream()
+              .anyMatch(one ->
+                  one.takesName()
+                      && steps.stream().anyMatch(step -> one.steps().contains(step.id())))) {
+        notes.add(LossText.recovery(check, dates));
+      }
     }
     if (happening != ChangeImpact.DESTROYED && !change.kind().ofNode()) {
       change.notes().stream()

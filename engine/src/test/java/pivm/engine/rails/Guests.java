@@ -94,7 +94,8 @@ public final class Guests {
         none,
         none,
         null,
-        GuestRole.NONE);
+        GuestRole.NONE,
+        null);
   }
 
   public static Preflight with(Preflight one, List<String> ports, Preflight.Backup... backups) {
@@ -121,7 +122,8 @@ public final class Guests {
         one.dependents(),
         one.goesToo(),
         one.lastDown(),
-        GuestRole.NONE);
+        GuestRole.NONE,
+        null);
   }
 
   /** A guest managed by HA. */

@@ -7,11 +7,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
+import pivm.engine.model.backup.BackupStatus;
 
 /** The metrics are valid for Prometheus, and the examples use only existing ones. */
 class MetricsTextTest {
@@ -27,6 +30,7 @@ class MetricsTextTest {
         NOW);
     metrics.lag(Duration.ofMinutes(2));
     metrics.calls(7);
+    metrics.backups(new BackupStatus(new TreeMap<>(), List.of(), List.of()));
     return metrics.text();
   }
 

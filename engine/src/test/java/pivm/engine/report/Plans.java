@@ -145,7 +145,8 @@ final class Plans {
         Reading.of(List.of()),
         Reading.of(List.of()),
         Duration.ofSeconds(41),
-        GuestRole.NONE);
+        GuestRole.NONE,
+        null);
   }
 
   static FieldChange field(String path, @Nullable String from, @Nullable String to) {

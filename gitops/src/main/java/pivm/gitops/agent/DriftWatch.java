@@ -8,8 +8,10 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import pivm.engine.kinds.ResourceKind;
 import pivm.engine.kinds.ResourceKinds;
+import pivm.engine.manager.BackupCoverage;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.pipeline.PlanningResult;
 import pivm.engine.model.manifest.DesiredState;
@@ -20,9 +22,11 @@ import pivm.engine.model.plan.FieldChange;
 import pivm.engine.model.plan.Plan;
 import pivm.engine.model.settings.SettingKeys;
 import pivm.engine.report.DateText;
+import pivm.engine.report.notice.NoticeSender;
 import pivm.engine.run.history.DriftLog;
 import pivm.engine.run.history.DriftLog.Field;
 import pivm.engine.store.Store;
+import pivm.engine.workspace.Workspace;
 
 /**
  * Compares the cluster with the applied commit at intervals. Differences are manual changes: they
@@ -60,6 +64,12 @@ record DriftWatch(CommitRun runs, Store store) {
     try (ClusterManager manager = ClusterManager.open(tree.site(), runs.caller(tree.commit()))) {
       planned = manager.plan(runs.request(all)).planned();
       corrected = corrected(manager);
+      Workspace settings = runs.settings();
+      BackupCoverage.notify(
+          manager,
+          planned.inventory(),
+          NoticeSender.of(settings, manager.connection().place()),
+          "");
       differ = DriftLog.fields(planned.plan());
       since = log.seen(differ, compared, now);
       if (!differ.isEmpty()) {
@@ -108,7 +118,8 @@ record DriftWatch(CommitRun runs, Store store) {
     List<String> details = new ArrayList<>();
     var guests = new TreeSet<Integer>();
     since.keySet().forEach(field -> guests.add(field.vmid()));
-    List<String> objects = objects(planned.plan(), state);
+    List<Change> differing = objects(planned.plan(), state);
+    List<String> objects = differing.stream().map(Change::sentence).toList();
     if (guests.isEmpty() && !objects.isEmpty()) {
       return SyncStatus.of(
           SyncStatus.State.DIFFERS,
@@ -119,7 +130,11 @@ record DriftWatch(CommitRun runs, Store store) {
                   " Details: "
                       + command("drift")
                       + ". Reset to git: "
-                      + command("gitops reset KIND")),
+                      + command(
+                          differing.stream()
+                              .map(change -> change.kind().word())
+                              .distinct()
+                              .collect(Collectors.joining(" ", "gitops reset ", "")))),
           objects.stream().limit(MOST_DETAILS).toList(),
           now);
     }
@@ -151,14 +166,13 @@ record DriftWatch(CommitRun runs, Store store) {
         now);
   }
 
-  /** Describes the storages, pools and other objects that differ, unless they wait for a commit. */
-  private static List<String> objects(Plan plan, AgentState state) {
+  /** Returns the storages, pools and other objects that differ, unless they wait for a commit. */
+  private static List<Change> objects(Plan plan, AgentState state) {
     return plan.changes().stream()
         .filter(change ->
             change.vmid() == null
                 && change.action() != ChangeAction.REPORT
                 && !state.left().resources().contains(change.kind().word()))
-        .map(Change::sentence)
         .toList();
   }
 

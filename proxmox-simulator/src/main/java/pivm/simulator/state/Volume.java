@@ -1,5 +1,6 @@
 package pivm.simulator.state;
 
+import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /** A volume on a storage: a disk image, a container's file system, or a file. */
@@ -11,7 +12,7 @@ public final class Volume {
   int owner;
   long size;
   long used;
-  final long created;
+  long created;
   @Nullable String parent;
   @Nullable String notes;
   boolean isProtected;
@@ -78,6 +79,11 @@ public final class Volume {
   /** The space used on the storage, in bytes. */
   public long used() {
     return used;
+  }
+
+  /** Makes it older, as if it had been created earlier. */
+  public void backdate(Duration age) {
+    created -= age.toSeconds();
   }
 
   /** In seconds since 1970. */

@@ -14,6 +14,7 @@ import pivm.proxmox.TimeSource;
 import pivm.proxmox.https.Endpoint;
 import pivm.server.service.AccessRefused;
 import pivm.server.service.AssistantPlan;
+import pivm.server.service.BackupsView;
 import pivm.server.service.ChangeCounter;
 import pivm.server.service.ClusterService;
 import pivm.server.service.ClusterStanding;
@@ -302,6 +303,11 @@ public final class ClusterApi implements ClusterService, AutoCloseable {
   @Override
   public ImagesView images(LoggedInUser visitor) {
     return images.images(visitors.rights(visitor));
+  }
+
+  @Override
+  public BackupsView backups(LoggedInUser visitor) {
+    return new BackupsApi(latest).backups(visitors.rights(visitor));
   }
 
   @Override

@@ -50,6 +50,7 @@ final class DeclaredFields {
     SequencedMap<String, String> values = new LinkedHashMap<>();
     (container ? CONTAINER : VM).forEach(name -> values.put(name, ""));
     BOTH.forEach(name -> values.put(name, ""));
+    values.put("backup_job", entry.backupJob().id());
     if (entry.hostname() != null) {
       values.put("hostname", entry.hostname());
     }
@@ -91,6 +92,7 @@ final class DeclaredFields {
     return name.equals("hostname")
         || name.equals("state")
         || name.equals("storage")
+        || name.equals("backup_job")
         || name.matches("memory|swap|cores|sockets|cpu|net\\d+");
   }
 

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.time.Instant;
 import pivm.engine.manager.ClusterMetrics;
 import pivm.engine.manager.connection.CountedProxmox;
+import pivm.engine.model.backup.BackupStatus;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.report.MetricsText;
 import pivm.gitops.agent.AgentState;
@@ -50,6 +51,10 @@ record MonitoringAnswers(ClusterCache latest, UserLookup visitors, String cluste
       metrics.on(cluster);
     }
     ClusterMetrics.add(metrics, view.planned(), view.report(), view.store(), view.dates().now());
+    BackupStatus backups = BackupsApi.known(latest, view);
+    if (backups != null) {
+      metrics.backups(backups);
+    }
     AgentState git = AgentState.of(view.store());
     if (git.seen() != null) {
       boolean behind = !git.seen().equals(git.carriedOut());

@@ -21,7 +21,8 @@ public final class EditPage {
           Map.entry("storage", "Disk: storage:GiB"),
           Map.entry("net0", "Network card"),
           Map.entry("options.onboot", "Start at boot: 1 or 0"),
-          Map.entry("options.tags", "Tags"));
+          Map.entry("options.tags", "Tags"),
+          Map.entry("backup_job", "Backup job"));
 
   /** Prefixes of form fields: the new value, and the value that was displayed. */
   public static final String NEW = "f.";

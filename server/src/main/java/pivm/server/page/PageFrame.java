@@ -30,6 +30,7 @@ public record PageFrame(
           new Tab("/images", "Images"),
           new Tab("/networks", "Networks"),
           new Tab("/updates", "Updates"),
+          new Tab("/backups", "Backups"),
           new Tab("/history", "History"));
 
   /** Before the login. */

@@ -86,6 +86,8 @@ public interface ClusterService {
 
   ImagesView images(LoggedInUser visitor);
 
+  BackupsView backups(LoggedInUser visitor);
+
   NetworksView networks(LoggedInUser visitor);
 
   /**

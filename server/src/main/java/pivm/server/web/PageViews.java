@@ -5,6 +5,7 @@ import java.util.Objects;
 import org.eclipse.jetty.server.Request;
 import org.jspecify.annotations.Nullable;
 import pivm.server.page.AssistantPlanPage;
+import pivm.server.page.BackupsPage;
 import pivm.server.page.FormValues;
 import pivm.server.page.GuestPage;
 import pivm.server.page.GuestStateText;
@@ -76,6 +77,8 @@ record PageViews(ClusterService service) {
       case "/images" -> frame.page(path, "Images", ImagesPage.of(service.images(visitor)));
       case NETWORKS -> frame.page(path, "Networks", NetworksPage.of(service.networks(visitor)));
       case "/updates" -> frame.page(path, "Updates", UpdatesPage.of(service.updates(visitor)));
+      case "/backups" ->
+          frame.page(path, "Backups", BackupsPage.of(service.backups(visitor), frame));
       case "/history" ->
           frame.page(
               path,

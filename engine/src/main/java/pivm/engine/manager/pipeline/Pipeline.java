@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.firstboot.DueSetups;
 import pivm.engine.kinds.guest.GuestPlanner;
 import pivm.engine.kinds.guest.MannerSteps;
+import pivm.engine.kinds.rehearsal.RehearsalRecords;
 import pivm.engine.manager.approval.DeclaredStore;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.Inventory;
@@ -364,6 +365,12 @@ public final class Pipeline {
     RestartTimes.last(new History(around.store()), new TreeSet<>(preflights.keySet()))
         .forEach((vmid, last) ->
             preflights.computeIfPresent(vmid, (_, known) -> known.withLastDown(last)));
+    if (!preflights.isEmpty()) {
+      new RehearsalRecords(around.store())
+          .last()
+          .forEach((vmid, last) ->
+              preflights.computeIfPresent(vmid, (_, known) -> known.withRehearsal(last)));
+    }
     return preflights;
   }
 }

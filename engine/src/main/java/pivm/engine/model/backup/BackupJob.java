@@ -5,6 +5,7 @@ import java.time.Instant;
 import java.time.ZoneId;
 import java.util.Collections;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -29,6 +30,13 @@ public record BackupJob(
 
   public BackupJob {
     excluded = Collections.unmodifiableSortedMap(new TreeMap<>(excluded));
+  }
+
+  /** Returns a copy that names only some guests. */
+  BackupJob of(Set<Integer> vmids) {
+    var some = new TreeMap<>(excluded);
+    some.keySet().retainAll(vmids);
+    return new BackupJob(id, enabled, schedule, storage, some);
   }
 
   /** Returns true if the job backs up the guest when it runs. */

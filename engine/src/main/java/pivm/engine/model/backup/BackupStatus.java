@@ -5,20 +5,23 @@ import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.backup.GuestBackup.Backup;
 import pivm.engine.model.backup.GuestBackup.State;
+import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.Storage;
 import pivm.engine.model.inventory.UnreadPart;
 
 /**
- * The backups of all guests except templates.
+ * The backups of all guests except templates and the copies of rehearsals.
  *
  * @param jobs null if they could not be read
  * @param unread what could not be read
@@ -47,16 +50,15 @@ public record BackupStatus(
       List<UnreadPart> unread,
       Instant now,
       ZoneId zone) {
+    var latest = new HashMap<Integer, Backup>();
+    backups.forEach(one ->
+        latest.merge(
+            one.vmid(), one, (some, other) -> other.at().isAfter(some.at()) ? other : some));
     var guests = new TreeMap<Integer, GuestBackup>();
     for (ObservedGuest guest : seen.guests().values()) {
       if (!guest.template() && !guest.rehearsalCopy()) {
         boolean listed = unread.isEmpty() && isListed(seen, guest.vmid());
-        Backup last =
-            backups.stream()
-                .filter(one -> one.vmid() == guest.vmid())
-                .max(Comparator.comparing(Backup::at))
-                .orElse(null);
-        guests.put(guest.vmid(), of(guest, jobs, last, listed, now, zone));
+        guests.put(guest.vmid(), of(guest, jobs, latest.get(guest.vmid()), listed, now, zone));
       }
     }
     return new BackupStatus(guests, jobs, unread);
@@ -85,7 +87,7 @@ public record BackupStatus(
       Instant now,
       ZoneId zone) {
     if (jobs == null) {
-      return new GuestBackup(guest, State.UNKNOWN, last, List.of(), List.of(), null);
+      return new GuestBackup(guest, State.UNKNOWN, last, List.of(), List.of(), null, null);
     }
     List<BackupJob> own = jobs.stream().filter(job -> job.covers(guest.vmid())).toList();
     Instant missed =
@@ -111,7 +113,8 @@ public record BackupStatus(
         last,
         own,
         excluded(guest.vmid(), own),
-        state == State.OVERDUE ? missed : null);
+        state == State.OVERDUE ? missed : null,
+        null);
   }
 
   /** Returns the disks that all of its jobs leave out. */
@@ -122,6 +125,55 @@ public record BackupStatus(
     var disks = new ArrayList<>(jobs.getFirst().excluded().getOrDefault(vmid, List.of()));
     jobs.forEach(job -> disks.retainAll(job.excluded().getOrDefault(vmid, List.of())));
     return disks;
+  }
+
+  /** Adds the last rehearsal of each guest, by VMID. */
+  public BackupStatus with(Map<Integer, RehearsalResult> rehearsals) {
+    var rehearsed = new TreeMap<>(guests);
+    rehearsed.replaceAll((vmid, guest) -> guest.with(rehearsals.get(vmid)));
+    return new BackupStatus(rehearsed, jobs, unread);
+  }
+
+  /** Returns the part that a person could read in Proxmox; the rest is unknown to them. */
+  public BackupStatus seenBy(AccessRights rights, Instant now, ZoneId zone) {
+    var visible = new TreeMap<>(guests);
+    visible.keySet().removeIf(vmid -> !rights.has("/vms/" + vmid, "VM.Audit"));
+    List<BackupJob> known =
+        jobs == null || !rights.has("/", "Sys.Audit")
+            ? null
+            : jobs.stream().map(job -> job.of(visible.keySet())).toList();
+    visible.replaceAll((vmid, one) -> {
+      boolean listed = rights.has("/vms/" + vmid, "VM.Backup");
+      return of(
+              one.guest(),
+              known,
+              listed ? one.last() : null,
+              listed && one.state() != State.UNKNOWN,
+              now,
+              zone)
+          .with(listed ? one.rehearsal() : null);
+    });
+    return new BackupStatus(
+        visible, known, rights.has("/storage", "Datastore.Audit") ? unread : List.of());
+  }
+
+  /** Returns the guests that are known to have a gap. */
+  public List<GuestBackup> having(BackupGap gap) {
+    return guests.values().stream()
+        .filter(one ->
+            switch (gap) {
+              case FAILED_REHEARSAL -> one.rehearsal() != null && one.rehearsal().failed();
+              case NO_JOB -> jobs != null && one.jobs().isEmpty();
+              case OVERDUE -> one.state() == State.OVERDUE;
+              case NO_BACKUP_YET -> one.state() == State.NO_BACKUP_YET;
+              case UNPROVEN -> one.last() != null && one.proven() == null;
+            })
+        .toList();
+  }
+
+  /** Returns the last rehearsal of each guest that has had one. */
+  public List<RehearsalResult> rehearsals() {
+    return guests.values().stream().map(GuestBackup::rehearsal).filter(Objects::nonNull).toList();
   }
 
   public List<GuestBackup> in(State state) {

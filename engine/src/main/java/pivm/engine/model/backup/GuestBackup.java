@@ -12,6 +12,7 @@ import pivm.engine.model.inventory.ObservedGuest;
  * @param jobs the enabled jobs that back it up
  * @param excluded disks that no job backs up
  * @param missed when a newer backup should have been made; null if the last one is recent enough
+ * @param rehearsal the last one; null if none is recorded
  */
 public record GuestBackup(
     ObservedGuest guest,
@@ -19,7 +20,8 @@ public record GuestBackup(
     @Nullable Backup last,
     List<BackupJob> jobs,
     List<String> excluded,
-    @Nullable Instant missed) {
+    @Nullable Instant missed,
+    @Nullable RehearsalResult rehearsal) {
 
   /**
    * A backup.
@@ -51,5 +53,14 @@ public record GuestBackup(
   public GuestBackup {
     jobs = List.copyOf(jobs);
     excluded = List.copyOf(excluded);
+  }
+
+  /** Returns when a rehearsal last brought it back; null if none has. */
+  public @Nullable Instant proven() {
+    return rehearsal == null ? null : rehearsal.proven();
+  }
+
+  GuestBackup with(@Nullable RehearsalResult result) {
+    return new GuestBackup(guest, state, last, jobs, excluded, missed, result);
   }
 }

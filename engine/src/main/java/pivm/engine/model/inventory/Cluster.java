@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param haRules by name
  * @param forbiddenTags true if datacenter settings prevent the user from setting arbitrary tags
  * @param haSeen true if the HA configuration could be read
+ * @param backupJobs the guests that each job selects; empty if the jobs can't be read
  */
 public record Cluster(
     @Nullable String name,
@@ -27,7 +28,8 @@ public record Cluster(
     SortedMap<String, HaRule> haRules,
     SortedSet<String> pools,
     boolean forbiddenTags,
-    boolean haSeen) {
+    boolean haSeen,
+    List<BackupSelection> backupJobs) {
   /**
    * The start of the name of the resource pool that marks a node as out of service. Every
    * observation reads the pools, so every manager of the cluster sees the mark.
@@ -41,6 +43,7 @@ public record Cluster(
     claims = Collections.unmodifiableSortedMap(new TreeMap<>(claims));
     haRules = Collections.unmodifiableSortedMap(new TreeMap<>(haRules));
     pools = Collections.unmodifiableSortedSet(new TreeSet<>(pools));
+    backupJobs = List.copyOf(backupJobs);
   }
 
   public Cluster(
@@ -51,7 +54,7 @@ public record Cluster(
       SortedMap<String, HaRule> haRules,
       SortedSet<String> pools,
       boolean forbiddenTags) {
-    this(name, version, quorate, claims, haRules, pools, forbiddenTags, true);
+    this(name, version, quorate, claims, haRules, pools, forbiddenTags, true, List.of());
   }
 
   public boolean isOutOfService(String node) {
@@ -70,7 +73,14 @@ public record Cluster(
   public Cluster withPool(String pool) {
     var more = new TreeSet<>(pools);
     more.add(pool);
-    return new Cluster(name, version, quorate, claims, haRules, more, forbiddenTags, haSeen);
+    return new Cluster(
+        name, version, quorate, claims, haRules, more, forbiddenTags, haSeen, backupJobs);
+  }
+
+  /** True if a backup job includes a guest now, and none would in another pool. */
+  public boolean losesBackupJob(ObservedGuest guest, @Nullable String pool) {
+    return backupJobs.stream().anyMatch(job -> job.covers(guest))
+        && backupJobs.stream().noneMatch(job -> job.covers(guest.vmid(), pool, guest.node()));
   }
 
   /** Returns the names of the HA rules for a service ID. */

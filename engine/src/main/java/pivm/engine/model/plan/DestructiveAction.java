@@ -24,6 +24,8 @@ public record DestructiveAction(Kind kind, String words) {
     DELETE_VOLUME(false),
     DETACH(false),
     TEMPLATE(false),
+    /** A guest leaves the pool that its only backup job selects. */
+    LEAVE_BACKUP_JOB(false),
     DELETE_IMAGE(true),
     APPLY_NETWORK(false),
     /**

@@ -388,7 +388,7 @@ public final class SettingKeys {
           "notifications",
           "events",
           new SettingType.Text(),
-          "approval blocked failed drift",
+          "approval blocked failed drift backup",
           "what is notified; done can be added");
 
   public static final SettingKey NETWORK_MANIFEST =

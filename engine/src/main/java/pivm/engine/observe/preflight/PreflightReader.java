@@ -90,7 +90,8 @@ public final class PreflightReader {
         DestructionAftermath.dependents(guest, inventory),
         aftermath.goesToo(inventory),
         null,
-        duties.of(guest, inventory, reported));
+        duties.of(guest, inventory, reported),
+        null);
   }
 
   /**

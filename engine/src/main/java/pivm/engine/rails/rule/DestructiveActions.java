@@ -83,6 +83,7 @@ public final class DestructiveActions {
           running && ha.stops()
               ? one(Kind.SHUTDOWN, "shut down, by HA" + forced(ha, before))
               : List.of();
+      case Operation.SetPool move -> pool(move, before);
       case Operation.Configure configure -> configure(configure, before);
       case Work work -> work.description().destroys();
       case Operation.Create _,
@@ -95,7 +96,6 @@ public final class DestructiveActions {
           Operation.Backup _,
           Operation.RemoveBackup _,
           Operation.Start _,
-          Operation.SetPool _,
           Operation.RemoveHa _,
           Operation.JoinHaRule _,
           Operation.RegenerateCloudInit _ ->
@@ -136,6 +136,13 @@ public final class DestructiveActions {
             .map(one -> " of " + one.taken())
             .findFirst()
             .orElse("");
+  }
+
+  private static List<DestructiveAction> pool(Operation.SetPool move, ProjectedCluster before) {
+    ObservedGuest guest = before.inventory().guest(move.vmid());
+    return guest != null && before.inventory().cluster().losesBackupJob(guest, move.pool())
+        ? one(Kind.LEAVE_BACKUP_JOB, "take out of its only backup job")
+        : List.of();
   }
 
   private static List<DestructiveAction> one(Kind kind, String words) {

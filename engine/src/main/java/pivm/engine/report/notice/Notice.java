@@ -27,6 +27,8 @@ public record Notice(Event event, String title, List<String> details, String nex
     FAILED,
     /** A guest was changed manually. */
     DRIFT,
+    /** Guests are in no backup job, or their backups are too old or unproven. */
+    BACKUP,
     DONE;
 
     public String word() {
@@ -49,7 +51,12 @@ public record Notice(Event event, String title, List<String> details, String nex
    * @param pages base address of the cluster's pages; empty if none are served
    */
   public Notice on(String pages) {
-    return new Notice(event, title, details, next, pages.isEmpty() ? "" : pages + "/plan");
+    return new Notice(
+        event,
+        title,
+        details,
+        next,
+        pages.isEmpty() ? "" : pages + (event == Event.BACKUP ? "/backups" : "/plan"));
   }
 
   /** Returns an id that only depends on the content. */
@@ -108,6 +115,8 @@ public record Notice(Event event, String title, List<String> details, String nex
     if (!next.isEmpty()) {
       text.append("\nNext: ").append(next).append('\n');
     }
-    return link.isEmpty() ? text.toString() : text + "\nPlan: " + link + "\n";
+    return link.isEmpty()
+        ? text.toString()
+        : text + (event == Event.BACKUP ? "\nBackups: " : "\nPlan: ") + link + "\n";
   }
 }

@@ -139,6 +139,11 @@ public final class NoticeSender {
         site.settings().text(SettingKeys.NOTIFY_TEMPLATE));
   }
 
+  /** True if notifications of this type go anywhere. */
+  public boolean sends(Notice.Event event) {
+    return !channels.isEmpty() && events.contains(event.word());
+  }
+
   /** Returns the names of the configured channels. */
   public List<String> ways() {
     return channels.stream().map(NoticeChannel::name).toList();

@@ -262,7 +262,8 @@ public final class PlanningWorld {
 
   public Inventory inventory() {
     var cluster =
-        new Cluster("test", "9.2.11", true, new TreeMap<>(), haRules, pools, false, haSeen);
+        new Cluster(
+            "test", "9.2.11", true, new TreeMap<>(), haRules, pools, false, haSeen, List.of());
     return new Inventory(cluster, nodes, guests, storages, rights, unknown);
   }
 

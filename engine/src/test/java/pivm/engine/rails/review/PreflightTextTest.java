@@ -44,7 +44,8 @@ class PreflightTextTest {
         none,
         none,
         null,
-        GuestRole.NONE);
+        GuestRole.NONE,
+        null);
   }
 
   @ParameterizedTest

@@ -1,4 +1,4 @@
-package pivm.engine.model.backup;
+package pivm.engine.model.inventory;
 
 import java.util.Objects;
 import java.util.Set;
@@ -6,7 +6,6 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import pivm.engine.model.inventory.ObservedGuest;
 import pivm.proxmox.config.BooleanText;
 
 /**

@@ -1,0 +1,62 @@
+package pivm.engine.manager;
+
+import java.time.Instant;
+import java.time.ZoneId;
+import java.util.List;
+import pivm.engine.kinds.rehearsal.RehearsalRecords;
+import pivm.engine.model.backup.BackupStatus;
+import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.inventory.UnreadPart;
+import pivm.engine.observe.BackupReader;
+import pivm.engine.report.notice.BackupNotices;
+import pivm.engine.report.notice.Notice;
+import pivm.engine.report.notice.NoticeSender;
+import pivm.engine.store.Store;
+import pivm.proxmox.Proxmox;
+import pivm.proxmox.ProxmoxException;
+
+/** Joins backup jobs, backups and rehearsals, for every face. */
+public final class BackupCoverage {
+
+  /**
+   * Reads the state of all backups. Without an API, such as over a copy of the cluster's files, it
+   * is unknown.
+   */
+  public static BackupStatus read(Proxmox proxmox, Store store, Inventory seen, Instant now) {
+    BackupStatus status;
+    try {
+      status = new BackupReader(proxmox).read(seen, now, ZoneId.systemDefault());
+    } catch (ProxmoxException.Unreachable away) {
+      status =
+          BackupStatus.of(
+              seen,
+              null,
+              List.of(),
+              List.of(new UnreadPart("backups", String.valueOf(away.getMessage()))),
+              now,
+              ZoneId.systemDefault());
+    }
+    return status.with(new RehearsalRecords(store).last());
+  }
+
+  public static BackupStatus read(ClusterManager manager, Inventory seen) {
+    return read(
+        manager.connection().proxmox(),
+        manager.around().store(),
+        seen,
+        manager.around().time().now());
+  }
+
+  /** Sends a notification for each kind of gap. Nothing is read if none would be sent. */
+  public static void notify(
+      ClusterManager manager, Inventory seen, NoticeSender sender, String pages)
+      throws InterruptedException {
+    if (sender.sends(Notice.Event.BACKUP)) {
+      for (Notice notice : BackupNotices.of(read(manager, seen))) {
+        sender.tell(notice.on(pages), manager.around().time().now());
+      }
+    }
+  }
+
+  private BackupCoverage() {}
+}

@@ -1,0 +1,45 @@
+package pivm.engine.report.notice;
+
+import java.util.ArrayList;
+import java.util.List;
+import pivm.engine.model.backup.BackupGap;
+import pivm.engine.model.backup.BackupStatus;
+import pivm.engine.model.backup.GuestBackup;
+import pivm.engine.report.BackupText;
+
+/**
+ * Creates the notifications about gaps in backups. They contain no times, so that each is sent
+ * once.
+ */
+public final class BackupNotices {
+
+  /**
+   * A new guest waits for its job's first run, and a failed rehearsal is reported by its own run.
+   */
+  public static List<Notice> of(BackupStatus status) {
+    List<Notice> notices = new ArrayList<>();
+    for (BackupGap gap : List.of(BackupGap.NO_JOB, BackupGap.OVERDUE)) {
+      List<GuestBackup> guests = status.having(gap);
+      if (!guests.isEmpty()) {
+        notices.add(
+            new Notice(
+                Notice.Event.BACKUP,
+                BackupText.gap(gap, guests.size()) + ".",
+                guests.stream().map(one -> one.guest().subject()).toList(),
+                "pivm backups"));
+      }
+    }
+    if (!status.having(BackupGap.UNPROVEN).isEmpty()) {
+      // Their number changes with each rehearsal.
+      notices.add(
+          new Notice(
+              Notice.Event.BACKUP,
+              "Some backups were never proven by a rehearsal.",
+              List.of(),
+              "pivm backups"));
+    }
+    return notices;
+  }
+
+  private BackupNotices() {}
+}

@@ -1,0 +1,140 @@
+package pivm.server.manager;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.kinds.collection.ClusterCollections;
+import pivm.engine.manager.BackupCoverage;
+import pivm.engine.model.backup.BackupGap;
+import pivm.engine.model.backup.BackupJob;
+import pivm.engine.model.backup.BackupStatus;
+import pivm.engine.model.backup.GuestBackup;
+import pivm.engine.model.backup.RehearsalResult;
+import pivm.engine.model.inventory.AccessRights;
+import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.report.BackupText;
+import pivm.engine.report.DateText;
+import pivm.engine.report.RehearsalText;
+import pivm.server.service.BackupsView;
+import pivm.server.service.PageRequest;
+
+/** The backups page: gaps, rehearsals and jobs. */
+record BackupsApi(ClusterCache latest) {
+  private static final String KEY = "backup coverage";
+
+  /** Listing the backups of a large storage takes seconds. */
+  private static final Duration FRESH = Duration.ofMinutes(1);
+
+  /** Returns the last reading without waiting; null if there is none yet. */
+  static @Nullable BackupStatus known(ClusterCache latest, ClusterCache.View view) {
+    return latest.meanwhile(
+        KEY,
+        ClusterCache.SLOWLY,
+        manager -> BackupCoverage.read(manager, view.planned().inventory()));
+  }
+
+  BackupsView backups(AccessRights rights) {
+    ClusterCache.View view = latest.view();
+    DateText dates = view.dates();
+    BackupStatus status =
+        latest
+            .look(KEY, FRESH, manager -> BackupCoverage.read(manager, view.planned().inventory()))
+            .seenBy(rights, dates.now(), dates.zone());
+    List<BackupsView.Gap> gaps =
+        Stream.of(BackupGap.values())
+            .map(gap ->
+                new BackupsView.Gap(
+                    gap,
+                    status.having(gap).stream().map(one -> row(gap, one, view, rights)).toList()))
+            .filter(gap -> !gap.rows().isEmpty())
+            .toList();
+    List<BackupJob> jobs = Objects.requireNonNullElse(status.jobs(), List.of());
+    return new BackupsView(
+        headline(status, gaps, dates),
+        lead(status, dates),
+        gaps,
+        bars(status),
+        status.guests().size(),
+        (int) status.guests().values().stream().filter(one -> one.proven() != null).count(),
+        status.in(GuestBackup.State.UNKNOWN).size(),
+        jobs.stream().map(job -> new BackupsView.Job(job.id(), BackupText.job(job))).toList(),
+        jobs.stream()
+            .filter(BackupJob::enabled)
+            .max(Comparator.comparingInt(job -> job.excluded().size()))
+            .map(BackupJob::id)
+            .orElse(""));
+  }
+
+  private static String headline(BackupStatus status, List<BackupsView.Gap> gaps, DateText dates) {
+    String first =
+        status.rehearsals().isEmpty()
+            ? new BackupText(dates).summary(status)
+            : RehearsalText.summary(status.rehearsals());
+    return first
+        + gaps.stream()
+            .filter(gap -> gap.kind() == BackupGap.NO_JOB || gap.kind() == BackupGap.OVERDUE)
+            .findFirst()
+            .map(gap -> " " + BackupText.gap(gap.kind(), gap.rows().size()) + ".")
+            .orElse("");
+  }
+
+  private static String lead(BackupStatus status, DateText dates) {
+    return status.rehearsals().stream()
+        .map(RehearsalResult::at)
+        .min(Comparator.naturalOrder())
+        .map(oldest ->
+            "Each guest’s last rehearsal, on a copy without a network; the oldest is of "
+                + dates.day(oldest)
+                + ". "
+                + new BackupText(dates).summary(status))
+        .orElse(
+            "A rehearsal proves a backup: it restores a copy without a network, checks it and removes it.");
+  }
+
+  private static List<BackupsView.Bar> bars(BackupStatus status) {
+    List<BackupsView.Bar> bars = new ArrayList<>();
+    for (GuestBackup one : status.guests().values()) {
+      RehearsalResult last = one.rehearsal();
+      if (last != null && last.cameBack()) {
+        bars.add(new BackupsView.Bar(BackupText.name(one), last.restoring(), last.starting()));
+      }
+    }
+    bars.sort(
+        Comparator.comparing((BackupsView.Bar bar) -> bar.restoring().plus(bar.starting()))
+            .reversed());
+    return bars;
+  }
+
+  private static BackupsView.Row row(
+      BackupGap gap, GuestBackup one, ClusterCache.View view, AccessRights rights) {
+    ObservedGuest guest = one.guest();
+    var text = new BackupText(view.dates());
+    String facts =
+        switch (gap) {
+          case FAILED_REHEARSAL -> ": " + Objects.requireNonNull(one.rehearsal()).reason();
+          case NO_JOB, UNPROVEN -> one.last() == null ? "" : ", last backup " + text.last(one);
+          case OVERDUE -> ", last backup " + text.last(one) + ", " + text.state(one);
+          case NO_BACKUP_YET -> "";
+        };
+    boolean may =
+        switch (gap) {
+          case NO_JOB ->
+              !view.commit().isEmpty()
+                  && view.planned().desired().guest(guest.vmid()) != null
+                  && ClusterCollections.BACKUP_JOBS.toChange("").holds(rights);
+          case OVERDUE, NO_BACKUP_YET ->
+              PageRequests.may(new PageRequest(PageRequest.Verb.BACK_UP, guest.vmid()), rights);
+          case FAILED_REHEARSAL, UNPROVEN ->
+              PageRequests.may(new PageRequest(PageRequest.Verb.REHEARSE, guest.vmid()), rights);
+        };
+    return new BackupsView.Row(
+        guest.vmid(),
+        BackupText.name(one),
+        guest.type().manifestName() + " " + guest.vmid() + " on " + guest.node() + facts,
+        may);
+  }
+}

@@ -1,0 +1,181 @@
+package pivm.server.page;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import pivm.engine.model.backup.BackupGap;
+import pivm.engine.model.plan.CountedNouns;
+import pivm.engine.rails.SpelledNumbers;
+import pivm.server.service.BackupsView;
+import pivm.server.service.PageRequest;
+
+/** The backups page: the times of rehearsals, the guests that need attention, and the jobs. */
+public final class BackupsPage {
+  private static final int SHOWN = 8;
+  private static final int MOST_BARS = 100;
+  private static final int WIDTH = 1200;
+  private static final int FLOOR = 172;
+  private static final int HEIGHT = 144;
+
+  public static Html of(BackupsView seen, PageFrame frame) {
+    return Html.of(
+        """
+        <header class="lead"><h1>{}</h1><p>{}</p></header>
+        {}<div class="halves">{}</div>
+        <div class="four three-of facts"><section><h2>Ever proven</h2><p>{} of {}{}</p></section>{}</div>
+        """,
+        seen.headline(),
+        seen.lead(),
+        chart(seen.bars()),
+        Html.all(seen.gaps().stream().map(gap -> gap(gap, seen.job(), frame)).toList()),
+        seen.proven(),
+        CountedNouns.of(seen.guests(), "guest"),
+        Html.when(
+            seen.unknown() > 0,
+            Html.of(
+                "<br><span class=\"soft\">The backups or jobs of {} can’t be read.</span>",
+                CountedNouns.of(seen.unknown(), "guest"))),
+        Html.all(
+            seen.jobs().stream()
+                .map(job ->
+                    Html.of("<section><h2>Job {}</h2><p>{}</p></section>", job.id(), job.text()))
+                .toList()));
+  }
+
+  private static Html chart(List<BackupsView.Bar> all) {
+    if (all.isEmpty()) {
+      return Html.NONE;
+    }
+    List<BackupsView.Bar> bars = all.subList(0, Math.min(all.size(), MOST_BARS));
+    Duration slowest = took(bars.getFirst());
+    long step = Math.ceilDiv(Math.max(1, slowest.toSeconds()), 3);
+    step = step > 30 ? Math.ceilDiv(step, 60) * 60 : step;
+    List<Html> marks = new ArrayList<>();
+    for (int line = 1; line <= 3; line++) {
+      int y = FLOOR - line * HEIGHT / 3;
+      marks.add(
+          Html.of(
+              "<path class=\"wall\" d=\"M0 {}H{}\"/><text class=\"tick\" x=\"{}\" y=\"{}\" text-anchor=\"end\">{}</text>",
+              y,
+              WIDTH,
+              WIDTH,
+              y - 4,
+              step > 30 ? step * line / 60 + " min" : step * line + " s"));
+    }
+    int pitch = Math.min(48, (WIDTH - 60) / bars.size());
+    for (int i = 0; i < bars.size(); i++) {
+      marks.add(bar(bars.get(i), i * pitch, pitch * 4 / 5, HEIGHT / (3000.0 * step)));
+    }
+    return Html.of(
+        """
+        <section class="slide" tabindex="0" aria-label="Rehearsals"><svg class="time" viewBox="0 0 {} 174" role="img" aria-label="The time until each guest was back; the slowest, {}, took {}">{}<text class="tick" x="2" y="20">{}</text></svg></section>
+        <p class="legend"><span>{}restored</span><span>{}started, until its health check passed</span></p>
+        """,
+        WIDTH,
+        bars.getFirst().name(),
+        SpelledNumbers.took(slowest),
+        Html.all(marks),
+        bars.getFirst().name(),
+        swatch("g"),
+        swatch("started"));
+  }
+
+  private static Duration took(BackupsView.Bar bar) {
+    return bar.restoring().plus(bar.starting());
+  }
+
+  /**
+   * @param scale pixels for each millisecond
+   */
+  private static Html bar(BackupsView.Bar bar, int x, int width, double scale) {
+    long restoring = Math.max(1, Math.round(bar.restoring().toMillis() * scale));
+    long starting = Math.max(1, Math.round(bar.starting().toMillis() * scale) - 1);
+    return Html.of(
+        "<g><title>{}, {}</title><rect class=\"g\" x=\"{}\" y=\"{}\" width=\"{}\" height=\"{}\"/><rect class=\"started\" x=\"{}\" y=\"{}\" width=\"{}\" height=\"{}\"/></g>",
+        bar.name(),
+        SpelledNumbers.took(took(bar)),
+        x,
+        FLOOR - restoring,
+        width,
+        restoring,
+        x,
+        FLOOR - restoring - starting - 1,
+        width,
+        starting);
+  }
+
+  private static Html swatch(String style) {
+    return Html.of(
+        "<svg viewBox=\"0 0 12 12\" width=\"12\" height=\"12\" aria-hidden=\"true\"><rect class=\"{}\" width=\"12\" height=\"12\" rx=\"1.5\"/></svg>",
+        style);
+  }
+
+  private static Html gap(BackupsView.Gap gap, String job, PageFrame frame) {
+    List<String> words =
+        switch (gap.kind()) {
+          case FAILED_REHEARSAL ->
+              List.of("Didn’t come back", "The last rehearsal of their backups failed.");
+          case NO_JOB -> List.of("In no backup job", "Nothing makes new backups of them.");
+          case OVERDUE -> List.of("Too old", "Their job should have made a newer backup.");
+          case NO_BACKUP_YET ->
+              List.of("No backup yet", "They are in a job, which hasn’t backed them up.");
+          case UNPROVEN -> List.of("Never proven", "No rehearsal has brought them back.");
+        };
+    List<Html> rows =
+        gap.rows().stream()
+            .map(row ->
+                Html.of(
+                    "<li class=\"done two\"><div><a href=\"/guests/{}\"><strong>{}</strong></a> <span class=\"soft\">{}</span></div>{}</li>",
+                    row.vmid(),
+                    row.name(),
+                    row.detail(),
+                    row.mayClose() ? button(gap.kind(), row, job, frame) : Html.NONE))
+            .toList();
+    int shown = Math.min(rows.size(), SHOWN);
+    return Html.of(
+        "<section><h2>{} <span class=\"soft count\">{}</span></h2><p class=\"soft\">{}</p><ul class=\"list after\">{}</ul>{}</section>",
+        words.getFirst(),
+        rows.size(),
+        words.getLast(),
+        Html.all(rows.subList(0, shown)),
+        Html.when(
+            shown < rows.size(),
+            Html.of(
+                "<details><summary>{} more</summary><ul class=\"list\">{}</ul></details>",
+                rows.size() - shown,
+                Html.all(rows.subList(shown, rows.size())))));
+  }
+
+  private static Html button(BackupGap gap, BackupsView.Row row, String job, PageFrame frame) {
+    return switch (gap) {
+      case NO_JOB ->
+          Html.when(
+              !job.isEmpty(),
+              Html.of(
+                  """
+                  <form class="slim" method="post" action="/guests/{}/edit">{}<input type="hidden" name="what" value="set"><input type="hidden" name="of" value="{}"><button name="{}backup_job" value="{}" aria-label="Add to {}: {}">Add to {}</button></form>\
+                  """,
+                  row.vmid(),
+                  frame.field(),
+                  row.vmid(),
+                  EditPage.NEW,
+                  job,
+                  job,
+                  row.name(),
+                  job));
+      case OVERDUE, NO_BACKUP_YET -> link(PageRequest.Verb.BACK_UP, row);
+      case FAILED_REHEARSAL, UNPROVEN -> link(PageRequest.Verb.REHEARSE, row);
+    };
+  }
+
+  private static Html link(PageRequest.Verb verb, BackupsView.Row row) {
+    return Html.of(
+        "<div class=\"slim\"><a class=\"button\" href=\"{}\" aria-label=\"{}: {}\">{}</a></div>",
+        PageRequestForm.address(new PageRequest(verb, row.vmid())),
+        verb.title(),
+        row.name(),
+        verb.title());
+  }
+
+  private BackupsPage() {}
+}

@@ -1,0 +1,42 @@
+package pivm.server.service;
+
+import java.time.Duration;
+import java.util.List;
+import pivm.engine.model.backup.BackupGap;
+
+/**
+ * The backups of the guests that a person may see.
+ *
+ * @param gaps the guests of each kind of gap, without kinds that no guest has
+ * @param bars the guests that came back in their last rehearsal, the slowest first
+ * @param unknown the number of guests whose backups or jobs can't be read
+ * @param job the job that guests can be added to; empty if there is none
+ */
+public record BackupsView(
+    String headline,
+    String lead,
+    List<Gap> gaps,
+    List<Bar> bars,
+    int guests,
+    int proven,
+    int unknown,
+    List<Job> jobs,
+    String job) {
+
+  /** The guests with one kind of gap. */
+  public record Gap(BackupGap kind, List<Row> rows) {}
+
+  /**
+   * A guest with a gap.
+   *
+   * @param detail its type and node, and facts about the gap
+   * @param mayClose true if the person may use the button that closes the gap
+   */
+  public record Row(int vmid, String name, String detail, boolean mayClose) {}
+
+  /** The times of a guest's last rehearsal. */
+  public record Bar(String name, Duration restoring, Duration starting) {}
+
+  /** A backup job, with its schedule, storage and number of guests. */
+  public record Job(String id, String text) {}
+}

@@ -1,0 +1,131 @@
+package pivm.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.net.http.HttpResponse;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import pivm.engine.kinds.rehearsal.RehearsalRecords;
+import pivm.engine.manager.connection.ClusterConnection;
+import pivm.engine.model.backup.RehearsalResult;
+import pivm.engine.workspace.Workspace;
+import pivm.simulator.Simulation;
+import pivm.simulator.state.Access;
+
+/** The backups page, and objects of collections on the plan's page. */
+class BackupsPageTest {
+  @TempDir Path folder;
+
+  private Site site() throws Exception {
+    var site =
+        new Site(folder, "", Simulation.Options.standard().withGuests(12).withSpeed(100), false);
+    site.simulation
+        .cluster()
+        .change(cluster -> {
+          cluster
+              .backupJobs()
+              .put(
+                  "nightly",
+                  new TreeMap<>(
+                      Map.of(
+                          "schedule",
+                          "02:00",
+                          "storage",
+                          "local",
+                          "all",
+                          "1",
+                          "exclude",
+                          "110,111")));
+          for (int vmid = 100; vmid < 110; vmid++) {
+            var backup =
+                cluster
+                    .storages()
+                    .putFile(
+                        cluster.storages().get("local"),
+                        "pve-1",
+                        "backup",
+                        "vzdump-lxc-" + vmid + "-2030_01_01-02_00_00.tar.zst",
+                        "tar.zst",
+                        1);
+            backup.backdate(Duration.ofDays(vmid == 109 ? 9 : 0));
+          }
+        });
+    return site;
+  }
+
+  @Test
+  void rehearsalsAndGapsAreShownAsFarAsThePersonMaySeeThem() throws Exception {
+    try (Site site = site()) {
+      Workspace place = site.workspace(Map.of());
+      try (ClusterConnection connection = ClusterConnection.open(place)) {
+        var records = new RehearsalRecords(connection.store(place, connection.cluster()));
+        for (int vmid = 100; vmid < 108; vmid++) {
+          records.add(
+              new RehearsalResult(
+                  vmid,
+                  Instant.EPOCH,
+                  "local:backup/x",
+                  vmid == 107 ? RehearsalResult.Outcome.FAILED : RehearsalResult.Outcome.CAME_BACK,
+                  Duration.ofSeconds(40L * (vmid - 98)),
+                  Duration.ofSeconds(40),
+                  "<b>damaged</b>",
+                  List.of(),
+                  null));
+        }
+      }
+      site.lookAnew();
+      String all = site.root().get("/backups").body();
+
+      assertThat(all)
+          .contains(
+              "7 of 8 came back, the slowest in 6 min",
+              "2 guests are in no backup job",
+              "Too old",
+              "do=back-up&amp;of=109",
+              "&lt;b&gt;damaged",
+              "Job nightly");
+
+      assertThat(guestOnly(site).get("/backups").body())
+          .contains("0 of 1 guest", "can’t be read")
+          .doesNotContain("nightly", "ct110", "came back,");
+    }
+  }
+
+  private static Site.Person guestOnly(Site site) throws Exception {
+    site.simulation
+        .cluster()
+        .change(cluster -> {
+          cluster.access().addUser("mara@pve").password("mara");
+          cluster
+              .access()
+              .grant(new Access.Entry("/vms/100", "user", "mara@pve", "PVEAuditor", true));
+        });
+    Site.Person mara = site.new Person();
+    assertThat(mara.login("mara@pve", "mara").statusCode()).isEqualTo(303);
+    return mara;
+  }
+
+  @Test
+  void aDeclaredStorageIsAppliedFromThePlanAndHiddenFromThoseWhoMayNotSeeIt() throws Exception {
+    try (Site site = site()) {
+      site.write(
+          "cluster/storages.json",
+          "{\"storages\": [{\"id\": \"vault\", \"type\": \"dir\", \"path\": \"/vault\"}, {\"id\": \"local-lvm\", \"state\": \"absent\"}]}");
+      site.lookAnew();
+      assertThat(guestOnly(site).get("/plan").body()).doesNotContain("vault", "local-lvm");
+
+      Site.Person root = site.root();
+      assertThat(root.get("/plan").body()).contains("vault", "local-lvm");
+      HttpResponse<String> begun = root.post("/apply", root.answers("/plan"));
+      assertThat(begun.statusCode()).as(begun.body()).isEqualTo(303);
+      site.await(() ->
+          site.simulation.cluster().with(cluster -> cluster.storages().find("vault") != null));
+    }
+  }
+}
