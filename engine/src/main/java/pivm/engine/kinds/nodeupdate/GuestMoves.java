@@ -5,6 +5,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.nodeupdate.NodeUpdate.Guest;
 import pivm.engine.model.inventory.ObservedGuest;
@@ -30,6 +31,9 @@ final class GuestMoves {
   /** The time after which a request to HA that shows no effect has failed. */
   private static final Duration STUCK = Duration.ofMinutes(5);
 
+  /** The time that the result of a finished task may take to reach all nodes. */
+  private static final Duration DELAYED = Duration.ofSeconds(30);
+
   /** The time that a backup or another task gets to release a guest. */
   private static final Duration LOCKED = Duration.ofMinutes(30);
 
@@ -50,9 +54,6 @@ final class GuestMoves {
     default void begins(Guest guest) {}
   }
 
-  /** A migration in progress. */
-  private record Move(Guest guest, String target, Upid task) {}
-
   GuestMoves(NodeUpdate node, Instant deadline) {
     this.node = node;
     this.context = node.context();
@@ -70,7 +71,7 @@ final class GuestMoves {
       List<Guest> guests, Route route, FreeMemory room, int parallel, boolean persists) {
     List<String> problems = new ArrayList<>();
     List<Guest> waiting = new ArrayList<>(guests);
-    List<Move> moving = new ArrayList<>();
+    List<SentMigration> moving = new ArrayList<>();
     while (!moving.isEmpty()
         || (!waiting.isEmpty() && (persists || problems.isEmpty()) && !context.stopping())) {
       boolean more =
@@ -81,7 +82,7 @@ final class GuestMoves {
         waiting.remove(next);
         problem = begin(next, route, room, moving);
       } else {
-        Move move = ended(moving);
+        SentMigration move = ended(moving);
         moving.remove(move);
         problem = finish(move, room);
       }
@@ -98,7 +99,7 @@ final class GuestMoves {
     return problems;
   }
 
-  private static @Nullable Guest next(List<Guest> waiting, List<Move> moving) {
+  private static @Nullable Guest next(List<Guest> waiting, List<SentMigration> moving) {
     for (Guest guest : waiting) {
       String group = guest.vm() ? null : guest.group();
       if (group == null || moving.stream().noneMatch(move -> group.equals(move.guest().group()))) {
@@ -108,7 +109,8 @@ final class GuestMoves {
     return null;
   }
 
-  private @Nullable String begin(Guest listed, Route route, FreeMemory room, List<Move> moving) {
+  private @Nullable String begin(
+      Guest listed, Route route, FreeMemory room, List<SentMigration> moving) {
     Guest guest = unlocked(listed);
     if (guest == null) {
       return null;
@@ -126,31 +128,14 @@ final class GuestMoves {
       return guest.subject() + " stays on " + guest.node() + ": " + found.reason();
     }
     String problem = prepare(guest, GuestMovability.of(seen, found.seen()));
-    if (problem == null) {
-      route.begins(guest);
-      ApiCall call = ApiCall.post(guest.path() + "/migrate").with("target", target);
-      try {
-        Upid task =
-            Upid.parse(
-                context
-                    .proxmox()
-                    .call(
-                        guest.vm()
-                            ? call.with("online", true).with("with-local-disks", true)
-                            : call.with("restart", true))
-                    .asText());
-        if (task != null) {
-          context.log(guest.subject() + " moves to " + target);
-          moving.add(new Move(guest, target, task));
-          return null;
-        }
-        problem = failure(guest, target, "Proxmox started no task");
-      } catch (ProxmoxException refused) {
-        problem = failure(guest, target, reason(refused));
-      }
+    if (problem != null) {
+      room.release(guest.vmid());
+      return problem;
     }
-    room.release(guest.vmid());
-    return problem;
+    route.begins(guest);
+    context.log(guest.subject() + " moves to " + target);
+    moving.add(SentMigration.send(context.proxmox(), guest, target));
+    return null;
   }
 
   /** Checks the guest, and removes PIVM's own snapshots if it can't be migrated with them. */
@@ -174,10 +159,10 @@ final class GuestMoves {
   }
 
   /** Waits until the task of one of the migrations has ended. */
-  private Move ended(List<Move> moving) {
+  private SentMigration ended(List<SentMigration> moving) {
     while (moving.size() > 1 && context.now().isBefore(deadline)) {
-      for (Move move : moving) {
-        if (!runs(move.task())) {
+      for (SentMigration move : moving) {
+        if (!move.runs(context.proxmox())) {
           return move;
         }
       }
@@ -186,22 +171,13 @@ final class GuestMoves {
     return moving.getFirst();
   }
 
-  /** Returns false if the state is unknown, since following the task deals with that. */
-  private boolean runs(Upid task) {
-    try {
-      ApiCall call = ApiCall.get("/nodes/" + task.node() + "/tasks/" + task.text() + "/status");
-      return "running".equals(context.proxmox().call(call).asObject().text("status"));
-    } catch (ProxmoxException unknown) {
-      return false;
-    }
-  }
-
-  private @Nullable String finish(Move move, FreeMemory room) {
+  private @Nullable String finish(SentMigration move, FreeMemory room) {
     Guest guest = move.guest();
-    TaskEnd end = context.follow(move.task());
+    TaskEnd end = tried(() -> node.follow(move.task()));
     String problem = null;
     if (!end.ok()) {
-      problem = failure(guest, move.target(), end.exitStatus());
+      problem =
+          guest.subject() + " could not be moved to " + move.target() + ": " + end.exitStatus();
     } else if (!await(guest, now -> now.node().equals(move.target()), "move to " + move.target())) {
       problem = guest.subject() + " has not reached " + move.target() + " in time";
     }
@@ -211,10 +187,6 @@ final class GuestMoves {
       room.release(guest.vmid());
     }
     return problem;
-  }
-
-  private static String failure(Guest guest, String target, String reason) {
-    return guest.subject() + " could not be moved to " + target + ": " + reason;
   }
 
   /**
@@ -244,13 +216,14 @@ final class GuestMoves {
    * which carries it out in one of its next cycles.
    */
   private boolean await(Guest guest, Predicate<Guest> goal, String words) {
-    Instant until = context.now().plus(STUCK);
+    Duration patience = guest.ha() ? STUCK : DELAYED;
+    Instant until = context.now().plus(patience);
     while (true) {
       Guest now = node.find(guest.vmid());
       if (now == null || goal.test(now)) {
         return now != null;
       }
-      until = now.migrates() ? context.now().plus(STUCK) : until;
+      until = now.migrates() ? context.now().plus(patience) : until;
       if (!context.now().isBefore(deadline) || !context.now().isBefore(until)) {
         return false;
       }
@@ -319,19 +292,17 @@ final class GuestMoves {
 
   /** Sends a call and follows its task. A refusal counts as a failed task. */
   TaskEnd tried(ApiCall call) {
-    try {
-      return node.task(call);
-    } catch (ProxmoxException refused) {
-      return new TaskEnd(false, reason(refused), List.of());
-    }
+    return tried(() -> node.task(call));
   }
 
-  /** Without a connection, the effect of the call is unknown, so the step must end unsettled. */
-  private static String reason(ProxmoxException failure) {
-    if (failure instanceof ProxmoxException.Unreachable
-        || failure instanceof ProxmoxException.NodeUnreachable) {
-      throw failure;
+  /** Without a connection, the effect of a call is unknown, so the step must end unsettled. */
+  private static TaskEnd tried(Supplier<TaskEnd> task) {
+    try {
+      return task.get();
+    } catch (ProxmoxException.Unreachable | ProxmoxException.NodeUnreachable away) {
+      throw away;
+    } catch (ProxmoxException refused) {
+      return new TaskEnd(false, String.valueOf(refused.getMessage()), List.of());
     }
-    return String.valueOf(failure.getMessage());
   }
 }

@@ -101,7 +101,13 @@ final class NodeUpdate {
   }
 
   TaskEnd task(ApiCall call) {
-    Upid upid = Upid.parse(context.proxmox().call(call).asText());
+    return follow(Upid.parse(context.proxmox().call(call).asText()));
+  }
+
+  /**
+   * @param upid null if the call has ended without a task
+   */
+  TaskEnd follow(@Nullable Upid upid) {
     return upid == null ? new TaskEnd(true, "OK", List.of()) : context.follow(upid);
   }
 

@@ -283,6 +283,18 @@ class NodeMaintenanceTest {
   }
 
   @Test
+  void aMigrationThatACommandHasRunToItsEndNeedsNoTask() throws InterruptedException {
+    MaintainedCluster world = usual();
+    world.cluster.intercept((request, answer) -> {
+      SimResponse response = answer.apply(request);
+      return request.path().endsWith("/migrate") ? SimResponse.ok(null) : response;
+    });
+
+    done(world.empty(NODE, off(204)));
+    done(world.bringBack(NODE));
+  }
+
+  @Test
   void theWaitForHaEndsIfItMovesNothing() throws InterruptedException {
     MaintainedCluster world = usual();
     // HA ignores the command, as it does while it is disarmed.

@@ -1,0 +1,120 @@
+package pivm.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.LocalTime;
+import java.time.ZoneId;
+import java.util.Objects;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import pivm.engine.ExitCode;
+import pivm.simulator.Simulation;
+
+/** {@code pivm node maintenance} with an API token. The VM 103 of pve-1 can't move. */
+class NodeMaintenanceCommandTest {
+  @TempDir Path folder;
+  private Simulation simulation;
+  private InProcess pivm;
+
+  @BeforeEach
+  void start() throws IOException {
+    simulation = Simulation.start(Simulation.Options.standard().withSpeed(100));
+    simulation
+        .cluster()
+        .change(all ->
+            Objects.requireNonNull(all.findGuest(103)).config().put("hostpci0", "0000:01:00.0"));
+    pivm =
+        InProcess.in(folder)
+            .with(
+                InProcess.over(
+                    simulation,
+                    "PIVM_ACTOR",
+                    "human",
+                    "PIVM_SETUP_STATE_DIR",
+                    folder.resolve("state").toString()));
+    declare("");
+  }
+
+  @AfterEach
+  void end() {
+    simulation.close();
+  }
+
+  private void declare(String entries) throws IOException {
+    Path manifest = folder.resolve("compute/guest/proxmox_dsc_state.json");
+    Files.createDirectories(manifest.resolveSibling(""));
+    Files.writeString(manifest, "[" + entries + "]\n");
+  }
+
+  private boolean runs(int vmid) {
+    return simulation
+        .cluster()
+        .with(all -> Objects.requireNonNull(all.findGuest(vmid)).isRunning());
+  }
+
+  @Test
+  void theEntryDecidesStatusShowsItAndAnApplyDoesNotFillTheNodeAgain() throws IOException {
+    assertThat(pivm.run("node", "maintenance", "pve-1", "--yes").exit())
+        .isEqualTo(ExitCode.BLOCKED);
+    declare(
+        """
+        {"type": "vm", "vmid": 103, "template": "EXISTING", "state": "running", "immovable": "shutdown"},
+        {"type": "lxc", "vmid": 100, "template": "EXISTING", "node": "pve-1", "node_policy": "pin", "restart": "allowed"}
+        """);
+    assertThat(pivm.run("node", "maintenance", "pve-1", "--yes").exit())
+        .isEqualTo(ExitCode.UNCONFIRMED);
+
+    InProcess.Result emptied =
+        pivm.confirmed("node", "maintenance", "pve-1", "--reason", "new memory");
+    assertThat(emptied.exit()).as(emptied.toString()).isEqualTo(ExitCode.DONE);
+    assertThat(emptied.out())
+        .contains("pve-1 is empty. You can switch it off.")
+        .doesNotContain("left out");
+    assertThat(pivm.run("node", "maintenance", "pve-1", "--json").out())
+        .contains("\"safeToSwitchOff\":true");
+    assertThat(pivm.run("status").out()).contains("pve-1 is out of service since", "new memory");
+
+    simulation.cluster().advance(Duration.ofSeconds(15));
+    InProcess.Result applied = pivm.run("apply", "--yes");
+    assertThat(applied.out() + applied.err()).contains("waits for pve-1, which is out of service");
+    assertThat(runs(103)).isFalse();
+
+    InProcess.Result back = pivm.confirmed("node", "maintenance", "pve-1", "--end", "--yes");
+    assertThat(back.exit()).as(back.toString()).isEqualTo(ExitCode.DONE);
+    assertThat(runs(103)).isTrue();
+    assertThat(pivm.run("status").out()).doesNotContain("is out of service");
+  }
+
+  @Test
+  void wrongInputChangesNothingAndNamesItsCause() {
+    assertThat(pivm.run("node", "maintenance", "PVE-1").out())
+        .contains("the cluster has pve-1, pve-2, pve-3");
+    assertThat(
+            pivm.run("node", "maintenance", "pve-1", "--shutdown", "vm103", "--stay", "103").err())
+        .contains("contradict");
+    assertThat(pivm.run("node", "maintenance", "pve-1", "--shutdown", "103,101").out())
+        .contains("101 is not one of its guests");
+    assertThat(pivm.run("node", "maintenance", "pve-1", "--shutdown", "103", "--window").out())
+        .contains("set rails.maintenanceWindow");
+    assertThat(pivm.run("node", "maintenance", "pve-1", "--end").out())
+        .contains("pve-1 is in service.");
+    InProcess.Result closed =
+        pivm.with(
+                InProcess.over(
+                    simulation,
+                    "PIVM_SETUP_STATE_DIR",
+                    folder.resolve("state").toString(),
+                    "PIVM_RAILS_MAINTENANCE_WINDOW",
+                    LocalTime.now(ZoneId.systemDefault()).plusHours(6).getHour() + ":00"))
+            .run("node", "maintenance", "pve-1", "--shutdown", "103", "--window");
+    assertThat(closed.exit()).as(closed.toString()).isEqualTo(ExitCode.UNCONFIRMED);
+    assertThat(closed.err()).contains("pivm approve");
+    assertThat(runs(103)).isTrue();
+  }
+}

@@ -1,0 +1,81 @@
+package pivm.engine.kinds.nodeupdate;
+
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.kinds.nodeupdate.NodeUpdate.Guest;
+import pivm.engine.run.lock.WorkThreads;
+import pivm.proxmox.ApiCall;
+import pivm.proxmox.Proxmox;
+import pivm.proxmox.ProxmoxException;
+import pivm.proxmox.Upid;
+import pivm.proxmox.json.Json;
+
+/**
+ * A migration in progress. The API answers at once with a task, but the commands of a node only
+ * return at the end, and may name no task. So the call is sent by a thread of its own.
+ */
+record SentMigration(Guest guest, String target, ApiCall call, FutureTask<Json> answer) {
+  private static final int ANSWER_SECONDS = 3;
+
+  static SentMigration send(Proxmox proxmox, Guest guest, String target) {
+    ApiCall plain = ApiCall.post(guest.path() + "/migrate").with("target", target);
+    ApiCall call =
+        guest.vm()
+            ? plain.with("online", true).with("with-local-disks", true)
+            : plain.with("restart", true);
+    var answer = new FutureTask<>(() -> proxmox.call(call));
+    WorkThreads.start("migrate " + guest.vmid(), answer);
+    try {
+      answer.get(ANSWER_SECONDS, TimeUnit.SECONDS);
+    } catch (ExecutionException | TimeoutException later) {
+      // The result is taken in task().
+    } catch (InterruptedException interrupted) {
+      Thread.currentThread().interrupt();
+    }
+    return new SentMigration(guest, target, call, answer);
+  }
+
+  /** Returns false if the state is unknown, since following the task deals with that. */
+  boolean runs(Proxmox proxmox) {
+    if (!answer.isDone()) {
+      return true;
+    }
+    try {
+      Upid task = task();
+      return task != null
+          && "running"
+              .equals(
+                  proxmox
+                      .call(
+                          ApiCall.get(
+                              "/nodes/" + task.node() + "/tasks/" + task.text() + "/status"))
+                      .asObject()
+                      .text("status"));
+    } catch (ProxmoxException unknown) {
+      return false;
+    }
+  }
+
+  /**
+   * Waits for the answer.
+   *
+   * @return null if a command has run the task to its end
+   * @throws ProxmoxException if the call has failed
+   */
+  @Nullable Upid task() {
+    try {
+      return Upid.parse(answer.get().asText());
+    } catch (ExecutionException failed) {
+      throw failed.getCause() instanceof RuntimeException cause
+          ? cause
+          : new IllegalStateException(failed.getCause());
+    } catch (InterruptedException interrupted) {
+      Thread.currentThread().interrupt();
+      throw new ProxmoxException.Unreachable(
+          call, "interrupted while " + guest.subject() + " moved", true, interrupted);
+    }
+  }
+}
