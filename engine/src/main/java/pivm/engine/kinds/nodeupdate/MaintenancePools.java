@@ -82,6 +82,21 @@ record MaintenancePools(Proxmox proxmox) {
         });
   }
 
+  /**
+   * Removes a node's guests from the records of nodes that left service later. Those only had them
+   * as visitors, and must not fetch them again.
+   */
+  void reclaim(String node) {
+    SortedMap<String, Json.Obj> all = all();
+    Json.Obj own = all.getOrDefault(node, Json.object().build());
+    all.forEach((other, form) -> {
+      if (form.text(SINCE, "").compareTo(own.text(SINCE, "")) > 0) {
+        of(other).remove(DrainRecord.MOVED, DrainRecord.away(own));
+        of(other).remove(DrainRecord.BY_HA, DrainRecord.away(own));
+      }
+    });
+  }
+
   /** Puts the node into service again. */
   void remove(String node) {
     if (all().containsKey(node)) {

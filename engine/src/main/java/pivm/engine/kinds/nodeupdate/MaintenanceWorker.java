@@ -112,6 +112,7 @@ final class MaintenanceWorker implements OperationWorker {
     if (back.ceph()) {
       new CephNode(node).awaitOsds();
     }
+    pools.reclaim(node.name());
     List<String> problems =
         new NodeReturn(node, record, room, node.context().now().plus(LIMIT))
             .revert(vmid -> back.sources().containsKey(vmid.toString()), back.parallel());

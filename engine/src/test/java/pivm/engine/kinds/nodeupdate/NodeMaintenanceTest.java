@@ -264,6 +264,22 @@ class NodeMaintenanceTest {
   }
 
   @Test
+  void aGuestThatHadToMoveTwiceEndsOnItsFirstNode() throws InterruptedException {
+    var world =
+        new MaintainedCluster(
+            three().guest(Kind.QEMU, 201, NODE, vm(201, "db", 2048), true), state);
+    done(world.empty(NODE, NONE));
+    String second = Objects.requireNonNull(world.inventory().guest(201)).node();
+    world.cluster.advance(Duration.ofSeconds(15));
+    done(world.empty(second, NONE));
+
+    done(world.bringBack(NODE));
+    done(world.bringBack(second));
+
+    assertThat(world.guests()).containsEntry(201, "pve-2 running");
+  }
+
+  @Test
   void aFailedMigrationHoldsBackNeitherTheOthersNorTheNextRun() throws InterruptedException {
     MaintainedCluster world = usual();
     boolean[] fails = {true};

@@ -88,7 +88,7 @@ class OddClustersTest {
     for (String node : out) {
       empty(world, node, random);
     }
-    for (String node : out.reversed()) {
+    for (String node : random.nextBoolean() ? out : out.reversed()) {
       StepResult back = world.bringBack(node);
       assertThat(back.status()).as(back.message()).isEqualTo(StepStatus.DONE);
       assertThat(world.inHaMaintenance(node)).isFalse();
