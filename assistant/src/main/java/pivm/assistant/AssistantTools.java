@@ -4,6 +4,7 @@ import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Set;
+import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.kinds.network.live.NetworkConfirmation;
 import pivm.engine.manager.ManagerCaller;
@@ -178,10 +179,13 @@ public final class AssistantTools implements ToolCalls, AutoCloseable {
       throws InterruptedException {
     String cursor = said.text("cursor", "");
     return switch (tool) {
-      case "cluster_status" -> new StatusTool(scene).answer(said.text("node", ""));
-      case "list_guests" -> new GuestTools(scene).list(said);
+      case "cluster_status" ->
+          said.has("if_down")
+              ? new OutageTool(scene).answer(said.text("if_down", ""))
+              : new StatusTool(scene).answer(said.text("node", ""));
+      case "list_guests" -> new GuestListTool(scene).list(said);
       case "show_guest" ->
-          new GuestTools(scene).show((int) said.integer("vmid", 0), said.text("part", "summary"));
+          new GuestTools(scene).show(guest(scene, said), said.text("part", "summary"));
       case "show_infrastructure" ->
           new InfrastructureTool(scene).answer(said.text("kind", ""), said.text("id", ""), cursor);
       case "plan_change" -> plans.change(said);
@@ -196,6 +200,15 @@ public final class AssistantTools implements ToolCalls, AutoCloseable {
           new UntrustedTool(scene).answer(said.text("source", ""), said.text("id", ""), cursor);
       default -> throw new IllegalArgumentException(tool + " has no code");
     };
+  }
+
+  private static int guest(ToolContext scene, Json.Obj said) {
+    if (said.has("vmid") == said.has("name")) {
+      throw new PivmException(ExitCode.WRONG_USAGE, "show_guest needs either vmid or name.");
+    }
+    return said.has("vmid")
+        ? (int) said.integer("vmid", 0)
+        : scene.manager().guest(said.text("name", ""));
   }
 
   /** Returns the number of finished steps of a plan; -1 if this process isn't running it. */

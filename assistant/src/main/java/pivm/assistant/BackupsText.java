@@ -49,13 +49,13 @@ record BackupsText(ToolContext scene) {
     if (!disks.isEmpty()) {
       lines.add("Disks that no job backs up: " + disks);
     }
-    unread(status.unread(), lines);
+    lines.addAll(UntrustedText.unread(status.unread(), scene.seen()));
     List<BackupJob> jobs = status.jobs();
     if (jobs != null) {
       jobs.forEach(job -> lines.add("Job " + UntrustedText.value(BackupText.job(job))));
     }
     lines.add(
-        "To add a guest to a job: set its backup_job. To restore a guest: plan_task restore.");
+        "To add a guest to a job: plan_change, backup_job=ID. Now: plan_task back_up, restore.");
     status.guests().values().forEach(one -> data.add(BackupJson.of(one)));
     return lines;
   }
@@ -63,15 +63,9 @@ record BackupsText(ToolContext scene) {
   private static String named(List<GuestBackup> guests, BackupText text) {
     return guests.stream()
         .map(one ->
-            GuestTools.named(one.guest()) + (one.last() == null ? "" : " (" + text.last(one) + ")"))
+            GuestListTool.named(one.guest())
+                + (one.last() == null ? "" : " (" + text.last(one) + ")"))
         .collect(Collectors.joining(", "));
-  }
-
-  private void unread(List<UnreadPart> parts, List<String> lines) {
-    parts.forEach(part ->
-        lines.add(
-            "Not known: "
-                + UntrustedText.sentence(part.subject() + ": " + part.reason(), scene.seen())));
   }
 
   /** Lists the latest backups of a guest. */
@@ -93,31 +87,8 @@ record BackupsText(ToolContext scene) {
                     ? " and " + (found.size() - MOST_SHOWN) + " older"
                     : "")
                 + ".");
-    unread(unread, lines);
+    lines.addAll(UntrustedText.unread(unread, scene.seen()));
     return lines;
-  }
-
-  /**
-   * Finds a backup of a guest.
-   *
-   * @param word its volume, or its time as the tools show it, or the beginning of one
-   * @return null if there is none
-   */
-  @org.jspecify.annotations.Nullable
-  Backup find(int vmid, String word) {
-    String wanted = word.replace('T', ' ');
-    return reader().of(vmid, scene.seen(), new ArrayList<>()).stream()
-        .filter(one ->
-            one.volume().equals(word)
-                || scene.dates().moment(one.at()).startsWith(wanted)
-                || one.at()
-                    .atZone(ZoneId.systemDefault())
-                    .toLocalDateTime()
-                    .toString()
-                    .replace('T', ' ')
-                    .startsWith(wanted))
-        .findFirst()
-        .orElse(null);
   }
 
   private BackupReader reader() {

@@ -14,11 +14,13 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.manager.PlanRecords;
 import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.rails.Actor;
+import pivm.engine.report.NameList;
 import pivm.engine.run.activity.ActivityEntry;
 import pivm.engine.run.activity.ClusterActivity;
 import pivm.engine.run.history.History;
 import pivm.engine.run.history.JournalRecord;
 import pivm.engine.run.history.Run;
+import pivm.engine.run.history.RunChanges;
 import pivm.gitops.reason.GuestReasons;
 import pivm.gitops.reason.ReasonFinder;
 import pivm.gitops.reason.ReasonText;
@@ -27,6 +29,7 @@ import pivm.proxmox.json.Json;
 /** {@code list_changes}: all changes, made with PIVM or without. */
 record ChangesTool(ToolContext scene) {
   private static final int DIGITS = 4;
+  private static final int MOST_RUNS = 10;
 
   ToolAnswer answer(String since, String find, String cursor) throws InterruptedException {
     Instant from = moment(since.isEmpty() ? "24h" : since);
@@ -38,7 +41,8 @@ record ChangesTool(ToolContext scene) {
         ClusterActivity.since(
                 from, manager.connection().proxmox(), manager.around().shell(), scene.seen())
             .withOwnEdits(new History(scene.store()), from, scene.seen());
-    Map<String, String> runs = runs(from);
+    List<String> undoable = new ArrayList<>();
+    Map<String, String> runs = runs(from, undoable);
     List<String> lines = new ArrayList<>();
     List<Json> changes = new ArrayList<>();
     for (ActivityEntry deed : all.deeds()) {
@@ -57,6 +61,10 @@ record ChangesTool(ToolContext scene) {
     }
     lines.addFirst(
         CountedNouns.of(lines.size(), "change") + " since " + scene.dates().moment(from));
+    undoable.removeIf(run -> lines.stream().noneMatch(line -> line.contains(" by run " + run)));
+    if (!undoable.isEmpty()) {
+      lines.add("Can be undone (plan_task undo): run " + NameList.some(undoable, MOST_RUNS));
+    }
     all.gaps().forEach(gap -> lines.add("Not known: " + UntrustedText.sentence(gap, scene.seen())));
     return ToolAnswer.of(AnswerPages.of(lines, cursor))
         .with(Json.object().put("changes", Json.array(changes)).build());
@@ -108,15 +116,29 @@ record ChangesTool(ToolContext scene) {
       long number = Long.parseLong(words.substring(0, words.length() - 1));
       return now.minus(words.endsWith("h") ? Duration.ofHours(number) : Duration.ofDays(number));
     }
+    if (words.matches("\\d{1,4}m")) {
+      return now.minus(Duration.ofMinutes(Long.parseLong(words.substring(0, words.length() - 1))));
+    }
+    LocalDate today = now.atZone(ZoneId.systemDefault()).toLocalDate();
     try {
-      return LocalDate.parse(words).atStartOfDay(ZoneId.systemDefault()).toInstant();
+      LocalDate day =
+          switch (words.toLowerCase(Locale.ROOT)) {
+            case "today" -> today;
+            case "yesterday" -> today.minusDays(1);
+            default -> LocalDate.parse(words);
+          };
+      return day.atStartOfDay(ZoneId.systemDefault()).toInstant();
     } catch (DateTimeParseException wrong) {
       return null;
     }
   }
 
-  /** Returns who requested PIVM's runs, by task. */
-  private Map<String, String> runs(Instant since) {
+  /**
+   * Returns who requested PIVM's runs, by task.
+   *
+   * @param undoable receives the short ids of runs that can be undone
+   */
+  private Map<String, String> runs(Instant since, List<String> undoable) {
     var runs = new HashMap<String, String>();
     Map<String, String> approvers = new PlanRecords(scene.store()).approvers();
     for (Run run : new History(scene.store()).latestFirst()) {
@@ -132,6 +154,9 @@ record ChangesTool(ToolContext scene) {
               + " by run "
               + run.id().substring(run.id().length() - DIGITS);
       runs.put(run.id(), who);
+      if (RunChanges.of(run).canBeUndone()) {
+        undoable.add(run.id().substring(run.id().length() - DIGITS));
+      }
       run.steps().forEach(step -> step.upids().forEach(task -> runs.put(task, who)));
     }
     return runs;

@@ -3,6 +3,8 @@ package pivm.assistant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -13,7 +15,10 @@ import pivm.engine.manager.Request;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.manifest.ContainerUpdates;
 import pivm.engine.model.manifest.HostUpdates;
+import pivm.engine.model.manifest.NetworkCard;
 import pivm.engine.model.plan.CountedNouns;
+import pivm.engine.observe.GuestFinder;
+import pivm.engine.report.NameList;
 import pivm.engine.report.PlanReport;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.ProxmoxException;
@@ -32,6 +37,7 @@ record InfrastructureTool(ToolContext scene) {
           case "backups" -> new BackupsText(scene).all(data);
           default -> hosts(id, data);
         };
+    lines.addAll(new NextSteps(scene.site()).timer(kind));
     return ToolAnswer.of(AnswerPages.of(lines, cursor))
         .with(Json.object().put("kind", kind).put("entries", Json.array(data)).build());
   }
@@ -100,9 +106,46 @@ record InfrastructureTool(ToolContext scene) {
         }
       }
     }
+    lines.addAll(segments());
     lines.add(
         declared ? "Declared in git." : "No networks are declared, so PIVM doesn't change them.");
     lines.add("Change: plan_change, kind network, id NODE/INTERFACE, or NODE.");
+    return lines;
+  }
+
+  /** Lists the bridges and VLANs that guests use, with their gateways. */
+  private List<String> segments() {
+    GuestFinder.Found found =
+        new GuestFinder(
+                scene.manager().connection().proxmox(), scene.manager().connection().observer())
+            .find(scene.seen(), List.of(), true);
+    SortedMap<String, List<NetworkCard>> segments = new TreeMap<>();
+    found.guests().stream()
+        .flatMap(guest -> NetworkCard.of(guest.config()).stream())
+        .filter(card -> card.segment() != null)
+        .forEach(card ->
+            segments
+                .computeIfAbsent(String.valueOf(card.segment()), _ -> new ArrayList<>())
+                .add(card));
+    List<String> lines = new ArrayList<>();
+    segments.forEach((segment, cards) -> {
+      List<String> gateways =
+          cards.stream()
+              .flatMap(card -> card.gateways().stream())
+              .distinct()
+              .map(UntrustedText::value)
+              .toList();
+      lines.add(
+          UntrustedText.value(segment)
+              + ": "
+              + CountedNouns.of(cards.size(), "guest card")
+              + (gateways.isEmpty() ? "" : ", gateway " + NameList.some(gateways, 2)));
+    });
+    lines.addAll(UntrustedText.unread(found.unread(), scene.seen()));
+    if (segments.size() > 1) {
+      lines.add(
+          "PIVM doesn't manage routing or firewalls between them. A guest can move (net0.tag=20) or get another card (net1=…).");
+    }
     return lines;
   }
 
@@ -217,7 +260,8 @@ record InfrastructureTool(ToolContext scene) {
 
   private String waiting(String node) {
     try {
-      return CountedNouns.of(read("/nodes/" + node + "/apt/update").size(), "package") + " waiting";
+      return CountedNouns.of(read("/nodes/" + node + "/apt/update").size(), "package")
+          + " waiting at its last check";
     } catch (ProxmoxException untold) {
       return "pending packages unknown";
     }

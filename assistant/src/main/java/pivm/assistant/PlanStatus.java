@@ -2,6 +2,9 @@ package pivm.assistant;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
 import pivm.engine.manager.ManagerCaller;
 import pivm.engine.manager.PlanRecord;
 import pivm.engine.manager.PlanRecord.Needs;
@@ -9,6 +12,8 @@ import pivm.engine.manager.PlanRecord.State;
 import pivm.engine.manager.PlanRecords;
 import pivm.engine.manager.Proposal;
 import pivm.engine.run.history.History;
+import pivm.engine.run.history.JournalRecord;
+import pivm.engine.run.history.Run;
 import pivm.engine.run.history.RunChanges;
 import pivm.gitops.plan.ApprovalNeed;
 import pivm.gitops.plan.AssistantPolicy;
@@ -20,6 +25,8 @@ import pivm.proxmox.json.Json;
 /** The state of stored plans, for all tools that plan or apply. */
 final class PlanStatus {
   private static final Duration LOOK = Duration.ofSeconds(1);
+  private static final int SHORTEST_RUN = 4;
+  private static final int MOST_CHANGES = 25;
 
   private final ToolContext scene;
   private final ManagerCaller caller;
@@ -61,7 +68,7 @@ final class PlanStatus {
       kept = records.find(id);
     }
     if (kept == null) {
-      return unknown(id);
+      return run(id);
     }
     String head = "Plan " + kept.id() + ": ";
     return switch (kept.state()) {
@@ -72,6 +79,10 @@ final class PlanStatus {
                   head
                       + "done\n"
                       + kept.told()
+                      + new NextSteps(scene.site())
+                          .of(kept.resolved()).stream()
+                              .map(line -> "\n" + line)
+                              .collect(Collectors.joining())
                       + (canUndo(kept) ? "\nUndo: plan_task undo " + kept.id() : ""))
               .with(data(kept, Needs.NOTHING));
       case FAILED ->
@@ -96,8 +107,40 @@ final class PlanStatus {
     };
   }
 
+  /** Shows a run by the end of its id, as {@code list_changes} prints it. */
+  private ToolAnswer run(String id) throws InterruptedException {
+    Run run = id.length() < SHORTEST_RUN ? null : new History(scene.store()).run(id).orElse(null);
+    JournalRecord.RunStarted start = run == null ? null : run.started();
+    if (run == null || start == null) {
+      return unknown(id);
+    }
+    JournalRecord.RunEnded end = run.ended();
+    List<String> lines = new ArrayList<>();
+    lines.add(
+        "Run "
+            + run.id()
+            + " by "
+            + UntrustedText.value(start.actor())
+            + ", "
+            + scene.dates().moment(start.at())
+            + ": "
+            + (end == null ? "not ended" : end.result()));
+    start.changes().stream()
+        .limit(MOST_CHANGES)
+        .forEach(change -> lines.add(UntrustedText.change(change, scene.seen())));
+    if (start.changes().size() > MOST_CHANGES) {
+      lines.add("and " + (start.changes().size() - MOST_CHANGES) + " more: list_changes");
+    }
+    if (RunChanges.of(run).canBeUndone()) {
+      lines.add("Undo: plan_task undo " + run.id());
+    }
+    return ToolAnswer.of(lines).with(PlanData.needs(Needs.NOTHING).with("run", Json.of(run.id())));
+  }
+
   private boolean canUndo(PlanRecord kept) {
+    // Undoing a snapshot would delete it, which isn't the way back.
     return !kept.run().isEmpty()
+        && !kept.resolved().text("task", "").equals("snapshot")
         && new History(scene.store())
             .run(kept.run())
             .map(run -> RunChanges.of(run).canBeUndone())
@@ -137,7 +180,14 @@ final class PlanStatus {
     records.judged(kept.id(), verdict.needs());
     Proposal proposal = draft.proposal();
     return new ToolAnswer(
-        String.join("\n", ToolPlanText.of(draft, kept.id(), verdict, behalf.link(kept.id()))),
+        String.join(
+            "\n",
+            ToolPlanText.of(
+                draft,
+                kept.id(),
+                verdict,
+                behalf.link(kept.id()),
+                new NextSteps(scene.site()).of(kept.resolved()))),
         verdict.needs() == Needs.RETRY,
         PlanData.with(
             data(kept, verdict.needs()),

@@ -2,6 +2,7 @@ package pivm.assistant;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
@@ -12,6 +13,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
+import pivm.engine.kinds.guest.restore.BackupDate;
 import pivm.engine.manager.GitSource;
 import pivm.engine.manager.ManagerCaller;
 import pivm.engine.manager.PlanRecord;
@@ -85,16 +87,19 @@ final class PlanTools {
     PlanRecord same = same(arguments);
     GitSource source = scene.manager().source();
     if (source != null && source.pauseAt(now()) == null) {
+      if (arguments.flag("one_by_one")) {
+        throw RequestCompletion.refused(
+            "This cluster follows git, which applies a commit at once. Plan a change for each guest, and the next one when it is applied.");
+      }
       ToolAnswer refusal = refusal();
       return same != null
           ? status.show(same.id(), false)
           : refusal != null ? refusal : git.propose(arguments, planned(), behalf.user());
     }
+    var completion = new RequestCompletion(scene, planned());
     return plan(
         arguments,
-        same == null
-            ? new RequestCompletion(scene, planned()).changes(arguments)
-            : same.resolved());
+        same == null ? completion.withFileSystems(completion.changes(arguments)) : same.resolved());
   }
 
   /**
@@ -169,12 +174,29 @@ final class PlanTools {
     }
     Json.Obj resolved =
         switch (arguments.text("task", "")) {
-          case "snapshot" -> arguments.with("name", Json.of("assistant_" + MINUTE.format(now())));
+          case "snapshot" ->
+              arguments.with(
+                  "name", Json.of(arguments.text("to", "assistant_" + MINUTE.format(now()))));
+          case "restore", "restore_copy" -> dated(arguments);
           case "roll_back" -> arguments.with("name", Json.of(snapshot(arguments)));
           case "undo" -> arguments.with("targets", Json.array(runs(arguments)));
           default -> arguments;
         };
     return plan(arguments, resolved);
+  }
+
+  /** Fixes the date of a restore, since "yesterday" changes its meaning while a plan waits. */
+  private Json.Obj dated(Json.Obj arguments) {
+    String date = arguments.text("to", "");
+    if (date.matches("(?i)|last|latest|last night")) {
+      return arguments;
+    }
+    try {
+      return arguments.with(
+          "until", Json.of(BackupDate.end(date, now().atZone(ZoneId.systemDefault())).toString()));
+    } catch (IllegalArgumentException wrong) {
+      throw RequestCompletion.refused("to: " + wrong.getMessage() + ".");
+    }
   }
 
   /** Returns the given snapshot, or the newest of the first guest. */

@@ -1,78 +1,140 @@
 package pivm.assistant;
 
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
 import java.util.SequencedMap;
 import java.util.Set;
-import java.util.TreeMap;
+import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
-import pivm.engine.manager.FoundImage;
-import pivm.engine.model.manifest.edit.ManifestChange;
-import pivm.engine.model.settings.SettingKeys;
-import pivm.engine.rails.rule.AutoName;
-import pivm.engine.text.JsonTree;
-import pivm.engine.text.JsonTreeReader;
-import pivm.engine.workspace.GuestManifests;
+import pivm.engine.kinds.guest.GuestChoice;
+import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.manifest.DesiredGuest;
+import pivm.engine.model.manifest.edit.EntryFields;
+import pivm.engine.model.manifest.schema.SchemaFields;
+import pivm.engine.observe.LoadReader;
+import pivm.engine.report.DiskGrowth;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.json.Json;
+import pivm.proxmox.schema.GuestKeys;
 
 /**
- * Completes an assistant's request: the VMID of a new guest, its name, image and packages, and the
- * guests that a word matches. The result means the same when it is planned again.
+ * Completes an assistant's request: new guests, the guests that a word matches, and relative
+ * amounts. The result means the same when it is planned again.
  *
  * @param planned VMIDs that other plans use
  */
 record RequestCompletion(ToolContext scene, Set<Integer> planned) {
-  private static final String SERVICE = "service";
-  private static final String IMAGE = "image";
-  private static final int USUAL_GIB = 32;
-
-  /** Debian's packages for common services. */
-  private static final Map<String, String> PACKAGES =
-      Map.ofEntries(
-          Map.entry("web", "nginx"),
-          Map.entry("nginx", "nginx"),
-          Map.entry("apache", "apache2"),
-          Map.entry("proxy", "haproxy"),
-          Map.entry("haproxy", "haproxy"),
-          Map.entry("database", "postgresql"),
-          Map.entry("db", "postgresql"),
-          Map.entry("postgres", "postgresql"),
-          Map.entry("postgresql", "postgresql"),
-          Map.entry("mysql", "mariadb-server"),
-          Map.entry("mariadb", "mariadb-server"),
-          Map.entry("cache", "redis-server"),
-          Map.entry("redis", "redis-server"),
-          Map.entry("dns", "unbound"));
+  private static final Pattern DISK =
+      Pattern.compile("(storage|options[.](scsi|virtio|sata|ide)\\d+)=");
 
   /** Returns the complete request. */
   Json.Obj changes(Json.Obj arguments) throws InterruptedException {
     List<Json> changes = new ArrayList<>();
-    for (Json.Obj change : arguments.get("changes").objects()) {
-      String action = change.text("action", "");
-      boolean guest = change.text("kind", "").equals("guest");
-      if (guest && action.equals("create")) {
-        changes.addAll(created(change));
-      } else if (guest) {
-        Json.Obj meant = meant(change, action);
-        if (action.equals("change")) {
-          changes.addAll(adopted(meant));
-        }
-        changes.add(meant);
+    for (Json.Obj asked : arguments.get("changes").objects()) {
+      String action = asked.text("action", "");
+      if (!asked.text("kind", "").equals("guest")) {
+        changes.add(asked);
+      } else if (action.equals("create")) {
+        changes.addAll(new NewGuestCompletion(scene, planned).created(named(asked)));
+      } else if (action.equals("change")) {
+        Json.Obj meant = meant(named(asked), action);
+        changes.addAll(adopted(meant));
+        changes.addAll(absolute(meant));
       } else {
-        changes.add(change);
+        changes.add(meant(asked, action));
       }
     }
-    return Json.object().put("changes", Json.array(changes)).build();
+    Json.Builder resolved = Json.object().put("changes", Json.array(changes));
+    if (arguments.flag("one_by_one")) {
+      resolved.put("one_by_one", true);
+    }
+    return resolved.build();
+  }
+
+  /** Adds the growth of file systems to a complete request, if it sets disks and PIVM can do it. */
+  Json.Obj withFileSystems(Json.Obj resolved) {
+    List<Integer> vms =
+        resolved.get("changes").objects().stream()
+            .filter(one ->
+                one.text("action", "").equals("change") && one.text("kind", "").equals("guest"))
+            .filter(one -> words(one).stream().anyMatch(word -> DISK.matcher(word).lookingAt()))
+            .flatMap(one -> vmids(one).stream())
+            .filter(vmid -> isVm(vmid))
+            .toList();
+    return !vms.isEmpty() && vms.stream().allMatch(this::canGrow)
+        ? resolved.with("grow_file_systems", Json.of(true))
+        : resolved;
+  }
+
+  private boolean isVm(int vmid) {
+    ObservedGuest guest = scene.seen().guest(vmid);
+    return guest != null && guest.type() == GuestType.QEMU;
+  }
+
+  private boolean canGrow(int vmid) {
+    ObservedGuest guest = scene.manager().connection().observer().guest(vmid);
+    return guest != null
+        && scene.mayGrowFileSystems(vmid)
+        && new LoadReader(scene.manager().connection().proxmox())
+            .fileSystems(guest, new ArrayList<>()).stream()
+                .anyMatch(one -> DiskGrowth.of(guest, one).byAgent());
+  }
+
+  private static List<String> words(Json.Obj change) {
+    return change.list("set").stream().map(one -> String.valueOf(one.asText())).toList();
+  }
+
+  private static Json.Obj with(Json.Obj change, List<String> words) {
+    return change.with("set", Json.array(words.stream().map(Json::of).toList()));
+  }
+
+  private static SortedSet<Integer> vmids(Json.Obj change) {
+    return GuestChoice.plain(List.of(change.text("id", "").split(",")));
+  }
+
+  /** Accepts Proxmox's keys with and without {@code options.}, and writes them as entries do. */
+  private static Json.Obj named(Json.Obj change) {
+    if (!change.has("set")) {
+      return change;
+    }
+    List<String> words = new ArrayList<>();
+    for (String word : words(change)) {
+      String plain = word.replaceFirst("^options[.]", "");
+      String name = plain.replaceFirst("[.=].*", "");
+      boolean key =
+          Stream.of(GuestType.values()).anyMatch(type -> GuestKeys.of(type).find(name) != null);
+      words.add(!key ? word : SchemaFields.ENTRY.find(name) != null ? plain : "options." + plain);
+    }
+    return with(change, words);
+  }
+
+  /** Replaces relative amounts by their sums, with one change for each resulting set of values. */
+  private List<Json.Obj> absolute(Json.Obj change) {
+    List<String> words = words(change);
+    if (words.stream().noneMatch(EntryFields::isRelative)) {
+      return List.of(change);
+    }
+    SequencedMap<List<String>, List<String>> alike = new LinkedHashMap<>();
+    for (int vmid : vmids(change)) {
+      DesiredGuest entry = scene.manager().declared().guests().guest(vmid);
+      try {
+        alike
+            .computeIfAbsent(
+                entry == null ? words : EntryFields.whole(entry, words), _ -> new ArrayList<>())
+            .add(String.valueOf(vmid));
+      } catch (IllegalArgumentException wrong) {
+        throw refused(wrong.getMessage() + ".");
+      }
+    }
+    return alike.entrySet().stream()
+        .map(
+            one -> with(change, one.getKey()).with("id", Json.of(String.join(",", one.getValue()))))
+        .toList();
   }
 
   /** Guests without an entry are adopted as they run before they are changed. */
@@ -124,141 +186,7 @@ record RequestCompletion(ToolContext scene, Set<Integer> planned) {
     return String.valueOf(word.asText()).startsWith("node=");
   }
 
-  private List<Json> created(Json.Obj change) {
-    SequencedMap<String, String> set = new LinkedHashMap<>();
-    for (Json word : change.list("set")) {
-      String text = String.valueOf(word.asText());
-      int equals = text.indexOf('=');
-      if (equals < 1) {
-        throw refused(UntrustedText.value(text) + " is not FIELD=VALUE.");
-      }
-      set.put(text.substring(0, equals), text.substring(equals + 1));
-    }
-    String id = change.text("id", "");
-    int vmid = id.matches("[1-9]\\d{2,8}") ? Integer.parseInt(id) : free();
-    if (!id.isEmpty() && !id.equals(String.valueOf(vmid))) {
-      throw refused("The id of a new guest must be a VMID. Leave it out for the next free one.");
-    }
-    if (scene.seen().guest(vmid) != null) {
-      throw refused("VMID " + vmid + " is taken. Leave out id for the next free one.");
-    }
-    String service = set.getOrDefault(SERVICE, "guest");
-    if (!service.matches("[a-z][a-z0-9-]{0,30}")) {
-      throw refused("service must be a word such as web: letters, digits and dashes.");
-    }
-    Map<String, String> defaults = defaults();
-    set.putIfAbsent("type", "lxc");
-    GuestType type = set.get("type").equals("vm") ? GuestType.QEMU : GuestType.LXC;
-    set.putIfAbsent("hostname", AutoName.of(service, vmid));
-    List<Json> all = new ArrayList<>();
-    if (!set.containsKey("template") && !defaults.containsKey("template")) {
-      FoundImage found = scene.manager().image(set.getOrDefault(IMAGE, "debian-13"), type);
-      set.put("template", found.volume());
-      if (found.declaration() != null) {
-        all.add(image(found.declaration()));
-      }
-    }
-    usual(set, defaults, type);
-    set.remove(SERVICE);
-    set.remove(IMAGE);
-    List<Json> words = new ArrayList<>();
-    set.forEach((name, value) -> words.add(Json.of(name + "=" + value)));
-    Json.Builder made =
-        Json.object()
-            .put("action", "create")
-            .put("kind", "guest")
-            .put("id", String.valueOf(vmid))
-            .put("set", Json.array(words));
-    String name = PACKAGES.get(service);
-    if (name != null && scene.manager().connection().node() != null) {
-      made.put("packages", Json.array(List.of(Json.of(name))));
-      if (service.equals("web")) {
-        made.put("port", 80);
-      }
-    }
-    all.add(made.build());
-    return all;
-  }
-
-  private static Json.Obj image(Json.Obj declaration) {
-    var image = ManifestChange.AddImage.of(declaration);
-    return Json.object()
-        .put("action", "create")
-        .put("kind", "image")
-        .put("id", image.os())
-        .put("set", Json.array(image.fields().stream().map(Json::of).toList()))
-        .build();
-  }
-
-  /** Adds required fields that the defaults don't contain. */
-  private static void usual(Map<String, String> set, Map<String, String> defaults, GuestType type) {
-    boolean container = type == GuestType.LXC;
-    Map<String, String> usual = new LinkedHashMap<>();
-    usual.put("memory", container ? "512" : "2048");
-    usual.put("net0", container ? "name=eth0,bridge=vmbr0,ip=dhcp" : "virtio,bridge=vmbr0");
-    usual.put("state", "running");
-    if (container) {
-      usual.put("options.features", "nesting=1");
-    } else {
-      usual.put("cloud_init.enable", "true");
-      usual.put("cloud_init.ipconfig0", "ip=dhcp");
-      String storage = defaults.getOrDefault("storage", "local");
-      // A cloud image's own disk has little free space.
-      if (!storage.contains(":")) {
-        set.putIfAbsent("storage", storage + ":" + USUAL_GIB);
-      }
-    }
-    usual.forEach((name, value) -> {
-      if (!defaults.containsKey(name) && !defaults.containsKey(name.replaceFirst("[.].*", ""))) {
-        set.putIfAbsent(name, value);
-      }
-    });
-    String tags = set.getOrDefault("options.tags", "");
-    if (!List.of(tags.split("[;,]")).contains(AutoName.TAG)) {
-      set.put("options.tags", tags.isEmpty() ? AutoName.TAG : tags + ";" + AutoName.TAG);
-    }
-  }
-
-  /** Returns the defaults of the guests' manifest; empty for values that are lists or objects. */
-  private Map<String, String> defaults() {
-    try {
-      Path file = GuestManifests.of(scene.site()).main();
-      var names = new TreeMap<String, String>();
-      if (Files.exists(file)
-          && JsonTreeReader.parse(Files.readString(file)) instanceof JsonTree.Obj whole) {
-        JsonTree.Member defaults = whole.find("defaults");
-        if (defaults != null && defaults.value() instanceof JsonTree.Obj fields) {
-          fields
-              .members()
-              .forEach(one ->
-                  names.put(one.name(), Objects.requireNonNullElse(one.value().scalar(), "")));
-        }
-      }
-      return names;
-    } catch (IOException unreadable) {
-      throw new UncheckedIOException("the guests' manifest can't be read", unreadable);
-    }
-  }
-
-  /** Returns the same VMID for the same request, so that asking twice creates one plan. */
-  private int free() {
-    var seen = scene.seen();
-    if (!seen.rights().everything() && !seen.rights().has("/vms", "VM.Audit")) {
-      throw refused("This account can't see every guest, so a free VMID can't be determined.");
-    }
-    var taken = new TreeSet<>(seen.guests().keySet());
-    taken.addAll(seen.cluster().claims().keySet());
-    taken.addAll(planned);
-    scene.manager().declared().guests().guests().forEach(one -> taken.add(one.vmid()));
-    int id = scene.site().settings().whole(SettingKeys.FIRST_VMID);
-    while (taken.contains(id)) {
-      id++;
-    }
-    planned.add(id);
-    return id;
-  }
-
-  private static PivmException refused(String why) {
+  static PivmException refused(String why) {
     return new PivmException(ExitCode.WRONG_USAGE, List.of(why, "Nothing was planned."), null);
   }
 }

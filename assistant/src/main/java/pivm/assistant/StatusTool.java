@@ -15,6 +15,7 @@ import pivm.engine.manager.PlanRecords;
 import pivm.engine.model.inventory.ClusterHealth;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.Node;
+import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.Storage;
 import pivm.engine.model.inventory.StoragePlace;
 import pivm.engine.model.load.NodeLoad;
@@ -23,10 +24,12 @@ import pivm.engine.model.plan.PlanningNeeds;
 import pivm.engine.observe.ConditionReader;
 import pivm.engine.observe.LoadReader;
 import pivm.engine.rails.NodeMemory;
+import pivm.engine.rails.SpelledNumbers;
 import pivm.engine.report.GuestState;
 import pivm.engine.report.GuestStates;
 import pivm.engine.report.LoadJson;
 import pivm.engine.report.LoadText;
+import pivm.engine.report.NameList;
 import pivm.gitops.plan.AssistantPolicy;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.ProxmoxException;
@@ -35,6 +38,7 @@ import pivm.proxmox.json.Json;
 /** {@code cluster_status}: the health of the cluster, and open tasks for people. */
 record StatusTool(ToolContext scene) {
   private static final int MOST_PLANS = 5;
+  private static final double BUSY = 0.9;
 
   ToolAnswer answer(String node) throws InterruptedException {
     Collection<GuestState> states = GuestStates.of(scene.report(), scene.dates()).values();
@@ -71,11 +75,8 @@ record StatusTool(ToolContext scene) {
     health.risks().stream()
         .filter(risk -> risk.node() == null)
         .forEach(risk -> lines.add("At risk: " + risk(risk, seen)));
-    health
-        .unknown()
-        .forEach(one ->
-            lines.add(
-                "Not known: " + UntrustedText.sentence(one.subject() + ": " + one.reason(), seen)));
+    lines.addAll(UntrustedText.unread(health.unknown(), seen));
+    lines.addAll(busy(seen));
     lines.addAll(storages(StoragePlace.of(roomy)));
     lines.add(guests(seen, states));
     lines.addAll(waiting());
@@ -87,6 +88,30 @@ record StatusTool(ToolContext scene) {
         ? UntrustedText.sentence(risk.subject() + ", " + risk.message(), seen)
             + ". To grow it: show_guest"
         : UntrustedText.sentence(risk.message(), seen);
+  }
+
+  /** Names the guests that use almost all of their cores. */
+  private List<String> busy(Inventory seen) {
+    List<String> busy = new ArrayList<>();
+    try {
+      new LoadReader(scene.manager().connection().proxmox())
+          .cpus()
+          .forEach((vmid, cpu) -> {
+            ObservedGuest guest = seen.guest(vmid);
+            if (guest != null && cpu >= BUSY) {
+              busy.add(
+                  GuestListTool.named(guest)
+                      + " on "
+                      + guest.node()
+                      + " (CPU "
+                      + Math.round(cpu * 100)
+                      + " %)");
+            }
+          });
+    } catch (ProxmoxException untold) {
+      return List.of("Not known: the load of guests.");
+    }
+    return busy.isEmpty() ? List.of() : List.of("Busy: " + NameList.some(busy, MOST_PLANS) + ".");
   }
 
   /** Reads the load of the online nodes, by name. */
@@ -162,7 +187,9 @@ record StatusTool(ToolContext scene) {
         + (quorate == null ? "" : quorate ? ", quorum" : ", **no quorum**")
         + ". "
         + (risks == 0
-            ? "No node is at risk."
+            ? Boolean.FALSE.equals(quorate)
+                ? "Nothing can be changed or started."
+                : "No node is at risk."
             : CountedNouns.of(risks, "node is", "nodes are")
                 + " at risk: "
                 + String.join(", ", health.nodesAtRisk())
@@ -299,9 +326,31 @@ record StatusTool(ToolContext scene) {
       Node node, ClusterHealth health, Inventory seen, Map<String, NodeLoad> load) {
     List<String> lines = new ArrayList<>(table(health, seen, List.of(node), load));
     lines.add("");
-    for (Storage storage : seen.storages().values()) {
+    NodeMemory.Known memory = NodeMemory.of(seen, node.name()).known();
+    if (memory != null) {
+      lines.add(
+          "Memory: "
+              + SpelledNumbers.size(memory.total())
+              + ", "
+              + SpelledNumbers.size(memory.committed())
+              + " allocated.");
+    }
+    Inventory roomy =
+        scene
+            .manager()
+            .connection()
+            .observer()
+            .details(seen, PlanningNeeds.room(List.of(node.name())));
+    for (Storage storage : roomy.storages().values()) {
       if (storage.onNode(node.name())) {
-        lines.add("storage " + storage.id() + ": " + String.join(", ", storage.content()));
+        Storage.Use use = storage.use().get(node.name());
+        Long free = use == null ? null : use.available();
+        lines.add(
+            "storage "
+                + storage.id()
+                + ": "
+                + String.join(", ", storage.content())
+                + (free == null ? "" : "; " + SpelledNumbers.size(free) + " free"));
       }
     }
     Integer updates = updates(node);

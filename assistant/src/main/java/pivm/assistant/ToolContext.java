@@ -108,6 +108,17 @@ final class ToolContext implements AutoCloseable {
         planned.reviewed(), planned.inventory(), planned.preflights(), planned.took());
   }
 
+  /** Returns true if changes are only made by merged commits. */
+  boolean followsGit() {
+    GitSource source = manager.source();
+    return source != null && source.pauseAt(manager.around().time().now()) == null;
+  }
+
+  /** Returns true if a plan may enlarge file systems in a VM, which a commit can't request. */
+  boolean mayGrowFileSystems(int vmid) {
+    return !followsGit() && seen().rights().has("/vms/" + vmid, "VM.GuestAgent.Unrestricted");
+  }
+
   /** Returns a guest's snapshots, the oldest first; null if they can't be read. */
   @Nullable List<Snapshot> snapshots(int vmid) throws InterruptedException {
     PlanningNeeds needs = PlanningNeeds.snapshotsOf(new TreeSet<>(List.of(vmid)));

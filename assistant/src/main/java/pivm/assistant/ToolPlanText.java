@@ -35,8 +35,10 @@ final class ToolPlanText {
 
   /**
    * @param link the page for approving it; empty if none is served
+   * @param afterwards what a user has to know about the time after the plan
    */
-  static List<String> of(PlanDraft draft, String id, ApprovalNeed verdict, String link) {
+  static List<String> of(
+      PlanDraft draft, String id, ApprovalNeed verdict, String link, List<String> afterwards) {
     List<String> lines = new ArrayList<>();
     lines.add("Plan " + id + " needs: " + verdict.needs().word());
     Proposal proposal = draft.proposal();
@@ -55,6 +57,7 @@ final class ToolPlanText {
         lines.add(why);
       }
     }
+    lines.addAll(afterwards);
     lines.add(next(id, verdict.needs(), link));
     return lines;
   }
@@ -190,17 +193,27 @@ final class ToolPlanText {
     PlanReport report = ToolContext.report(planned);
     Inventory seen = planned.inventory();
     List<String> lines = new ArrayList<>();
+    var alike = new AlikeLines();
+    var remarks = new ChangeRemarks(planned);
     report.changes().stream()
         .sorted(Comparator.comparing(change -> change.action() != ChangeAction.DESTROY))
         .forEach(change -> {
-          lines.addAll(lines(change, resolved, seen));
-          if (change.action() == ChangeAction.CREATE) {
-            change.notes().forEach(note -> lines.add("  " + UntrustedText.sentence(note, seen)));
-            if (isEmpty(change, planned)) {
-              lines.add("  " + empty);
-            }
+          List<String> own = lines(change, resolved, seen);
+          own.addAll(remarks.of(change));
+          if (change.action() == ChangeAction.CREATE && isEmpty(change, planned)) {
+            own.add("  " + empty);
           }
+          List<String> common = new ArrayList<>(own);
+          common.set(
+              0,
+              change.action().sign()
+                  + " "
+                  + change.action().word()
+                  + " "
+                  + fields(change.fields()));
+          alike.add(UntrustedText.sentence(change.subject(), seen), common, own);
         });
+    lines.addAll(alike.lines());
     if (report.changes().isEmpty()) {
       report.steps().forEach(step -> lines.add("~ " + UntrustedText.value(step.id())));
     }
@@ -225,9 +238,16 @@ final class ToolPlanText {
                 .filter(one -> one.isBlocked())
                 .map(one -> "blocked: " + UntrustedText.sentence(one.message(), seen))
                 .distinct()));
-    report.confirmations().stream()
-        .limit(MOST_LINES)
-        .forEach(one -> lines.add("asks: " + UntrustedText.sentence(one.question(), seen)));
+    var questions = new AlikeLines();
+    for (var one : report.confirmations()) {
+      String line = "asks: " + UntrustedText.sentence(one.question(), seen);
+      int colon = line.lastIndexOf(": ");
+      questions.add(
+          line.substring(colon + 2),
+          List.of(colon > "asks".length() ? line.substring(0, colon) : line),
+          List.of(line));
+    }
+    questions.lines().stream().limit(MOST_LINES).forEach(lines::add);
     return lines;
   }
 
@@ -284,18 +304,22 @@ final class ToolPlanText {
     if (isText(field.path())) {
       return field.path() + " differs";
     }
+    if (field.effect() == ChangeEffect.RESTART && Objects.equals(field.from(), field.to())) {
+      return "restarts";
+    }
     String to = value(field, field.to());
     String from = field.from();
     return field.path()
         + " "
         + (from == null ? to : value(field, from) + between + to)
-        + (field.effect() == ChangeEffect.RESTART ? " (restarts)" : "");
+        + (field.effect() == ChangeEffect.RESTART ? " (restarts)" : "")
+        + (field.effect() == ChangeEffect.PENDING && between.equals(" → ")
+            ? " (after its next restart)"
+            : "");
   }
 
   private static String value(FieldChange field, @Nullable String value) {
-    return value == null
-        ? "none"
-        : UntrustedText.value(Objects.requireNonNull(field.counted(value)));
+    return value == null ? "none" : UntrustedText.setting(field.path(), field.counted(value));
   }
 
   static boolean isText(String key) {

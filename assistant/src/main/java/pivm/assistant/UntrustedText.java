@@ -1,10 +1,15 @@
 package pivm.assistant;
 
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.SequencedMap;
 import java.util.regex.Pattern;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.inventory.UnreadPart;
+import pivm.engine.report.NameList;
 import pivm.engine.report.PrintableText;
 
 /**
@@ -16,6 +21,7 @@ final class UntrustedText {
   private static final int LONGEST_VALUE = 80;
   private static final int LONGEST_SENTENCE = 400;
   private static final int SHORTEST_NAME = 3;
+  private static final int MOST_UNREAD = 3;
 
   /** A member of a manifest with free text. */
   private static final Pattern TEXT =
@@ -35,6 +41,30 @@ final class UntrustedText {
     return value.matches("[A-Za-z0-9.+_:/=,;%@ -]{0," + LONGEST_VALUE + "}")
         ? value
         : quoted(value, LONGEST_VALUE);
+  }
+
+  /** A value in a guest's configuration. Network cards are long, and consist of short parts. */
+  static String setting(String key, String value) {
+    return key.matches("(net|ipconfig)\\d+")
+            && value.matches("([a-z0-9_]{1,12}=[\\w.:/;-]{1,43},?){1,16}")
+        ? value
+        : value(value);
+  }
+
+  /** Lists what couldn't be read, with one line for each reason. */
+  static List<String> unread(Collection<UnreadPart> parts, Inventory seen) {
+    SequencedMap<String, List<String>> subjects = new LinkedHashMap<>();
+    parts.forEach(part ->
+        subjects.computeIfAbsent(part.reason(), _ -> new ArrayList<>()).add(part.subject()));
+    List<String> lines = new ArrayList<>();
+    subjects.forEach((reason, all) ->
+        lines.add("Not known: " + sentence(NameList.some(all, MOST_UNREAD) + ": " + reason, seen)));
+    return lines;
+  }
+
+  /** A change as journals record it, without the text of a description. */
+  static String change(String text, Inventory seen) {
+    return sentence(text.replaceFirst("(?s)\\b(description)\\b.*", "$1 (read_untrusted)"), seen);
   }
 
   /** A path within a guest, which the guest's users can choose freely. */

@@ -6,7 +6,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Shortens lists of names. */
-final class NameList {
+public final class NameList {
   private static final Pattern NUMBERED = Pattern.compile("(.*?)(\\d{1,9})");
 
   /** Combines names that differ only in their last number: {@code web-01 to web-34, db}. */
@@ -15,7 +15,7 @@ final class NameList {
   }
 
   /** Combines names and limits their number; the rest is only counted. */
-  static String some(List<String> names, int most) {
+  public static String some(List<String> names, int most) {
     List<String> all = parts(names);
     if (all.size() <= most) {
       return String.join(", ", all);

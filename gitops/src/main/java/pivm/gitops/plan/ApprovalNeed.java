@@ -67,6 +67,20 @@ public record ApprovalNeed(Needs needs, String why) {
           "options.tags",
           "options.description");
 
+  /** The tasks that only need a person if a safety rail asks. All others always need one. */
+  private static final Set<String> USUAL_TASKS =
+      Set.of(
+          "update",
+          "start",
+          "shut_down",
+          "restart",
+          "move",
+          "snapshot",
+          "roll_back",
+          "fetch_images",
+          "revert_network",
+          "undo");
+
   /** GiB of new disks that a plan may use without a person. */
   private static final int MOST_DISK = 100;
 
@@ -195,6 +209,10 @@ public record ApprovalNeed(Needs needs, String why) {
     }
     if (planned != null && !kept.resolved().has("task") && takes(planned)) {
       return "It takes memory or processors from a guest.";
+    }
+    String task = kept.resolved().text("task", "");
+    if (!task.isEmpty() && !USUAL_TASKS.contains(task)) {
+      return task + " is for people to decide.";
     }
     String field = unusual(kept.resolved());
     if (field != null) {

@@ -1,5 +1,6 @@
 package pivm.gitops.plan;
 
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedSet;
@@ -9,9 +10,11 @@ import pivm.engine.kinds.ResourceKind;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.guest.GuestActionPlanner;
 import pivm.engine.kinds.guest.GuestChoice;
+import pivm.engine.kinds.guest.restore.RestoreOptions;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.Request;
 import pivm.engine.manager.RequestAction;
+import pivm.engine.model.plan.RunManner;
 import pivm.engine.observe.ObservationRequest;
 import pivm.engine.workspace.Workspace;
 import pivm.proxmox.json.Json;
@@ -27,7 +30,13 @@ final class AssistantRequests {
    * @return null if only settings change, so that nothing is done on the cluster
    */
   static @Nullable Request of(Json.Obj resolved, ClusterManager manager, Workspace site) {
-    return resolved.has("task") ? task(resolved, manager, site) : change(resolved, site);
+    Request request = resolved.has("task") ? task(resolved, manager, site) : change(resolved, site);
+    var manner = new RunManner(resolved.flag("one_by_one"), resolved.flag("grow_file_systems"));
+    try {
+      return request == null ? null : request.in(manner);
+    } catch (IllegalArgumentException wrong) {
+      throw AssistantChanges.refused("one_by_one: " + wrong.getMessage() + ".");
+    }
   }
 
   private static @Nullable Request change(Json.Obj resolved, Workspace site) {
@@ -87,9 +96,20 @@ final class AssistantRequests {
   private static Request task(Json.Obj resolved, ClusterManager manager, Workspace site) {
     List<String> targets = targets(resolved);
     String task = resolved.text("task", "");
+    if (task.equals("move") && !resolved.has("to")) {
+      throw AssistantChanges.refused(
+          "move needs a node in to. To spread all guests of a node over the others: empty_node.");
+    }
     return switch (task) {
       case "update" -> update(targets, manager);
       case "undo" -> manager.undo(List.of(one(targets, "run")));
+      case "delete_snapshot" -> {
+        String name = resolved.text("to", "");
+        if (!GuestActionPlanner.isSnapshotName(name)) {
+          throw AssistantChanges.refused("delete_snapshot needs the snapshot's name in to.");
+        }
+        yield new Request.Act(manager.guests(targets), new GuestActionPlanner.DeleteSnapshot(name));
+      }
       case "fetch_images" -> {
         if (!targets.equals(List.of(IMAGES))) {
           throw AssistantChanges.refused("fetch_images takes " + IMAGES + " as its target.");
@@ -102,15 +122,25 @@ final class AssistantRequests {
           yield action.request(
               new RequestAction.Details(
                   action.isOnGuests() ? manager.guests(targets) : new TreeSet<>(),
-                  action.isOnGuests() ? List.of() : targets,
+                  action.isOnGuests()
+                      ? List.of()
+                      : targets.stream().map(one -> one.replaceFirst("^node:", "")).toList(),
                   resolved.text(action == RequestAction.MOVE ? "to" : "name", ""),
                   "made for an assistant",
-                  Request.unattended(site)));
+                  Request.unattended(site),
+                  restore(action, resolved)));
         } catch (IllegalArgumentException wrong) {
           throw AssistantChanges.refused(task + ": " + wrong.getMessage() + ".");
         }
       }
     };
+  }
+
+  private static RestoreOptions restore(RequestAction action, Json.Obj resolved) {
+    String until = resolved.text("until");
+    String storage = action == RequestAction.BACK_UP ? resolved.text("to") : null;
+    return new RestoreOptions(
+        null, storage, until == null ? null : Instant.parse(until), null, null, null);
   }
 
   static List<String> targets(Json.Obj resolved) {

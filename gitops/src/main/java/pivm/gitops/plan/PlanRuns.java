@@ -3,11 +3,14 @@ package pivm.gitops.plan;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedSet;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.PivmException;
+import pivm.engine.manager.ActionFollowUp;
 import pivm.engine.manager.ApplyOutcome;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.ManagerCaller;
@@ -99,7 +102,24 @@ public final class PlanRuns implements AutoCloseable {
       if (words.state() == State.DONE && draft.removes() && request instanceof Request.Act act) {
         ManifestTexts.write(draft.site(), List.of(new ManifestChange.RemoveGuests(act.vmids())));
       }
+      if (request instanceof Request.Act act && manager.source() == null) {
+        declare(act, outcome, manager);
+      }
       return words;
+    }
+  }
+
+  /** Updates the entries after a start, stop or move, so that the next apply doesn't revert it. */
+  private static void declare(Request.Act act, ApplyOutcome outcome, ClusterManager manager)
+      throws IOException {
+    SortedSet<Integer> done = outcome.wellDone(act.vmids());
+    List<ManifestChange> changes = new ArrayList<>();
+    if (!done.isEmpty()) {
+      ActionFollowUp.fields(manager.declared().guests().only(done), act.action())
+          .forEach((vmid, fields) -> changes.add(new ManifestChange.SetFields(vmid, fields)));
+    }
+    if (!changes.isEmpty()) {
+      ManifestTexts.write(manager.site(), changes);
     }
   }
 

@@ -46,7 +46,9 @@ public final class PlanTopic {
           resolved.text("task", "").replace('_', ' ')
               + " "
               + String.join(", ", AssistantRequests.targets(resolved)).replace('_', ' ')
-              + (resolved.has("to") ? " to " + resolved.text("to", "") : ""));
+              + (resolved.has("to")
+                  ? (resolved.has("until") ? " from " : " to ") + resolved.text("to", "")
+                  : ""));
     }
     for (Json.Obj change : resolved.get("changes").objects()) {
       String words = String.join(" ", AssistantChanges.words(change));
@@ -57,7 +59,8 @@ public final class PlanTopic {
               + (change.has("id") ? " " + change.text("id", "") : "")
               + (words.isEmpty() ? "" : ": " + words));
     }
-    return PrintableText.line(String.join("; ", titles));
+    return PrintableText.line(
+        String.join("; ", titles) + (resolved.flag("one_by_one") ? ", one by one" : ""));
   }
 
   /** Keeps an assistant's plan; it replaces open ones about the same. */

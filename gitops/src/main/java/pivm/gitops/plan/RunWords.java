@@ -7,6 +7,7 @@ import pivm.engine.manager.ApplyOutcome;
 import pivm.engine.manager.PlanRecord.State;
 import pivm.engine.manager.pipeline.PlanningResult;
 import pivm.engine.model.plan.CountedNouns;
+import pivm.engine.model.plan.FileSystemGrowth;
 import pivm.engine.model.plan.HealthOperation;
 import pivm.engine.model.plan.Step;
 import pivm.engine.model.plan.StepStatus;
@@ -22,6 +23,7 @@ import pivm.engine.run.progress.StepResult;
  * @param untouched true if nothing was done
  */
 record RunWords(State state, String run, String told, boolean untouched) {
+  private static final int MOST_STEPS = 12;
 
   static RunWords of(ApplyOutcome outcome, WatchedRun face) {
     if (!face.left().isEmpty()) {
@@ -54,12 +56,15 @@ record RunWords(State state, String run, String told, boolean untouched) {
         !face.touched());
   }
 
-  /** Lists successful health checks: {@code 106 works: port 80 answers}. */
+  /** Lists what was verified within guests: {@code 106 works: port 80 answers}. */
   private static List<String> working(ApplyOutcome outcome, RunResult result) {
     List<String> working = new ArrayList<>();
     for (Step step : outcome.proposal().planned().plan().steps()) {
       boolean done =
           result.steps().stream().anyMatch(one -> one.done() && one.step().equals(step.id()));
+      if (done && step.operation() instanceof FileSystemGrowth grown) {
+        working.add(grown.vmid() + " has a larger file system on " + grown.disk() + ".");
+      }
       if (done && step.operation() instanceof HealthOperation look) {
         working.add(look.vmid() + " works: " + look.health().words() + ".");
       }
@@ -68,6 +73,10 @@ record RunWords(State state, String run, String told, boolean untouched) {
   }
 
   private static String steps(String word, RunResult result, StepStatus status) {
+    long count = result.count(status);
+    if (status == StepStatus.DONE && count > MOST_STEPS) {
+      return word + ": " + count + " of " + result.steps().size() + " steps";
+    }
     List<String> steps =
         result.steps().stream()
             .filter(step -> step.status() == status)

@@ -1,0 +1,46 @@
+package pivm.assistant;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.SequencedMap;
+import pivm.engine.report.NameList;
+
+/** Combines the lines of a plan that say the same about many objects. */
+final class AlikeLines {
+  private static final int FROM = 4;
+  private static final int MOST_NAMED = 50;
+
+  private final SequencedMap<List<String>, List<Line>> groups = new LinkedHashMap<>();
+
+  private record Line(String subject, List<String> alone) {}
+
+  /**
+   * Adds the lines about an object.
+   *
+   * @param common the lines for all objects that have the same ones; the subjects follow the first
+   * @param alone the lines for this object if only a few are alike
+   */
+  void add(String subject, List<String> common, List<String> alone) {
+    groups.computeIfAbsent(common, _ -> new ArrayList<>()).add(new Line(subject, alone));
+  }
+
+  List<String> lines() {
+    List<String> lines = new ArrayList<>();
+    groups.forEach((common, same) -> {
+      if (same.size() < FROM) {
+        same.forEach(one -> lines.addAll(one.alone()));
+      } else {
+        List<String> subjects = same.stream().map(Line::subject).toList();
+        lines.add(
+            common.getFirst()
+                + ", each of "
+                + same.size()
+                + ": "
+                + NameList.some(subjects, MOST_NAMED));
+        lines.addAll(common.subList(1, common.size()));
+      }
+    });
+    return lines;
+  }
+}

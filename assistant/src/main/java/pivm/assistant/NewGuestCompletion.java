@@ -1,0 +1,227 @@
+package pivm.assistant;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SequencedMap;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import pivm.engine.kinds.guest.create.DefaultStorage;
+import pivm.engine.manager.FoundImage;
+import pivm.engine.model.manifest.DesiredGuest;
+import pivm.engine.model.manifest.edit.GuestLikeness;
+import pivm.engine.model.manifest.edit.ManifestChange;
+import pivm.engine.model.settings.SettingKeys;
+import pivm.engine.rails.rule.AutoName;
+import pivm.engine.text.JsonTree;
+import pivm.engine.text.JsonTreeReader;
+import pivm.engine.workspace.GuestManifests;
+import pivm.proxmox.GuestType;
+import pivm.proxmox.json.Json;
+
+/**
+ * Completes the request for a new guest: its VMID, name, image and packages.
+ *
+ * @param planned VMIDs that other plans use
+ */
+record NewGuestCompletion(ToolContext scene, Set<Integer> planned) {
+  private static final String SERVICE = "service";
+  private static final String IMAGE = "image";
+  private static final Pattern PURPOSE = Pattern.compile("(?:auto-)?([a-z]{1,30})");
+  private static final int USUAL_GIB = 32;
+
+  /** Debian's packages for common services. */
+  private static final Map<String, String> PACKAGES =
+      Map.ofEntries(
+          Map.entry("web", "nginx"),
+          Map.entry("nginx", "nginx"),
+          Map.entry("apache", "apache2"),
+          Map.entry("proxy", "haproxy"),
+          Map.entry("haproxy", "haproxy"),
+          Map.entry("database", "postgresql"),
+          Map.entry("db", "postgresql"),
+          Map.entry("postgres", "postgresql"),
+          Map.entry("postgresql", "postgresql"),
+          Map.entry("mysql", "mariadb-server"),
+          Map.entry("mariadb", "mariadb-server"),
+          Map.entry("cache", "redis-server"),
+          Map.entry("redis", "redis-server"),
+          Map.entry("dns", "unbound"));
+
+  /** Returns the changes that create the guest, and fetch its image. */
+  List<Json> created(Json.Obj change) {
+    SequencedMap<String, String> set = new LinkedHashMap<>();
+    for (Json word : change.list("set")) {
+      String text = String.valueOf(word.asText());
+      int equals = text.indexOf('=');
+      if (equals < 1) {
+        throw RequestCompletion.refused(UntrustedText.value(text) + " is not FIELD=VALUE.");
+      }
+      set.put(text.substring(0, equals), text.substring(equals + 1));
+    }
+    copy(set);
+    String id = change.text("id", "");
+    int vmid = id.matches("[1-9]\\d{2,8}") ? Integer.parseInt(id) : free();
+    if (!id.isEmpty() && !id.equals(String.valueOf(vmid))) {
+      throw RequestCompletion.refused(
+          "The id of a new guest must be a VMID. Leave it out for the next free one.");
+    }
+    if (scene.seen().guest(vmid) != null) {
+      throw RequestCompletion.refused(
+          "VMID " + vmid + " is taken. Leave out id for the next free one.");
+    }
+    String service = set.getOrDefault(SERVICE, "guest");
+    if (!service.matches("[a-z][a-z0-9-]{0,30}")) {
+      throw RequestCompletion.refused(
+          "service must be a word such as web: letters, digits and dashes.");
+    }
+    Map<String, String> defaults = defaults();
+    set.putIfAbsent("type", "lxc");
+    GuestType type = set.get("type").equals("vm") ? GuestType.QEMU : GuestType.LXC;
+    set.putIfAbsent("hostname", AutoName.of(service, vmid));
+    List<Json> all = new ArrayList<>();
+    if (!set.containsKey("template") && !defaults.containsKey("template")) {
+      FoundImage found = scene.manager().image(set.getOrDefault(IMAGE, "debian-13"), type);
+      set.put("template", found.volume());
+      if (found.declaration() != null) {
+        all.add(image(found.declaration()));
+      }
+    }
+    usual(set, defaults, type);
+    set.remove(SERVICE);
+    set.remove(IMAGE);
+    List<Json> words = new ArrayList<>();
+    set.forEach((name, value) -> words.add(Json.of(name + "=" + value)));
+    Json.Builder made =
+        Json.object()
+            .put("action", "create")
+            .put("kind", "guest")
+            .put("id", String.valueOf(vmid))
+            .put("set", Json.array(words));
+    String name = PACKAGES.get(service);
+    if (name != null
+        && !set.containsKey("setup.packages")
+        && scene.manager().connection().node() != null) {
+      made.put("packages", Json.array(List.of(Json.of(name))));
+      if (service.equals("web")) {
+        made.put("port", 80);
+      }
+    }
+    all.add(made.build());
+    return all;
+  }
+
+  /** Replaces {@code like=GUEST} by the fields of that guest which the request doesn't set. */
+  private void copy(Map<String, String> set) {
+    String like = set.remove("like");
+    if (like == null) {
+      return;
+    }
+    DesiredGuest model = scene.manager().declared().guests().guest(scene.manager().guest(like));
+    if (model == null) {
+      throw RequestCompletion.refused("like needs a guest that is in git; update_git adds it.");
+    }
+    Map<String, String> fields = GuestLikeness.of(model);
+    if (set.containsKey(IMAGE)) {
+      fields.remove("template");
+    }
+    fields.forEach(set::putIfAbsent);
+    String name = Objects.requireNonNullElse(model.hostname(), "").toLowerCase(Locale.ROOT);
+    Matcher purpose = PURPOSE.matcher(name);
+    if (purpose.lookingAt()) {
+      set.putIfAbsent(SERVICE, purpose.group(1));
+    }
+  }
+
+  private static Json.Obj image(Json.Obj declaration) {
+    var image = ManifestChange.AddImage.of(declaration);
+    return Json.object()
+        .put("action", "create")
+        .put("kind", "image")
+        .put("id", image.os())
+        .put("set", Json.array(image.fields().stream().map(Json::of).toList()))
+        .build();
+  }
+
+  /** Adds required fields that the defaults don't contain. */
+  private void usual(Map<String, String> set, Map<String, String> defaults, GuestType type) {
+    boolean container = type == GuestType.LXC;
+    Map<String, String> usual = new LinkedHashMap<>();
+    usual.put("memory", container ? "512" : "2048");
+    usual.put("net0", container ? "name=eth0,bridge=vmbr0,ip=dhcp" : "virtio,bridge=vmbr0");
+    usual.put("state", "running");
+    if (container) {
+      usual.put("options.features", "nesting=1");
+    } else {
+      usual.put("cloud_init.enable", "true");
+      usual.put("cloud_init.ipconfig0", "ip=dhcp");
+      String storage =
+          defaults.getOrDefault(
+              "storage",
+              DefaultStorage.suggestions(scene.seen()).stream().findFirst().orElse("local"));
+      // A cloud image's own disk has little free space.
+      if (!storage.contains(":")) {
+        set.putIfAbsent("storage", storage + ":" + USUAL_GIB);
+      }
+    }
+    usual.forEach((name, value) -> {
+      if (!defaults.containsKey(name) && !defaults.containsKey(name.replaceFirst("[.].*", ""))) {
+        set.putIfAbsent(name, value);
+      }
+    });
+    String tags = set.getOrDefault("options.tags", "");
+    if (!List.of(tags.split("[;,]")).contains(AutoName.TAG)) {
+      set.put("options.tags", tags.isEmpty() ? AutoName.TAG : tags + ";" + AutoName.TAG);
+    }
+  }
+
+  /** Returns the defaults of the guests' manifest; empty for values that are lists or objects. */
+  private Map<String, String> defaults() {
+    try {
+      Path file = GuestManifests.of(scene.site()).main();
+      var names = new TreeMap<String, String>();
+      if (Files.exists(file)
+          && JsonTreeReader.parse(Files.readString(file)) instanceof JsonTree.Obj whole) {
+        JsonTree.Member defaults = whole.find("defaults");
+        if (defaults != null && defaults.value() instanceof JsonTree.Obj fields) {
+          fields
+              .members()
+              .forEach(one ->
+                  names.put(one.name(), Objects.requireNonNullElse(one.value().scalar(), "")));
+        }
+      }
+      return names;
+    } catch (IOException unreadable) {
+      throw new UncheckedIOException("the guests' manifest can't be read", unreadable);
+    }
+  }
+
+  /** Returns the same VMID for the same request, so that asking twice creates one plan. */
+  private int free() {
+    var seen = scene.seen();
+    if (!seen.rights().everything() && !seen.rights().has("/vms", "VM.Audit")) {
+      throw RequestCompletion.refused(
+          "This account can't see every guest, so a free VMID can't be determined.");
+    }
+    var taken = new TreeSet<>(seen.guests().keySet());
+    taken.addAll(seen.cluster().claims().keySet());
+    taken.addAll(planned);
+    scene.manager().declared().guests().guests().forEach(one -> taken.add(one.vmid()));
+    int id = scene.site().settings().whole(SettingKeys.FIRST_VMID);
+    while (taken.contains(id)) {
+      id++;
+    }
+    planned.add(id);
+    return id;
+  }
+}

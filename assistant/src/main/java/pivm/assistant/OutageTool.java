@@ -1,0 +1,51 @@
+package pivm.assistant;
+
+import java.util.ArrayList;
+import java.util.List;
+import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.outage.Outage;
+import pivm.engine.model.outage.OutageForecast;
+import pivm.engine.observe.OutageReader;
+import pivm.engine.report.NameList;
+import pivm.engine.report.OutageText;
+import pivm.proxmox.json.Json;
+
+/**
+ * {@code cluster_status} with {@code if_down}: the prediction for a node's failure or a power cut.
+ */
+record OutageTool(ToolContext scene) {
+  private static final int MOST_NAMED = 20;
+
+  /**
+   * @param down a node, or {@code all}
+   */
+  ToolAnswer answer(String down) {
+    Inventory seen = scene.seen();
+    var connection = scene.manager().connection();
+    OutageForecast forecast =
+        OutageReader.forecast(connection.proxmox(), connection.observer(), seen);
+    Outage outage = down.equalsIgnoreCase("all") ? forecast.powerCut() : forecast.failure(down);
+    if (outage == null) {
+      return ToolAnswer.error(
+          "if_down takes all, or a node that is online: "
+              + String.join(", ", seen.nodes().keySet().stream().filter(seen::online).toList())
+              + ".");
+    }
+    List<String> lines = new ArrayList<>(List.of(OutageText.headline(outage)));
+    lines.addAll(OutageText.remarks(outage));
+    for (OutageText.SameOutcome group : new OutageText(scene.dates()).groups(outage)) {
+      String reason =
+          group.reason().isEmpty() ? "" : " (" + UntrustedText.sentence(group.reason(), seen) + ")";
+      lines.add(
+          group.outcome()
+              + reason
+              + ": "
+              + NameList.some(
+                  group.guests().stream().map(GuestListTool::named).toList(), MOST_NAMED));
+    }
+    lines.addAll(UntrustedText.unread(forecast.unread(), seen));
+    return ToolAnswer.of(lines)
+        .with(
+            Json.object().put("outage", Json.array(lines.stream().map(Json::of).toList())).build());
+  }
+}
