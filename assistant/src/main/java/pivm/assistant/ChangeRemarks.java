@@ -28,7 +28,7 @@ record ChangeRemarks(PlanningResult planned) {
     Integer vmid = change.vmid();
     List<String> remarks = new ArrayList<>();
     if (vmid == null) {
-      change.notes().stream().filter(_ -> change.kind().ofNode()).forEach(remarks::add);
+      change.notes().stream().filter(note -> !note.endsWith(": none")).forEach(remarks::add);
     } else {
       List<Step> steps =
           planned.reviewed().plan().steps().stream().filter(step -> step.vmid() == vmid).toList();
@@ -39,7 +39,10 @@ record ChangeRemarks(PlanningResult planned) {
       }
       remarks.addAll(MannerNotes.of(change, steps));
       Preflight check = planned.preflights().get(vmid);
-      if (check != null && change.action() == ChangeAction.DESTROY) {
+      if (steps.stream().anyMatch(step -> step.operation() instanceof Operation.Backup)
+          && change.action() == ChangeAction.DESTROY) {
+        remarks.add("its current state is backed up first");
+      } else if (check != null && change.action() == ChangeAction.DESTROY) {
         remarks.addAll(losses(check));
       }
     }

@@ -3,12 +3,16 @@ package pivm.assistant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.ResourceKinds;
+import pivm.engine.kinds.collection.ClusterCollection;
+import pivm.engine.kinds.collection.ClusterCollections;
 import pivm.engine.kinds.image.ImageState;
 import pivm.engine.manager.Proposal;
 import pivm.engine.manager.Request;
@@ -22,6 +26,7 @@ import pivm.engine.report.NameList;
 import pivm.engine.report.PlanReport;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.ProxmoxException;
+import pivm.proxmox.config.RedactedValue;
 import pivm.proxmox.json.Json;
 
 /** {@code show_infrastructure}: backups, images, networks of nodes, updates. */
@@ -35,11 +40,39 @@ record InfrastructureTool(ToolContext scene) {
           case "network" -> networks(id, data);
           case "container_updates" -> containers(data);
           case "backups" -> new BackupsText(scene).all(data);
-          default -> hosts(id, data);
+          case "host_updates" -> hosts(id, data);
+          default -> objects(Objects.requireNonNull(ClusterCollections.ofEntry(kind)), id, data);
         };
     lines.addAll(new NextSteps(scene.site()).timer(kind));
     return ToolAnswer.of(AnswerPages.of(lines, cursor))
         .with(Json.object().put("kind", kind).put("entries", Json.array(data)).build());
+  }
+
+  /**
+   * Lists the storages, pools or backup jobs that Proxmox has, with the fields of their entries.
+   */
+  private List<String> objects(ClusterCollection row, String id, List<Json.Obj> data) {
+    Set<String> declared = scene.manager().declared().of(ResourceKinds.of(row)).objects().keySet();
+    List<String> lines = new ArrayList<>();
+    for (Json.Obj listed : scene.manager().connection().proxmox().call(row.listing()).objects()) {
+      String name = row.id(listed);
+      if ((id.isEmpty() || id.equals(name)) && !row.rules().isOwn(name)) {
+        String shown = name.matches("[\\w./-]{1,64}") ? name : UntrustedText.name(name);
+        Json.Builder fields = Json.object();
+        row.values(listed)
+            .forEach((key, value) -> {
+              if (!ToolPlanText.isText(key)) {
+                fields.put(key, UntrustedText.value(RedactedValue.of(key, value)));
+              }
+            });
+        lines.add(
+            shown + (declared.contains(name) ? ": " : " (not in git): ") + words(fields.build()));
+        data.add(fields.put("id", shown).build());
+      }
+    }
+    lines.addFirst(CountedNouns.of(lines.size(), row.kind().noun()) + " that this account can see");
+    lines.add("Change: plan_change, kind " + row.kind().entry() + ", with the fields to set.");
+    return lines;
   }
 
   private List<String> images(String id, List<Json.Obj> data) throws InterruptedException {

@@ -22,13 +22,16 @@ record NextSteps(Workspace site) {
           lines.add(
               "To go back, losing everything since: plan_task roll_back, to "
                   + name
-                  + "; or in a shell: pivm rollback GUEST --to "
+                  + "; or in a shell: pivm rollback "
+                  + guest(resolved)
+                  + " --to "
                   + name);
-      case "restore" -> lines.add("The restored guest is stopped: plan_task start.");
-      case "restore_copy" -> lines.add("The copy is stopped, and its network is disconnected.");
+      case "restore" ->
+          lines.add(
+              "The backup replaces the guest, which is then stopped: plan_task start. To keep the guest as it is: restore_copy.");
       case "empty_node" ->
           lines.add(
-              "The node stays out of service until plan_task bring_back_node, which returns its guests.");
+              "Stopped guests stay on the node (plan_task move takes them). It is out of service until plan_task bring_back_node, which returns the others.");
       default -> {}
     }
     resolved.get("changes").objects().stream()
@@ -36,6 +39,12 @@ record NextSteps(Workspace site) {
         .distinct()
         .forEach(kind -> lines.addAll(timer(kind)));
     return lines;
+  }
+
+  private static String guest(Json.Obj resolved) {
+    List<Json> targets = resolved.list("targets");
+    String first = targets.size() == 1 ? String.valueOf(targets.getFirst().asText()) : "";
+    return first.matches("[\\w.-]{1,32}") ? first : "GUEST";
   }
 
   /** Says if a timer runs the schedule of a kind; empty for kinds without updates. */

@@ -323,7 +323,7 @@ final class ToolPlanText {
   }
 
   static boolean isText(String key) {
-    return key.startsWith("description") || key.startsWith("comments") || key.startsWith("notes");
+    return key.startsWith("description") || key.startsWith("comment") || key.startsWith("notes");
   }
 
   private ToolPlanText() {}

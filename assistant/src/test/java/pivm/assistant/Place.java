@@ -154,6 +154,10 @@ final class Place implements AutoCloseable {
           Guest guest = Objects.requireNonNull(cluster.findGuest(vmid));
           switch (what) {
             case "start" -> guest.started(System.currentTimeMillis(), 4000 + vmid);
+            case "agent" -> {
+              guest.config().put("agent", "1");
+              guest.started(System.currentTimeMillis() - 60_000, 4000 + vmid);
+            }
             case "full" -> guest.full(true);
             case "busy" ->
                 guest.strain(

@@ -20,6 +20,7 @@ import pivm.engine.kinds.ResourceKind;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.collection.ClusterCollection;
 import pivm.engine.kinds.collection.ClusterCollections;
+import pivm.engine.kinds.collection.CollectionEditor;
 import pivm.engine.kinds.collection.CollectionImport;
 import pivm.engine.kinds.guest.adopt.EntryUpdate;
 import pivm.engine.kinds.guest.adopt.GuestAdoption;
@@ -158,6 +159,13 @@ public final class ManifestTexts {
         case ManifestChange.RemoveImage(String os) -> image(text -> ImageEditor.remove(text, os));
         case ManifestChange.SetNetwork(String id, var fields) ->
             edit(ResourceKinds.NETWORK, NETWORKS, text -> NetworkEditor.set(text, id, fields));
+        case ManifestChange.SetObject(String word, String id, var fields) -> {
+          ClusterCollection row = ClusterCollections.get(word);
+          edit(
+              ResourceKinds.of(row),
+              CollectionImport.empty(row),
+              text -> CollectionEditor.set(row, text, id, fields));
+        }
         case ManifestChange.SetUpdates(boolean nodes, var fields) -> updates(nodes, fields);
         case ManifestChange.DeclareObjects(String word, var entries, boolean update) -> {
           ClusterCollection row = ClusterCollections.get(word);

@@ -6,6 +6,8 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
+import pivm.engine.kinds.collection.ClusterCollection;
+import pivm.engine.kinds.collection.ClusterCollections;
 import pivm.engine.kinds.guest.GuestChoice;
 import pivm.engine.model.manifest.edit.ManifestChange;
 import pivm.proxmox.json.Json;
@@ -35,7 +37,7 @@ final class AssistantChanges {
                   case "remove" -> new ManifestChange.SetNetwork(id, List.of("state=absent"));
                   default -> throw onlyGuests(action);
                 });
-        default -> {
+        case "container_updates", "host_updates" -> {
           if (!action.equals("change")) {
             throw onlyGuests(action);
           }
@@ -43,6 +45,7 @@ final class AssistantChanges {
               new ManifestChange.SetUpdates(
                   !change.text("kind", "").equals("container_updates"), set));
         }
+        default -> all.add(object(change.text("kind", ""), action, id, set));
       }
     }
     return all;
@@ -78,6 +81,18 @@ final class AssistantChanges {
       case "create" -> new ManifestChange.AddImage(id, set);
       case "change" -> new ManifestChange.SetImage(id, set);
       case "remove" -> new ManifestChange.RemoveImage(id);
+      default -> throw onlyGuests(action);
+    };
+  }
+
+  private static ManifestChange object(String kind, String action, String id, List<String> set) {
+    ClusterCollection row = ClusterCollections.ofEntry(kind);
+    if (row == null) {
+      throw refused("There is no kind " + kind + ".");
+    }
+    return switch (action) {
+      case "create", "change" -> new ManifestChange.SetObject(row.word(), id, set);
+      case "remove" -> new ManifestChange.SetObject(row.word(), id, List.of("state=absent"));
       default -> throw onlyGuests(action);
     };
   }

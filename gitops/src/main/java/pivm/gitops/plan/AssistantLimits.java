@@ -15,6 +15,7 @@ import pivm.engine.manager.pipeline.PlanningResult;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.Setting;
+import pivm.engine.model.plan.MaintenanceOperation;
 import pivm.engine.model.plan.ObjectKind;
 import pivm.engine.model.plan.Operation;
 import pivm.engine.model.plan.Step;
@@ -129,7 +130,8 @@ public record AssistantLimits(
       case "network" -> holdsNode(node) ? null : "node " + node;
       case "host_updates" -> nodes.isEmpty() ? null : "all nodes";
       case "container_updates" -> all ? null : "all containers";
-      default -> null;
+      case "guest", "image" -> null;
+      default -> all ? null : "the whole cluster";
     };
   }
 
@@ -173,6 +175,10 @@ public record AssistantLimits(
       if (!holdsNode(node)) {
         return "This is about node " + node;
       }
+    }
+    if (step.operation() instanceof MaintenanceOperation
+        && !(nodes.isEmpty() && pools.isEmpty() && tags.isEmpty())) {
+      return "This moves all guests of a node to others";
     }
     if (!nodes.isEmpty() && letsGo(step.operation())) {
       return "This lets HA take guest " + step.vmid() + " to other nodes";

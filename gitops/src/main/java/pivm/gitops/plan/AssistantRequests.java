@@ -1,27 +1,32 @@
 package pivm.gitops.plan;
 
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.ResourceKind;
 import pivm.engine.kinds.ResourceKinds;
+import pivm.engine.kinds.collection.ClusterCollection;
+import pivm.engine.kinds.collection.ClusterCollections;
 import pivm.engine.kinds.guest.GuestActionPlanner;
 import pivm.engine.kinds.guest.GuestChoice;
 import pivm.engine.kinds.guest.restore.RestoreOptions;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.Request;
 import pivm.engine.manager.RequestAction;
+import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.plan.RunManner;
 import pivm.engine.observe.ObservationRequest;
 import pivm.engine.workspace.Workspace;
+import pivm.proxmox.GuestType;
 import pivm.proxmox.json.Json;
 
 /** Translates requests of assistants into those of the cluster's manager. */
 final class AssistantRequests {
   private static final String CONTAINERS = "all_containers";
+  private static final String VMS = "all_vms";
+  private static final String APART = "Update containers, VMs and nodes in separate calls.";
   private static final String NODES = "all_nodes";
   private static final String IMAGES = "all_images";
 
@@ -50,7 +55,12 @@ final class AssistantRequests {
         }
         case "image" -> resources.add(ResourceKinds.IMAGES);
         case "network" -> resources.add(ResourceKinds.NETWORK);
-        default -> {}
+        default -> {
+          ClusterCollection row = ClusterCollections.ofEntry(change.text("kind", ""));
+          if (row != null) {
+            resources.add(ResourceKinds.of(row));
+          }
+        }
       }
     }
     if (removes(resolved)) {
@@ -161,21 +171,27 @@ final class AssistantRequests {
     if (targets.equals(List.of(NODES))) {
       return new Request.UpdateHosts(List.of(), false);
     }
-    if (targets.contains(CONTAINERS) || targets.contains(NODES)) {
-      throw AssistantChanges.refused("Update containers and nodes in separate calls.");
+    if (targets.equals(List.of(VMS))) {
+      return new Request.UpdateVms(new TreeSet<>());
     }
-    var nodes =
-        new ArrayList<>(
-            manager
-                .connection()
-                .observer()
-                .observe(ObservationRequest.of(new TreeSet<>()))
-                .nodes()
-                .keySet());
-    nodes.retainAll(targets);
-    return nodes.size() == targets.size()
-        ? new Request.UpdateHosts(nodes, false)
-        : new Request.UpdateContainers(manager.guests(targets));
+    if (targets.contains(CONTAINERS) || targets.contains(VMS) || targets.contains(NODES)) {
+      throw AssistantChanges.refused(APART);
+    }
+    Inventory seen =
+        manager.connection().observer().observe(ObservationRequest.of(new TreeSet<>()));
+    if (seen.nodes().keySet().containsAll(targets)) {
+      return new Request.UpdateHosts(List.copyOf(new TreeSet<>(targets)), false);
+    }
+    SortedSet<Integer> guests = manager.guests(targets);
+    long vms =
+        guests.stream()
+            .map(seen::guest)
+            .filter(one -> one != null && one.type() == GuestType.QEMU)
+            .count();
+    if (vms > 0 && vms < guests.size()) {
+      throw AssistantChanges.refused(APART);
+    }
+    return vms == 0 ? new Request.UpdateContainers(guests) : new Request.UpdateVms(guests);
   }
 
   private AssistantRequests() {}

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import pivm.engine.kinds.collection.ClusterCollections;
 import pivm.engine.manager.pipeline.PlanningResult;
 import pivm.engine.model.plan.Change;
 import pivm.engine.model.plan.FieldChange;
@@ -105,10 +106,12 @@ public final class RequestedChanges {
                     .anyMatch(field -> is(name, field)));
   }
 
-  /** Returns true if a field of a network changes now. */
+  /** Returns true if a field of a network or of another object changes now. */
   private static boolean isShown(String name, PlanningResult planned) {
     return planned.plan().changes().stream()
-        .filter(one -> one.kind().equals(NetworkOperation.KIND))
+        .filter(one ->
+            one.kind().equals(NetworkOperation.KIND)
+                || ClusterCollections.ofEntry(one.kind().entry()) != null)
         .flatMap(one -> one.fields().stream())
         .anyMatch(field -> field.path().endsWith(name));
   }

@@ -4,6 +4,8 @@ import java.time.Instant;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.kinds.collection.ClusterCollection;
+import pivm.engine.kinds.collection.ClusterCollections;
 import pivm.engine.manager.PermissionCheck;
 import pivm.engine.manager.PlanRecord;
 import pivm.engine.manager.Proposal;
@@ -73,7 +75,12 @@ public record UserRights(String user, AccessRights rights) {
                     || rights.byPath().values().stream()
                         .anyMatch(all -> all.contains("Datastore.AllocateTemplate"));
             case "container_updates" -> rights.has("/vms", "VM.Console");
-            default -> rights.has("/nodes", "Sys.Modify");
+            default -> {
+              ClusterCollection row = ClusterCollections.ofEntry(kind);
+              yield row == null
+                  ? rights.has("/nodes", "Sys.Modify")
+                  : row.toChange(change.text("id", "")).holds(rights);
+            }
           };
       if (!may) {
         String what = (kind + " " + change.text("id", "")).replace('_', ' ').strip();

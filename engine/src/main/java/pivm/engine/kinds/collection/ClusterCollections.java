@@ -139,5 +139,10 @@ public final class ClusterCollections {
     return found;
   }
 
+  /** Finds a collection by the name of one entry, {@code backup_job}; null if there is none. */
+  public static @Nullable ClusterCollection ofEntry(String entry) {
+    return ALL.stream().filter(row -> row.kind().entry().equals(entry)).findFirst().orElse(null);
+  }
+
   private ClusterCollections() {}
 }

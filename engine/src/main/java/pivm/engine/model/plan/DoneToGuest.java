@@ -35,9 +35,12 @@ public record DoneToGuest(
    * True if an undo would restore anything. A destroyed guest can only be restored from a backup.
    */
   public boolean canBeUndone() {
-    return !destroyed
-        && (made
-            || fields.values().stream().anyMatch(one -> !Objects.equals(one.from(), one.to())));
+    return !destroyed && (made || fields.values().stream().anyMatch(DoneToGuest::canGoBack));
+  }
+
+  /** No disk can shrink again. */
+  private static boolean canGoBack(FieldChange field) {
+    return !Objects.equals(field.from(), field.to()) && !field.path().endsWith(".size");
   }
 
   /** Returns the opposite changes: from the values after the run to those before it. */

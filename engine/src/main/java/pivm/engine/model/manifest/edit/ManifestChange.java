@@ -161,6 +161,17 @@ public sealed interface ManifestChange {
     }
   }
 
+  /**
+   * Sets fields of an object of a collection, and adds its entry if there is none.
+   *
+   * @param collection its word: {@code storages}
+   */
+  record SetObject(String collection, String id, List<String> fields) implements ManifestChange {
+    public SetObject {
+      fields = List.copyOf(fields);
+    }
+  }
+
   /** Changes the settings for container or host updates. */
   record SetUpdates(boolean nodes, List<String> fields) implements ManifestChange {
     public SetUpdates {
