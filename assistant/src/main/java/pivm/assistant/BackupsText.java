@@ -1,6 +1,5 @@
 package pivm.assistant;
 
-import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;

@@ -157,6 +157,7 @@ final class Place implements AutoCloseable {
             case "agent" -> {
               guest.config().put("agent", "1");
               guest.started(System.currentTimeMillis() - 60_000, 4000 + vmid);
+              cluster.changed();
             }
             case "full" -> guest.full(true);
             case "busy" ->
@@ -166,6 +167,7 @@ final class Place implements AutoCloseable {
             default -> guest.config().put("description", words[1]);
           }
         });
+    simulation.mirror();
   }
 
   void tag(int vmid, String tag) {
@@ -223,7 +225,7 @@ final class Place implements AutoCloseable {
     if (kept == null || kept.state() != PlanRecord.State.OPEN) {
       return false;
     }
-    try (PlanDraft draft = PlanDraft.of(site, kept.resolved(), person)) {
+    try (PlanDraft draft = PlanDraft.toApprove(site, kept, "test")) {
       if (!draft.isStill(kept)) {
         return false;
       }

@@ -183,7 +183,8 @@ public final class Simulation implements AutoCloseable {
     }
   }
 
-  private synchronized void mirror() {
+  /** Updates the files of {@link #clusterFilesystem} now, instead of within a moment. */
+  public synchronized void mirror() {
     if (files != null) {
       cluster.refresh(files);
     }

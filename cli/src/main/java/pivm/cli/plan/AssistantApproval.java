@@ -39,10 +39,8 @@ final class AssistantApproval {
           "Plan " + kept.id() + " can't be approved any more: it was applied, or has changed.");
     }
     try (PlanDraft draft =
-        PlanDraft.of(
-            call.workspace().at(kept.directory(), kept.options()),
-            kept.resolved(),
-            call.caller())) {
+        PlanDraft.toApprove(
+            call.workspace().at(kept.directory(), kept.options()), kept, CommandCall.version())) {
       if (!draft.isStill(kept)) {
         records.expire(kept.id(), "Its effects have changed since it was planned.");
         throw new PivmException(

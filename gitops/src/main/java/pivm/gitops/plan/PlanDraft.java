@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.kinds.ResourceKinds;
+import pivm.engine.kinds.network.live.NetworkConfirmation;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.ManagerCaller;
 import pivm.engine.manager.ManifestTexts;
@@ -42,6 +43,7 @@ public final class PlanDraft implements AutoCloseable {
   private final ManifestFolder copy;
   private final Json.Obj resolved;
   private final ClusterManager manager;
+  private final String version;
   private final SortedMap<String, String> before;
   private @Nullable Request request;
   private @Nullable Proposal proposal;
@@ -52,6 +54,7 @@ public final class PlanDraft implements AutoCloseable {
     this.folder = folder;
     this.copy = copy;
     this.resolved = resolved;
+    this.version = caller.version();
     this.before = copy.texts();
     this.manager = ClusterManager.open(copy.site(), caller);
   }
@@ -79,6 +82,21 @@ public final class PlanDraft implements AutoCloseable {
       throw new UncheckedIOException(
           "the manifests can't be copied: " + unusable.getMessage(), unusable);
     }
+  }
+
+  /**
+   * Plans a kept request for a person who approves it. It is planned as its assistant's, since the
+   * safety rails ask more about those than about a person's own plans.
+   *
+   * @param site the workspace with the manifests
+   * @throws PivmException if it can't be declared or planned
+   */
+  public static PlanDraft toApprove(Workspace site, PlanRecord kept, String version)
+      throws InterruptedException {
+    return of(
+        site,
+        kept.resolved(),
+        new ManagerCaller(Actor.parse(kept.by()), version, NetworkConfirmation.NOBODY));
   }
 
   private static PlanDraft copied(Workspace site, Json.Obj resolved, ManagerCaller caller)
@@ -182,7 +200,11 @@ public final class PlanDraft implements AutoCloseable {
       throw new IllegalArgumentException(missing.name() + " has to be typed to approve this");
     }
     records.approve(kept, actor);
-    manager.approvals().approve(planned, answers);
+    try (var own =
+        ClusterManager.open(
+            copy.site(), new ManagerCaller(actor, version, NetworkConfirmation.NOBODY))) {
+      own.approvals().approve(planned, answers);
+    }
   }
 
   /** Returns true if any image is declared. */

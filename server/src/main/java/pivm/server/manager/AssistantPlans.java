@@ -7,9 +7,7 @@ import java.util.Objects;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.PivmException;
-import pivm.engine.kinds.network.live.NetworkConfirmation;
 import pivm.engine.manager.ClusterManager;
-import pivm.engine.manager.ManagerCaller;
 import pivm.engine.manager.PlanApprovals;
 import pivm.engine.manager.PlanRecord;
 import pivm.engine.manager.PlanRecord.State;
@@ -102,12 +100,8 @@ record AssistantPlans(ManagerFactory managers, String version) {
                 one.matches("[1-9]\\d{2,8}") && GuestOverview.sees(rights, Integer.parseInt(one)));
   }
 
-  private PlanDraft draft(ClusterManager manager, PlanRecord kept, Person person)
-      throws InterruptedException {
-    return PlanDraft.of(
-        manager.site().at(kept.directory(), kept.options()),
-        kept.resolved(),
-        new ManagerCaller(person.actor(), version, NetworkConfirmation.NOBODY));
+  private PlanDraft draft(ClusterManager manager, PlanRecord kept) throws InterruptedException {
+    return PlanDraft.toApprove(manager.site().at(kept.directory(), kept.options()), kept, version);
   }
 
   AssistantPlan plan(LoggedInUser visitor, AccessRights rights, String id) {
@@ -120,7 +114,7 @@ record AssistantPlans(ManagerFactory managers, String version) {
             boolean ended = kept.state() == State.RUNNING && manager.changing() == null;
             return view(kept, ended ? CUT_OFF : state(kept), null);
           }
-          try (PlanDraft draft = draft(manager, kept, person)) {
+          try (PlanDraft draft = draft(manager, kept)) {
             if (!draft.isStill(kept)) {
               boolean waited = records.expire(kept.id(), CHANGED);
               PlanRecord now = Objects.requireNonNullElse(records.find(kept.id()), kept);
@@ -273,7 +267,7 @@ record AssistantPlans(ManagerFactory managers, String version) {
           if (kept.state() != State.OPEN || kept.approved()) {
             return new RequestResult(false, "It can't be approved any more. " + state(kept));
           }
-          try (PlanDraft draft = draft(manager, kept, person)) {
+          try (PlanDraft draft = draft(manager, kept)) {
             if (!seen(draft, kept).equals(seen)) {
               return new RequestResult(
                   false,
