@@ -34,11 +34,14 @@ record BackupsText(ToolContext scene) {
                 + (guests.size() == status.guests().size() ? "all" : named(guests, text)));
       }
     }
-    for (BackupGap gap : List.of(BackupGap.FAILED_REHEARSAL, BackupGap.UNPROVEN)) {
-      List<GuestBackup> guests = status.having(gap);
-      if (!guests.isEmpty()) {
-        lines.add(BackupText.gap(gap, guests.size()) + ": " + named(guests, text));
-      }
+    List<GuestBackup> failed = status.having(BackupGap.FAILED_REHEARSAL);
+    if (!failed.isEmpty()) {
+      lines.add(
+          BackupText.gap(BackupGap.FAILED_REHEARSAL, failed.size()) + ": " + named(failed, text));
+    }
+    int unproven = status.having(BackupGap.UNPROVEN).size();
+    if (unproven > 0) {
+      lines.add(BackupText.gap(BackupGap.UNPROVEN, unproven) + ": plan_task rehearse");
     }
     String disks =
         status.guests().values().stream()

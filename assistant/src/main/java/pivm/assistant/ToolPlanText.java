@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.manager.PlanRecord;
 import pivm.engine.manager.PlanRecord.Needs;
 import pivm.engine.manager.Proposal;
+import pivm.engine.manager.Request;
 import pivm.engine.manager.pipeline.PlanningResult;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.manifest.DesiredGuest;
@@ -89,6 +90,9 @@ final class ToolPlanText {
     proposal.settled().forEach(one -> why.add(UntrustedText.sentence(one, seen)));
     why.addAll(leftOut(proposal, seen));
     why.addAll(remains(proposal, seen));
+    if (why.isEmpty() && proposal.request() instanceof Request.UpdateVms) {
+      return "Nothing to do: no VM is selected. Name VMs as targets, or set vms in container_updates.";
+    }
     return "Nothing to do: "
         + (why.isEmpty() ? "already in the desired state" : String.join("; ", why))
         + ".";

@@ -3,6 +3,7 @@ package pivm.gitops.plan;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -97,6 +98,7 @@ public final class PlanRuns implements AutoCloseable {
       return new RunWords(State.DONE, "", "The manifests are updated.", false);
     }
     try (ClusterManager manager = ClusterManager.open(draft.site(), caller)) {
+      Instant began = manager.around().time().now();
       ApplyOutcome outcome = manager.apply(request, List.of(), face);
       RunWords words = RunWords.of(outcome, face);
       if (words.state() == State.DONE && draft.removes() && request instanceof Request.Act act) {
@@ -105,7 +107,9 @@ public final class PlanRuns implements AutoCloseable {
       if (request instanceof Request.Act act && manager.source() == null) {
         declare(act, outcome, manager);
       }
-      return words;
+      return request instanceof Request.Rehearse rehearsal
+          ? words.withRehearsals(rehearsal, manager.around().store(), began)
+          : words;
     }
   }
 

@@ -1,10 +1,14 @@
 package pivm.gitops.plan;
 
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Collectors;
+import pivm.engine.kinds.rehearsal.RehearsalRecords;
 import pivm.engine.manager.ApplyOutcome;
 import pivm.engine.manager.PlanRecord.State;
+import pivm.engine.manager.Request;
 import pivm.engine.manager.pipeline.PlanningResult;
 import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.model.plan.FileSystemGrowth;
@@ -13,8 +17,10 @@ import pivm.engine.model.plan.Step;
 import pivm.engine.model.plan.StepStatus;
 import pivm.engine.report.PlanReport;
 import pivm.engine.report.PrintableText;
+import pivm.engine.report.RehearsalText;
 import pivm.engine.run.progress.RunResult;
 import pivm.engine.run.progress.StepResult;
+import pivm.engine.store.Store;
 
 /**
  * The result of a run, without the output of tasks, which is untrusted text.
@@ -54,6 +60,27 @@ record RunWords(State state, String run, String told, boolean untouched) {
         result.run(),
         String.join("\n", told),
         !face.touched());
+  }
+
+  /**
+   * Adds the results of a rehearsal. The reason for a failure may quote the guest, so it isn't
+   * told.
+   */
+  RunWords withRehearsals(Request.Rehearse request, Store store, Instant since) {
+    String results =
+        new RehearsalRecords(store)
+            .last().values().stream()
+                .filter(one -> request.vmids().contains(one.vmid()) && !one.at().isBefore(since))
+                .map(one ->
+                    "\n"
+                        + one.vmid()
+                        + " "
+                        + (one.failed()
+                            ? "didn't come back; the user sees why: pivm rehearse --last"
+                            : PrintableText.line(RehearsalText.result(one)))
+                        + ".")
+                .collect(Collectors.joining());
+    return new RunWords(state, run, told + results, untouched);
   }
 
   /** Lists what was verified within guests: {@code 106 works: port 80 answers}. */
