@@ -22,6 +22,7 @@ import pivm.engine.model.outage.OutageFacts.HaManager;
 import pivm.engine.model.outage.OutageForecast;
 import pivm.engine.model.outage.StartNeeds;
 import pivm.engine.model.plan.PlanningNeeds;
+import pivm.engine.rails.backup.ServedStorages;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.Proxmox;
 import pivm.proxmox.config.GuestConfig;
@@ -74,7 +75,20 @@ public final class OutageReader {
         ha ? replicas(inventory) : Map.of(),
         images(inventory, images),
         mappings(mappings),
+        servers(inventory),
         unread);
+  }
+
+  private static Map<String, Integer> servers(Inventory inventory) {
+    var served = ServedStorages.of(inventory);
+    var servers = new TreeMap<String, Integer>();
+    for (Storage storage : inventory.storages().values()) {
+      inventory.guests().values().stream()
+          .filter(guest -> guest.running() && served.isBy(guest, storage))
+          .findFirst()
+          .ifPresent(guest -> servers.put(storage.id(), guest.vmid()));
+    }
+    return servers;
   }
 
   private @Nullable HaManager manager() {

@@ -57,11 +57,6 @@ public record OutageText(DateText dates) {
     };
   }
 
-  /** Returns a line for each outage: {@code If pve-2 fails: 3 guests stay down.} */
-  public static List<String> summary(OutageForecast forecast) {
-    return forecast.all().stream().map(OutageText::headline).toList();
-  }
-
   /**
    * Describes the outage after which most guests fail that are set up to come back; null if there
    * is none.
@@ -113,22 +108,6 @@ public record OutageText(DateText dates) {
     return List.copyOf(groups.values());
   }
 
-  /**
-   * Describes an outage completely: headline, remarks, and a line for each group of guests.
-   *
-   * @param most the number of names in a line
-   */
-  public List<String> lines(Outage outage, int most) {
-    List<String> lines = new ArrayList<>(List.of(headline(outage)));
-    lines.addAll(remarks(outage));
-    for (SameOutcome group : groups(outage)) {
-      List<String> names = group.guests().stream().map(OutageText::name).toList();
-      String reason = group.reason().isEmpty() ? "" : " (" + group.reason() + ")";
-      lines.add("  " + group.outcome() + ": " + NameList.some(names, most) + reason);
-    }
-    return lines;
-  }
-
   /** Returns a row for each guest. */
   public TextTable table(Outage outage) {
     TextTable.Builder table = TextTable.of("VMID", "Guest", "Outcome", "Why").right("VMID");
@@ -137,10 +116,6 @@ public record OutageText(DateText dates) {
       table.row(String.valueOf(guest.vmid()), guest.name(), outcome(one, outage), reason(one));
     }
     return table.build();
-  }
-
-  private static String name(ObservedGuest guest) {
-    return guest.name().isEmpty() ? String.valueOf(guest.vmid()) : guest.name();
   }
 
   private static String outcome(GuestOutcome one, Outage outage) {

@@ -18,6 +18,7 @@ import pivm.engine.model.inventory.UnreadPart;
  * @param images the ISO images of each storage on each node, by {@link #place}; missing if not read
  * @param mappings the nodes that have a mapped device or directory, by kind and name ({@code
  *     pci/gpu}); missing if not read
+ * @param servers the VMID of the guest that serves a storage, by storage
  */
 public record OutageFacts(
     Inventory inventory,
@@ -26,6 +27,7 @@ public record OutageFacts(
     @Nullable Map<Integer, Map<String, Instant>> replicas,
     Map<String, Set<String>> images,
     Map<String, Set<String>> mappings,
+    Map<String, Integer> servers,
     List<UnreadPart> unread) {
 
   /**

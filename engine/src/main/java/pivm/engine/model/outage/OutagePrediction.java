@@ -53,6 +53,7 @@ final class OutagePrediction {
   private final HaManager manager;
   private final HaAffinity affinity;
   private final MemoryFit memory;
+  private final StorageServers servers;
 
   /** Without templates, in the order in which HA goes over them. */
   private final List<ObservedGuest> guests;
@@ -64,6 +65,7 @@ final class OutagePrediction {
     var rules = new TreeMap<>(inventory.cluster().haRules());
     rules.keySet().removeAll(manager.droppedRules());
     this.affinity = new HaAffinity(rules.values());
+    this.servers = new StorageServers(facts);
     this.memory = new MemoryFit(inventory);
     this.guests =
         inventory.guests().values().stream()
@@ -99,7 +101,12 @@ final class OutagePrediction {
     }
     outcomes.addAll(memory.check(recover(recovered, placement(node)), false));
     return new Outage(
-        node, quorate, votes, List.of(), !recovered.isEmpty() && !isExact(), outcomes);
+        node,
+        quorate,
+        votes,
+        List.of(),
+        !recovered.isEmpty() && !isExact(),
+        servers.follow(outcomes));
   }
 
   /** A node whose HA services are active resets itself a minute after it has lost quorum. */
@@ -120,7 +127,7 @@ final class OutagePrediction {
         outcomes.add(GuestOutcome.down(guest, Cause.SELF_FENCED, reason));
       }
     }
-    return new Outage(node, false, votes, List.copyOf(fenced), false, outcomes);
+    return new Outage(node, false, votes, List.copyOf(fenced), false, servers.follow(outcomes));
   }
 
   private GuestOutcome withoutHa(ObservedGuest guest) {
@@ -254,7 +261,8 @@ final class OutagePrediction {
         outcomes.add(stoppedNow(outcome));
       }
     }
-    return new Outage(null, quorate, "", List.of(), false, memory.check(outcomes, true));
+    return new Outage(
+        null, quorate, "", List.of(), false, servers.follow(memory.check(outcomes, true)));
   }
 
   /** HA starts its guests independently; they are counted last. */

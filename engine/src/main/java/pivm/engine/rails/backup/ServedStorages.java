@@ -19,16 +19,16 @@ import pivm.proxmox.config.GuestConfig;
  *
  * @param addresses the guest's current addresses, as far as known, and known host names
  */
-record ServedStorages(Inventory inventory, Set<String> addresses) {
+public record ServedStorages(Inventory inventory, Set<String> addresses) {
   private static final Pattern CARD = Pattern.compile("(?:net|ipconfig)\\d+");
   private static final Pattern STATIC = Pattern.compile("(?:^|,)ip6?=([^,/]+)");
 
-  ServedStorages {
+  public ServedStorages {
     addresses = Set.copyOf(addresses);
   }
 
   /** Uses only the addresses in the guest's configuration. */
-  static ServedStorages of(Inventory inventory) {
+  public static ServedStorages of(Inventory inventory) {
     return new ServedStorages(inventory, Set.of());
   }
 
@@ -45,7 +45,7 @@ record ServedStorages(Inventory inventory, Set<String> addresses) {
   }
 
   /** True if the guest serves the storage, as far as names and addresses show. */
-  boolean isBy(ObservedGuest guest, Storage storage) {
+  public boolean isBy(ObservedGuest guest, Storage storage) {
     String server = storage.server();
     if (server == null) {
       return false;

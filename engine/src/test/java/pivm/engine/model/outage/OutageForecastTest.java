@@ -8,6 +8,7 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.ZoneOffset;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -20,6 +21,7 @@ import pivm.engine.report.DateText;
 import pivm.engine.report.OutageText;
 import pivm.proxmox.ApiCall;
 import pivm.simulator.api.call.SimResponse;
+import pivm.simulator.config.Kind;
 import pivm.simulator.json.JsonIn;
 
 /** Predicted outages of small clusters. */
@@ -27,7 +29,19 @@ final class OutageForecastTest {
   private static final String HA = "started";
 
   private static List<String> lines(Outage outage) {
-    return new OutageText(new DateText(ZoneOffset.UTC, Instant.EPOCH, true)).lines(outage, 5);
+    List<String> lines = new ArrayList<>(List.of(OutageText.headline(outage)));
+    lines.addAll(OutageText.remarks(outage));
+    for (var group :
+        new OutageText(new DateText(ZoneOffset.UTC, Instant.EPOCH, true)).groups(outage)) {
+      String names = String.join(", ", group.guests().stream().map(one -> one.name()).toList());
+      lines.add(
+          "  "
+              + group.outcome()
+              + ": "
+              + names
+              + (group.reason().isEmpty() ? "" : " (" + group.reason() + ")"));
+    }
+    return lines;
   }
 
   private static SimResponse data(String json) {
@@ -166,6 +180,25 @@ final class OutageForecastTest {
     OutageForecast forecast = lab.forecast();
     assertThat(forecast.unread()).extracting(one -> one.subject()).containsExactly("guests on n3");
     assertThat(requireNonNull(forecast.failure("n1")).quorate()).isFalse();
+  }
+
+  @Test
+  void guestsGoDownWithTheGuestThatServesTheirStorage() {
+    OutageLab lab =
+        new OutageLab(3)
+            .vm(100, "n1", "local-lvm", "", true, "onboot: 1", "ipconfig0: ip=10.213.8.5/24");
+    lab.cluster.addGuest(
+        Kind.QEMU,
+        101,
+        "n2",
+        "name: app\nonboot: 1\nscsi0: shared:101/vm-101-disk-0.raw,size=1G\n",
+        true);
+    assertThat(lines(lab.failure("n1")))
+        .contains("  stays down: app (its storage shared is served by a guest that stays down)");
+    assertThat(lines(lab.forecast().powerCut()))
+        .contains(
+            "  uncertain: app (its storage shared is served by a guest that has to start first)");
+    assertThat(lab.failure("n3").guests()).isEmpty();
   }
 
   @Test

@@ -1,0 +1,62 @@
+package pivm.engine.model.outage;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.outage.GuestOutcome.Cause;
+import pivm.engine.model.outage.GuestOutcome.Fate;
+import pivm.engine.model.outage.StartNeeds.Sort;
+import pivm.proxmox.config.GuestConfig;
+
+/** Passes the outcome of a guest that serves a storage on to the guests with disks there. */
+final class StorageServers {
+  private final Map<String, Integer> servers;
+  private final Map<String, List<ObservedGuest>> users = new HashMap<>();
+
+  StorageServers(OutageFacts facts) {
+    this.servers = facts.servers();
+    for (ObservedGuest guest : facts.inventory().guests().values()) {
+      GuestConfig config = guest.config();
+      if (config != null && guest.running() && !servers.isEmpty()) {
+        StartNeeds.of(config).items().stream()
+            .filter(item -> item.sort() == Sort.DISK || item.sort() == Sort.UNREPLICATED_DISK)
+            .map(StartNeeds.Item::storage)
+            .distinct()
+            .forEach(id -> users.computeIfAbsent(id, _ -> new ArrayList<>()).add(guest));
+      }
+    }
+  }
+
+  List<GuestOutcome> follow(List<GuestOutcome> outcomes) {
+    Map<Integer, GuestOutcome> all = new LinkedHashMap<>();
+    outcomes.forEach(one -> all.put(one.guest().vmid(), one));
+    servers.forEach((storage, vmid) -> {
+      GuestOutcome server = all.get(vmid);
+      if (server == null) {
+        return;
+      }
+      for (ObservedGuest user : users.getOrDefault(storage, List.of())) {
+        all.merge(
+            user.vmid(),
+            without(storage, server, user),
+            (own, passed) -> passed.fate().compareTo(own.fate()) < 0 ? passed : own);
+      }
+    });
+    return List.copyOf(all.values());
+  }
+
+  /** The reason doesn't name the server, which the reader may not be allowed to see. */
+  private static GuestOutcome without(String storage, GuestOutcome server, ObservedGuest user) {
+    boolean down = server.fate() == Fate.STAYS_DOWN;
+    String reason =
+        "its storage "
+            + storage
+            + " is served by a guest that "
+            + (down ? "stays down" : "has to start first");
+    return new GuestOutcome(
+        user, down ? Fate.STAYS_DOWN : Fate.UNKNOWN, null, Cause.STORAGE, reason, null);
+  }
+}
