@@ -105,7 +105,7 @@ final class AllClusters {
   private List<ManagedCluster> clusters() {
     Stream.concat(
             call.parsed().places().keySet().stream().sorted(),
-            Stream.of("--html", "--save", "--if-down").filter(call.parsed()::has))
+            Stream.of("--html", "--save", "--try", "--if-down").filter(call.parsed()::has))
         .findFirst()
         .ifPresent(option -> {
           throw call.parsed()
