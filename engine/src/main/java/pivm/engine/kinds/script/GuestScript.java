@@ -8,6 +8,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.observe.GuestLocation;
 import pivm.engine.observe.preflight.AgentShell;
@@ -24,6 +26,7 @@ import pivm.proxmox.json.JsonText;
  */
 public final class GuestScript {
   private static final Duration LONGEST = Duration.ofSeconds(60);
+  private static final Pattern NOT_ASCII = Pattern.compile("\\P{ASCII}+");
 
   /** Name of the upgrade script in a container's process list. */
   public static final String NAME = "pivm-patch";
@@ -150,9 +153,25 @@ public final class GuestScript {
   public String forAgent(String... words) {
     var line = new StringBuilder("exec /bin/sh -c \"$script\" " + name);
     for (String word : words) {
-      line.append(' ').append(word.equals(text) ? "\"$script\"" : NodeCommand.quoted(word));
+      line.append(' ').append(word.equals(text) ? "\"$script\"" : quoted(word));
     }
-    return "script=" + NodeCommand.quoted(text) + "\n" + line + " </dev/null\n";
+    return "script=" + quoted(text) + "\n" + line + " </dev/null\n";
+  }
+
+  /**
+   * Quotes a word in ASCII, since Proxmox fails on other characters in the input (qemu-server,
+   * src/PVE/QemuServer/Agent.pm {@code qemu_exec}).
+   */
+  private static String quoted(String word) {
+    return NOT_ASCII
+        .matcher(NodeCommand.quoted(word))
+        .replaceAll(found -> {
+          var octal = new StringBuilder();
+          for (byte one : found.group().getBytes(StandardCharsets.UTF_8)) {
+            octal.append('\\').append(Integer.toOctalString(Byte.toUnsignedInt(one)));
+          }
+          return Matcher.quoteReplacement("'\"$(printf '" + octal + "')\"'");
+        });
   }
 
   private static String output(String way, NodeShell.Result result) throws IOException {

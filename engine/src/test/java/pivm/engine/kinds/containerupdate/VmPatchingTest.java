@@ -3,6 +3,7 @@ package pivm.engine.kinds.containerupdate;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -143,9 +144,11 @@ class VmPatchingTest {
         .hasSizeLessThan(50_000);
     Path input =
         Files.writeString(
-            folder.resolve("input"), script.forAgent("health", "echo \"it's\" '$script'"));
+            folder.resolve("input"), script.forAgent("health", "echo \"it's\" '$script … ä'"));
     Process shell = new ProcessBuilder("/bin/sh").redirectInput(input.toFile()).start();
-    assertThat(shell.getInputStream()).hasContent("health 0 it's $script");
+    assertThat(shell.getInputStream().readAllBytes())
+        .asString(StandardCharsets.UTF_8)
+        .isEqualTo("health 0 it's $script … ä\n");
     assertThat(shell.waitFor()).isZero();
   }
 }

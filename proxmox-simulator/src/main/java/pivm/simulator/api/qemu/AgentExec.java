@@ -34,6 +34,10 @@ final class AgentExec {
       guest.unusedDisk(0);
       guest.full(false);
     }
+    if (input.chars().anyMatch(one -> one > 255)) {
+      throw ApiError.die(
+          "Wide character in subroutine entry at /usr/share/perl5/PVE/QemuServer/Agent.pm line 135.");
+    }
     int line = input.indexOf(UPGRADE);
     if (line < 0) {
       Doc ended = ended(0, input.contains("== systemd") ? guest.system().listing() : "");
