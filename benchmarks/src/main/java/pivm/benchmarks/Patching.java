@@ -41,6 +41,9 @@ import pivm.engine.run.settle.GuestUnlocker;
 import pivm.engine.run.work.OperationWorkers;
 import pivm.engine.store.FileStore;
 import pivm.proxmox.GuestType;
+import pivm.proxmox.Proxmox;
+import pivm.proxmox.TimeSource;
+import pivm.proxmox.command.NodeShell;
 import pivm.simulator.SimulatedCluster;
 import pivm.simulator.config.Kind;
 import pivm.simulator.state.ContainerSystem;
@@ -84,23 +87,29 @@ final class Patching {
         new ContainerPatching(
             nodes, new FileStore(state), state.resolve("update-logs"), ZoneOffset.UTC);
     around =
-        new PipelineContext(
-                proxmox,
-                Observer.overAsRoot(proxmox),
-                new Actor.Timer("benchmark"),
-                "root@pam",
-                RailPolicy.defaults(),
-                new FileStore(state),
-                "benchmark",
-                WaitLimits.defaults().withParallelism(manifest.parallel(), 32),
-                reference -> "",
-                new PreflightReader(proxmox, ContainerShell.over(nodes), proxmox)::read,
-                ClusterLock.none(),
-                GuestUnlocker.none(),
-                proxmox)
+        around(proxmox, proxmox, nodes, state, manifest.parallel())
             .with(
                 new OperationWorkers(Map.of(PatchOperation.KIND, patching.worker(proxmox.now()))),
                 nodes);
+  }
+
+  /** Returns the context of a timer that runs as root on a node. */
+  static PipelineContext around(
+      Proxmox proxmox, TimeSource time, NodeShell nodes, Path state, int perNode) {
+    return new PipelineContext(
+        proxmox,
+        Observer.overAsRoot(proxmox),
+        new Actor.Timer("benchmark"),
+        "root@pam",
+        RailPolicy.defaults(),
+        new FileStore(state),
+        "benchmark",
+        WaitLimits.defaults().withParallelism(perNode, 32),
+        reference -> "",
+        new PreflightReader(proxmox, ContainerShell.over(nodes), time)::read,
+        ClusterLock.none(),
+        GuestUnlocker.none(),
+        time);
   }
 
   private static SimulatedCluster cluster(int containers) {
@@ -129,7 +138,7 @@ final class Patching {
   /**
    * Sets the duration of an upgrade, which depends on the number of packages and a random factor.
    */
-  private static void toDo(ContainerSystem system, Random random) {
+  static void toDo(ContainerSystem system, Random random) {
     int packages = 5 + random.nextInt(46);
     for (int i = 0; i < packages; i++) {
       system.publish("package-" + i, "2");

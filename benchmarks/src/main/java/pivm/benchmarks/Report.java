@@ -308,6 +308,11 @@ public final class Report {
         "1.3 ×",
         "1.15 ×");
     row(
+        "updating 200 guests and their 8 nodes in one run, relative to the least possible simulated time and downtime of guests",
+        UpdatingAll.run(),
+        "",
+        "");
+    row(
         "rehearsing the backups of 40 containers with 12 GiB on 4 nodes: simulated time, and peak storage",
         Rehearsing.run(40),
         "",

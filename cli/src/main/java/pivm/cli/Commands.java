@@ -22,6 +22,7 @@ import pivm.cli.manifests.ManifestCommands;
 import pivm.cli.nodes.ImageCommands;
 import pivm.cli.nodes.LookCommands;
 import pivm.cli.nodes.NetworkCommands;
+import pivm.cli.nodes.PowerCommands;
 import pivm.cli.nodes.UpdateCommands;
 import pivm.cli.plan.PlanCommands;
 import pivm.cli.terminal.CommandEntry;
@@ -36,6 +37,7 @@ final class Commands {
         new CommandCatalogue.Section("Git", GitopsCommands.entries()),
         new CommandCatalogue.Section("AI assistants", assistants()),
         new CommandCatalogue.Section("Updates", UpdateCommands.entries()),
+        new CommandCatalogue.Section("Power cuts", PowerCommands.entries()),
         new CommandCatalogue.Section("Status and history", LookCommands.entries()),
         new CommandCatalogue.Section(
             "Manifests", ManifestCommands.entries(new FollowedRepository())),

@@ -71,6 +71,8 @@ class RecommendedCommandsTest {
           Map.entry("pveum user add", Set.of("--comment")),
           Map.entry("pveum user token add", Set.of("--privsep", "--output-format")),
           Map.entry("pveum user token remove", Set.of()),
+          Map.entry("ha-manager crm-command arm-ha", Set.of()),
+          Map.entry("ha-manager crm-command disarm-ha", Set.of()),
           Map.entry("pvecm status", Set.of()),
           Map.entry("pvenode cert info", Set.of()),
           Map.entry("pvesm set", Set.of("--content")),

@@ -10,6 +10,17 @@ public final class UpdateCommands {
   public static List<CommandEntry> entries() {
     return List.of(
         CommandEntry.of(
+            "update all",
+            "update containers, VMs and nodes in one run",
+            "Run as root on a node. Asks all questions first, then updates the guests and the nodes. A container that restarts to move off its node isn't restarted for its packages too.",
+            UpdateAllCommand::new,
+            "pivm update all --dry-run",
+            "show what would be done",
+            "pivm update all --continue",
+            "go on after an interruption",
+            "pivm update all --last",
+            "the report of the last one"),
+        CommandEntry.of(
             "update containers",
             "update the packages in containers, each after a snapshot",
             "Run as root on a node: Proxmox's API can't run commands inside a container. Logs"

@@ -2,7 +2,6 @@ package pivm.cli.nodes;
 
 import java.io.IOException;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -82,7 +81,7 @@ public final class UpdateGuestsCommand implements Command {
       if (call.parsed().has("--dry-run")
           || manifest.dryRun()
           || call.settings().flag(SettingKeys.LXC_DRY_RUN)) {
-        tellLeft(call, flow.show().leftOut());
+        tellLeft(call, type.manifestName(), flow.show().leftOut());
         return flow.shown();
       }
       Instant began = TimeSource.system().now();
@@ -136,23 +135,27 @@ public final class UpdateGuestsCommand implements Command {
     return table.build();
   }
 
-  private void tellLeft(CommandCall call, SortedMap<Integer, String> left) {
+  static void tellLeft(CommandCall call, String noun, SortedMap<Integer, String> left) {
     if (!call.output().json()) {
-      left.forEach(
-          (vmid, reason) -> call.say(type.manifestName() + " " + vmid + " is left out: " + reason));
+      left.forEach((vmid, reason) -> call.say(noun + " " + vmid + " is left out: " + reason));
     }
+  }
+
+  static Json.Arr form(SortedMap<Integer, String> left) {
+    return Json.array(
+        left.entrySet().stream()
+            .<Json>map(one ->
+                Json.object().put("vmid", one.getKey()).put("reason", one.getValue()).build())
+            .toList());
   }
 
   private void report(CommandCall call, Json.Arr results, SortedMap<Integer, String> left) {
     if (call.output().json()) {
-      var out = new ArrayList<Json>();
-      left.forEach(
-          (vmid, reason) -> out.add(Json.object().put("vmid", vmid).put("reason", reason).build()));
       call.output()
           .json(
               Json.object()
                   .put(PatchOperation.kind(type).word(), results)
-                  .put("leftOut", Json.array(List.copyOf(out)))
+                  .put("leftOut", form(left))
                   .build());
       return;
     }
@@ -160,6 +163,6 @@ public final class UpdateGuestsCommand implements Command {
       call.output().line("");
       call.output().table(ContainerPatching.table(type, results));
     }
-    tellLeft(call, left);
+    tellLeft(call, type.manifestName(), left);
   }
 }

@@ -75,7 +75,7 @@ public final class UpdateHostsCommand implements Command {
     }
   }
 
-  private static List<String> asRoot(Workspace site) {
+  static List<String> asRoot(Workspace site) {
     return ManifestFile.of(site, ResourceKinds.HOST_UPDATES)
         .value(KnownKeys.builtIn())
         .healthChecks();

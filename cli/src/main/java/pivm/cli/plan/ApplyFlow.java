@@ -46,6 +46,7 @@ public final class ApplyFlow implements ApplyClient {
   private @Nullable String awaited;
   private boolean shows = true;
   private boolean tells = true;
+  private boolean asks = true;
   private boolean someLeftOut;
   private @Nullable ApplyOutcome ended;
   private ExitCode left = ExitCode.DONE;
@@ -92,6 +93,12 @@ public final class ApplyFlow implements ApplyClient {
   /** Omits the plan, because a previous one with the same changes was just shown. */
   public ApplyFlow alreadyShown() {
     shows = false;
+    return this;
+  }
+
+  /** Omits the question about a plan that needs no approval, as {@code --yes} does. */
+  public ApplyFlow unasked() {
+    asks = false;
     return this;
   }
 
@@ -278,7 +285,7 @@ public final class ApplyFlow implements ApplyClient {
   /** No single change needs approval, so one question covers the whole plan. */
   private PlanDecision start(PlanningResult planned) {
     var prompt = new Prompt(call);
-    if (planned.answered()) {
+    if (planned.answered() || !asks) {
       return new PlanDecision.Run();
     }
     boolean asksRest = planned.reviewed().blocked() && prompt.present() && !goesOn();

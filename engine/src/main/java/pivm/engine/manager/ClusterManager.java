@@ -1,6 +1,7 @@
 package pivm.engine.manager;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.function.Supplier;
@@ -15,6 +16,7 @@ import pivm.engine.kinds.health.HealthDiagnosis;
 import pivm.engine.kinds.image.ImageState;
 import pivm.engine.kinds.network.live.NetworkWorker;
 import pivm.engine.kinds.nodeupdate.HostUpdate;
+import pivm.engine.kinds.power.ClusterPower;
 import pivm.engine.manager.approval.AnswerStore;
 import pivm.engine.manager.connection.ClusterConnection;
 import pivm.engine.manager.pipeline.BackgroundObservation;
@@ -274,6 +276,7 @@ public final class ClusterManager implements AutoCloseable {
     List<String> unfinished =
         UnfinishedWork.of(connection.node(), networks(), around().shell(), hostUpdates());
     unfinished.addAll(openRestarts());
+    Optional.ofNullable(power().unfinished()).ifPresent(unfinished::add);
     if (isUnsettled(around().store())) {
       unfinished.add("guests have yet to be looked at after their change: pivm resume");
     }
@@ -330,6 +333,14 @@ public final class ClusterManager implements AutoCloseable {
 
   public MaintenanceRequests maintenance() {
     return new MaintenanceRequests(parts(), declared);
+  }
+
+  public WholeUpdate wholeUpdate() {
+    return parts().wholeUpdate();
+  }
+
+  public ClusterPower power() {
+    return parts().power();
   }
 
   public HostUpdate hostUpdates() {

@@ -21,6 +21,7 @@ import pivm.engine.kinds.health.HealthWorker;
 import pivm.engine.kinds.network.live.NetworkWorker;
 import pivm.engine.kinds.nodeupdate.HostUpdate;
 import pivm.engine.kinds.nodeupdate.NodeMaintenance;
+import pivm.engine.kinds.power.ClusterPower;
 import pivm.engine.kinds.rehearsal.RehearsalRecords;
 import pivm.engine.kinds.rehearsal.RehearsalSettings;
 import pivm.engine.kinds.rehearsal.RehearsalWorker;
@@ -36,6 +37,7 @@ import pivm.engine.model.plan.HostOperation;
 import pivm.engine.model.plan.MaintenanceOperation;
 import pivm.engine.model.plan.ObjectKind;
 import pivm.engine.model.plan.PatchOperation;
+import pivm.engine.model.plan.PowerOperation;
 import pivm.engine.model.plan.RehearsalOperation;
 import pivm.engine.model.plan.SetupOperation;
 import pivm.engine.model.settings.RailPolicy;
@@ -73,6 +75,7 @@ final class ClusterParts {
   private final ContainerPatching patching;
   private final HostUpdate hostUpdate;
   private final NodeMaintenance maintenance;
+  private final ClusterPower power;
   private final ClusterLock lock;
   private final List<PlannedKind> kinds;
 
@@ -134,7 +137,15 @@ final class ClusterParts {
                 PatchOperation.VM_KIND,
                 patching.worker(TimeSource.system().now()),
                 HostOperation.KIND,
-                hostUpdate.worker(UpdateParts.continuation(site), policy)));
+                hostUpdate.worker(UpdateParts.continuation(site, "hosts"), policy)));
+    this.power =
+        new ClusterPower(
+            connection.proxmox(),
+            connection.observer(),
+            store,
+            shell,
+            new GuestRoles(null, machine)::runsPivm);
+    workers.put(PowerOperation.KIND, power.worker());
     workers.put(MaintenanceOperation.KIND, maintenance.worker(caller.actor().displayName()));
     kinds.forEach(kind -> workers.put(kind.kind().object(), kind.worker()));
     this.around =
@@ -199,7 +210,8 @@ final class ClusterParts {
     int perNode =
         switch (request) {
           case Request.UpdateHosts _ -> 1;
-          case Request.UpdateContainers _, Request.UpdateVms _
+          case Request.ShutDownCluster _, Request.StartCluster _ -> ClusterPower.PARALLEL;
+          case Request.UpdateContainers _, Request.UpdateVms _, Request.UpdateAll _
               when site.option("--parallel") == null ->
               declared.of(ResourceKinds.CONTAINER_UPDATES).parallel();
           default -> around.limits().perNode();
@@ -262,6 +274,29 @@ final class ClusterParts {
 
   NetworkWorker network() {
     return network;
+  }
+
+  /**
+   * Returns the context for a request's run: an update of everything goes on as such after a
+   * restart.
+   */
+  PipelineContext around(Request request) {
+    if (!(request instanceof Request.UpdateAll)) {
+      return around;
+    }
+    var workers = new HashMap<>(around.workers().byKind());
+    workers.put(
+        HostOperation.KIND,
+        hostUpdate.worker(UpdateParts.continuation(site, "all"), around.policy()));
+    return around.with(new OperationWorkers(workers), around.shell());
+  }
+
+  ClusterPower power() {
+    return power;
+  }
+
+  WholeUpdate wholeUpdate() {
+    return new WholeUpdate(around.store(), patching, hostUpdate);
   }
 
   ContainerPatching patching() {

@@ -10,6 +10,7 @@ import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.guest.GuestActionPlanner;
 import pivm.engine.kinds.guest.restore.RestoreOptions;
 import pivm.engine.kinds.network.NetworkOptions;
+import pivm.engine.kinds.power.ShutdownOptions;
 import pivm.engine.model.plan.RunManner;
 import pivm.engine.model.settings.SettingKeys;
 import pivm.engine.rails.move.StayingGuests;
@@ -35,6 +36,9 @@ public sealed interface Request {
           Restore _,
           UpdateContainers _,
           UpdateVms _,
+          UpdateAll _,
+          ShutDownCluster _,
+          StartCluster _,
           UpdateHosts _,
           RevertNetwork _,
           Maintenance _ ->
@@ -72,6 +76,9 @@ public sealed interface Request {
           Undo _,
           UpdateContainers _,
           UpdateVms _,
+          UpdateAll _,
+          ShutDownCluster _,
+          StartCluster _,
           UpdateHosts _ ->
           false;
     };
@@ -241,6 +248,28 @@ public sealed interface Request {
       vmids = Collections.unmodifiableSortedSet(new TreeSet<>(vmids));
     }
   }
+
+  /**
+   * Updates containers, VMs and nodes in one run.
+   *
+   * @param goesOn true to do what the last such update has left
+   * @param staying choices for guests that can't move; null for none
+   */
+  record UpdateAll(boolean goesOn, @Nullable StayingGuests staying) implements Request {
+    public UpdateAll {
+      staying = StayingGuests.NONE.equals(staying) ? null : staying;
+    }
+  }
+
+  /** Shuts down all guests and nodes. */
+  record ShutDownCluster(ShutdownOptions options) implements Request {}
+
+  /**
+   * Takes back the shutdown of the cluster.
+   *
+   * @param forget true to start no guest
+   */
+  record StartCluster(boolean forget) implements Request {}
 
   /**
    * Updates nodes, one after the other.

@@ -135,7 +135,7 @@ record RequestApplier(
   }
 
   private FollowedRun begin(Request request, ApplyClient face) {
-    PipelineContext around = parts.around();
+    PipelineContext around = parts.around(request);
     return FollowedRun.begin(
         around.withLimits(parts.limits(request, declared)), face, GitSource.commitOf(site));
   }

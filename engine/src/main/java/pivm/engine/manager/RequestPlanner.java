@@ -4,18 +4,16 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiFunction;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.kinds.ResourceKinds;
-import pivm.engine.kinds.containerupdate.ContainerPatching;
-import pivm.engine.kinds.containerupdate.PatchScope;
 import pivm.engine.kinds.guest.GuestActionPlanner;
 import pivm.engine.kinds.guest.MannerSteps;
 import pivm.engine.kinds.guest.restore.BackupPlanner;
@@ -25,7 +23,6 @@ import pivm.engine.kinds.guest.restore.RestoreOptions;
 import pivm.engine.kinds.guest.restore.RestorePlanner;
 import pivm.engine.kinds.guest.restore.UndoPlanner;
 import pivm.engine.kinds.network.live.NodeRollback;
-import pivm.engine.kinds.nodeupdate.HostUpdate;
 import pivm.engine.kinds.nodeupdate.MaintenanceForecast;
 import pivm.engine.kinds.rehearsal.RehearsalSettings;
 import pivm.engine.manager.connection.NewerKeys;
@@ -49,7 +46,6 @@ import pivm.engine.model.plan.UndoRemainder;
 import pivm.engine.model.settings.SettingKeys;
 import pivm.engine.observe.ObservationRequest;
 import pivm.engine.observe.SavedConfig;
-import pivm.engine.observe.preflight.AgentShell;
 import pivm.engine.rails.Actor;
 import pivm.engine.rails.Answer;
 import pivm.engine.run.history.RunChanges;
@@ -102,10 +98,15 @@ final class RequestPlanner {
               .plan(rehearse);
       case Request.Undo undo -> undo(undo, answers);
       case Request.UpdateContainers update ->
-          updateGuests(update, GuestType.LXC, update.vmids(), answers);
+          updates(answers).guests(update, GuestType.LXC, update.vmids());
       case Request.UpdateVms update ->
-          updateGuests(update, GuestType.QEMU, update.vmids(), answers);
-      case Request.UpdateHosts update -> updateHosts(update, answers);
+          updates(answers).guests(update, GuestType.QEMU, update.vmids());
+      case Request.UpdateHosts update -> updates(answers).hosts(update);
+      case Request.UpdateAll update -> updates(answers).all(update);
+      case Request.ShutDownCluster down ->
+          power(down, answers, entries -> parts.power().shutdown(entries, down.options()));
+      case Request.StartCluster up ->
+          power(up, answers, entries -> parts.power().start(entries, up.forget()));
       case Request.Maintenance maintenance -> maintenance(maintenance, answers);
       case Request.RevertNetwork revert -> Proposal.of(revert, revert(revert, answers));
     };
@@ -343,57 +344,25 @@ final class RequestPlanner {
     }
   }
 
-  private Proposal updateGuests(
-      Request request, GuestType type, SortedSet<Integer> named, EarlierAnswers answers)
-      throws InterruptedException {
-    ContainerPatching patching = parts.patching();
-    boolean byTimer = parts.around().actor() instanceof Actor.Timer;
-    ContainerPatching.Prepared prepared =
-        patching.prepare(
-            parts.around().observer(),
-            new AgentShell(parts.around().proxmox(), parts.around().time()),
-            declared.of(ResourceKinds.CONTAINER_UPDATES),
-            PatchScope.of(type, named, byTimer));
-    PlanningResult planned = containers(prepared, answers);
-    PlanRenewal renewal =
-        new PatchRenewal(
-            patching,
-            parts.around().observer(),
-            prepared,
-            (now, agreed) -> pipeline.again(containers(now, answers), agreed.request().given()),
-            overtaken -> site.remark(overtaken(type, overtaken)));
-    SortedMap<Integer, String> left = prepared.left();
-    return new Proposal(request, planned, List.of(), left, null, renewal);
+  private UpdateRequests updates(EarlierAnswers answers) {
+    return new UpdateRequests(parts, declared, site, pipeline, answers);
   }
 
-  private PlanningResult containers(ContainerPatching.Prepared prepared, EarlierAnswers answers)
+  /** An error in a manifest must not keep a cluster running in a power cut, or down after it. */
+  private Proposal power(Request request, EarlierAnswers answers, Function<DesiredState, Plan> make)
       throws InterruptedException {
-    return directly(prepared.guests(), answers, prepared::plan);
-  }
-
-  private static String overtaken(GuestType type, SortedSet<Integer> vmids) {
-    List<String> names = vmids.stream().map(vmid -> type.manifestName() + " " + vmid).toList();
-    return "Another run has worked on "
-        + String.join(", ", names)
-        + " since this one was planned: planned again.";
-  }
-
-  private Proposal updateHosts(Request.UpdateHosts request, EarlierAnswers answers)
-      throws InterruptedException {
-    HostUpdate update = new MaintenanceRequests(parts, declared).hostUpdate(request);
-    HostUpdate.Prepared prepared =
-        update.prepare(
-            parts.around().observer(),
-            parts.around().proxmox(),
-            declared.of(ResourceKinds.HOST_UPDATES),
-            request.goesOn() ? update.open() : request.nodes(),
-            request.goesOn(),
-            parts.around().window(),
-            parts.around().policy(),
-            parts.around().time().now());
-    PlanningResult planned = directly(new TreeSet<>(), answers, (_, _) -> prepared.plan());
-    return new Proposal(
-        request, planned, List.of(), new TreeMap<>(), prepared.packages(), PlanRenewal.none());
+    DesiredState entries = NO_GUESTS;
+    try {
+      entries = declared.guests();
+    } catch (PivmException unreadable) {
+      site.remark(
+          "The needs of guests are ignored, since the manifests can't be read: pivm validate");
+    }
+    Plan plan = make.apply(entries);
+    return Proposal.of(
+        request,
+        pipeline.planDirectly(
+            NO_GUESTS, new TreeSet<>(), (_, _) -> plan, answers.with(new TreeSet<>())));
   }
 
   private Proposal maintenance(Request.Maintenance request, EarlierAnswers answers)

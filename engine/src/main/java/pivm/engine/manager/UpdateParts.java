@@ -25,7 +25,7 @@ public final class UpdateParts {
   }
 
   /** Returns the shell command that continues a host update after this node has restarted. */
-  static String continuation(Workspace site) {
+  static String continuation(Workspace site, String what) {
     Path launcher = site.home().resolve("pivm");
     String program = Files.isExecutable(launcher) ? launcher.toString() : "/usr/bin/pivm";
     String updates = site.option("--updates");
@@ -36,7 +36,9 @@ public final class UpdateParts {
         + NodeCommand.quoted(state)
         + " exec "
         + NodeCommand.quoted(program)
-        + " update hosts --continue --yes"
+        + " update "
+        + what
+        + " --continue --yes"
         + (updates == null
             ? ""
             : " --updates " + NodeCommand.quoted(site.directory().resolve(updates).toString()));

@@ -23,6 +23,7 @@ import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.FieldChange;
 import pivm.engine.model.plan.Obstacle;
 import pivm.engine.model.plan.Operation;
+import pivm.engine.model.plan.PowerOperation;
 import pivm.engine.model.plan.Step;
 import pivm.engine.model.plan.Work;
 import pivm.engine.rails.Hold;
@@ -134,7 +135,9 @@ final class PlanLines {
             });
     // The effects of work on a node on its guests are always shown, and so is what a backup holds.
     boolean ofBackup = change.fields().stream().anyMatch(field -> field.path().equals("backup"));
-    if (change.kind().ofNode() || (ofBackup && category == Category.FREE)) {
+    if (change.kind().ofNode()
+        || change.kind().equals(PowerOperation.KIND)
+        || (ofBackup && category == Category.FREE)) {
       change.notes().stream()
           .map(LossText::sentence)
           .filter(note -> !notes.contains(note) && !note.endsWith(": none."))

@@ -23,7 +23,7 @@ record PlanSubject(String type, int vmid, String name, String node) {
               .map(kind -> kind.object().noun())
               .collect(
                   Collectors.joining(
-                      "|", "(interface|node|storage|rehearsal|leftover|", ") (.+)")));
+                      "|", "(cluster|interface|node|storage|rehearsal|leftover|", ") (.+)")));
 
   /** The subject of messages about the whole plan. */
   static final PlanSubject ALL = new PlanSubject("", 0, "all changes", "");

@@ -30,6 +30,7 @@ public final class NodeStore implements Store {
           "given-ids",
           "network",
           "plans",
+          "power",
           "rehearsals",
           "secret-key",
           "setups",

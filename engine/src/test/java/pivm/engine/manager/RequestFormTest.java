@@ -11,6 +11,7 @@ import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.guest.GuestActionPlanner;
 import pivm.engine.kinds.guest.restore.RestoreOptions;
 import pivm.engine.kinds.network.NetworkOptions;
+import pivm.engine.kinds.power.ShutdownOptions;
 import pivm.engine.model.manifest.GuestSetup;
 import pivm.engine.model.manifest.SecretReference;
 import pivm.engine.model.manifest.Setting;
@@ -48,6 +49,9 @@ class RequestFormTest {
           new Request.Undo("run-1", GUESTS),
           new Request.UpdateContainers(GUESTS),
           new Request.UpdateVms(GUESTS),
+          new Request.UpdateAll(true, null),
+          new Request.ShutDownCluster(new ShutdownOptions(60, true)),
+          new Request.StartCluster(false),
           new Request.UpdateHosts(List.of("pve-1"), true),
           new Request.RevertNetwork("pve-1", NETWORK),
           new Request.Restore(

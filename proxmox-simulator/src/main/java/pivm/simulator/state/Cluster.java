@@ -39,6 +39,7 @@ public final class Cluster {
   private final Catalogue catalogue = new Catalogue();
   private final TreeMap<String, Pool> pools = new TreeMap<>();
   private final TreeMap<String, HaResource> haResources = new TreeMap<>();
+  private @Nullable Disarming disarming;
   private final Map<String, Doc> haRules = new LinkedHashMap<>();
   private final TreeMap<String, String> options = new TreeMap<>();
   private final Map<String, Map<String, String>> backupJobs = new TreeMap<>();
@@ -143,6 +144,27 @@ public final class Cluster {
 
   public Map<String, Pool> pools() {
     return pools;
+  }
+
+  /**
+   * The state of a disarmed HA manager.
+   *
+   * @param doneMillis the time at which all watchdogs are released
+   */
+  public record Disarming(String mode, long doneMillis) {}
+
+  /** Returns null while HA is armed. */
+  public @Nullable Disarming disarming() {
+    return disarming;
+  }
+
+  public void disarming(@Nullable Disarming state) {
+    disarming = state;
+  }
+
+  /** True if HA is disarmed and leaves its guests to their users. */
+  public boolean isHaIgnoring() {
+    return disarming != null && disarming.mode().equals("ignore");
   }
 
   public Map<String, HaResource> haResources() {

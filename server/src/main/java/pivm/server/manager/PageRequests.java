@@ -150,7 +150,11 @@ final class PageRequests {
       case Request.Undo _ -> {
         // The guests are named by the run's record: see PastRuns.checkUndo.
       }
-      case Request.ChangeOnce _, Request.Recreate _ ->
+      case Request.UpdateAll _,
+          Request.ShutDownCluster _,
+          Request.StartCluster _,
+          Request.ChangeOnce _,
+          Request.Recreate _ ->
           throw new AccessRefused(false, "The page can't do that.");
     }
   }

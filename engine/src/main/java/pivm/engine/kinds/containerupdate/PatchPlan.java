@@ -162,11 +162,12 @@ final class PatchPlan {
     if (left.containsKey(vmid)) {
       return;
     }
-    String reason = leftOut(guest);
-    if (reason != null) {
-      left.put(vmid, reason);
-    } else if (scope.earlier().containsKey(vmid)) {
+    boolean done = scope.earlier().getOrDefault(vmid, false);
+    String reason = done ? null : leftOut(guest);
+    if (done) {
       patchedAlready(guest, null);
+    } else if (reason != null) {
+      left.put(vmid, reason);
     } else if (scope.stage() == PatchScope.Stage.AFTER_NODES) {
       left.put(vmid, "it wasn't patched before the nodes; to do it now: " + again(guest));
     } else if (scope.spare()
@@ -314,7 +315,7 @@ final class PatchPlan {
       return "its update has failed; to try it again: " + again(guest);
     }
     for (int other : groups.others(guest.vmid())) {
-      if (hasFailed(other) && !scope.earlier().containsKey(guest.vmid())) {
+      if (hasFailed(other)) {
         return "the update of " + other + ", which is in its group, has failed";
       }
     }

@@ -52,7 +52,7 @@ public final class HealthCheck {
     this.networks = networks;
   }
 
-  HealthDiagnosis look(ObservedGuest guest, GuestHealth health) throws InterruptedException {
+  public HealthDiagnosis look(ObservedGuest guest, GuestHealth health) throws InterruptedException {
     try {
       if (health.agent()) {
         proxmox.call(ApiCall.post(path(guest) + "/agent/ping"));

@@ -18,7 +18,7 @@ import pivm.proxmox.json.Json;
  * and on certain health checks. The overall status is not suitable: the flag {@code noout}, which
  * administrators set before a restart, also raises a warning.
  */
-final class CephHealth {
+public final class CephHealth {
   /** States of a placement group that has all its replicas. */
   private static final Set<String> HARMLESS =
       Set.of(
@@ -103,7 +103,8 @@ final class CephHealth {
     return new Recovery(problem, complete, groups.integer("num_pgs", 0), objects);
   }
 
-  static boolean isAbsent(ProxmoxException refused) {
+  /** True if a call has failed because Ceph isn't installed. */
+  public static boolean isAbsent(ProxmoxException refused) {
     return ABSENT.matcher(String.valueOf(refused.getMessage())).find();
   }
 

@@ -21,6 +21,7 @@ public sealed interface Work extends Operation
         ObjectOperation,
         PatchOperation,
         RehearsalOperation,
+        PowerOperation,
         SetupHandOver,
         SetupOperation,
         SetupTakeBack {
@@ -85,6 +86,7 @@ public sealed interface Work extends Operation
     words.putAll(ObjectOperation.JOURNAL_WORDS);
     words.putAll(PatchOperation.JOURNAL_WORDS);
     words.putAll(RehearsalOperation.JOURNAL_WORDS);
+    words.putAll(PowerOperation.JOURNAL_WORDS);
     words.putAll(SetupOperation.JOURNAL_WORDS);
     return words;
   }

@@ -32,6 +32,7 @@ import pivm.engine.model.plan.NetworkOperation;
 import pivm.engine.model.plan.ObjectOperation;
 import pivm.engine.model.plan.Operation;
 import pivm.engine.model.plan.PatchOperation;
+import pivm.engine.model.plan.PowerOperation;
 import pivm.engine.model.plan.RehearsalOperation;
 import pivm.engine.model.plan.RequiredPrivileges;
 import pivm.engine.model.plan.SetupHandOver;
@@ -133,6 +134,13 @@ class OperationFormTest {
         new PatchOperation.Upgrade(
             1, "apt", true, new PatchOperation.Terms("curl -f localhost", true, false, 60, 30)),
         new PatchOperation.RebootIfRequired(1, new PatchOperation.Terms(null, false, true, 60, 30)),
+        new PowerOperation.BeginShutdown(
+            "lab", List.of(1), List.of("pve-1"), true, true, false, true),
+        new PowerOperation.GuestOff("lab", GuestType.QEMU, 1, 60),
+        new PowerOperation.NodesOff("lab", List.of("pve-2"), List.of("pve-1"), true, false),
+        new PowerOperation.AwaitCeph("lab"),
+        new PowerOperation.GuestOn("lab", GuestType.LXC, 1, 5, null),
+        new PowerOperation.EndStart("lab", true, false, List.of(1)),
         new PatchOperation.UpgradeVm(
             1, "apt", false, new PatchOperation.Terms(null, true, false, 60, 30)),
         new PatchOperation.RebootVmIfRequired(

@@ -35,6 +35,7 @@ public final class HaApi {
     router.get("/cluster/ha/status/current", HaApi::status);
     router.get("/cluster/ha/status/manager_status", HaApi::managerStatus);
     HaRuleApi.register(router);
+    HaArming.register(router);
     router.get(
         "/cluster/ha/groups",
         c -> {
@@ -284,12 +285,9 @@ public final class HaApi {
             .put("status", quorate ? "OK" : "No quorum on node '" + call.entryNode() + "'!")
             .put("quorate", quorate ? 1 : 0));
     found.add(
-        new Doc()
-            .put("id", "fencing")
-            .put("type", "fencing")
-            .put("node", call.entryNode())
-            .put("armed-state", "standby")
-            .put("status", "standby (CRM watchdog standby)"));
+        HaArming.status(
+            cluster,
+            new Doc().put("id", "fencing").put("type", "fencing").put("node", call.entryNode())));
     for (var resource : cluster.haResources().values()) {
       found.add(service(cluster, resource, master));
     }

@@ -76,7 +76,10 @@ final class PowerApi {
       Call call, String action, String state) {
     var guest = call.cluster().findGuest(call.vmid());
     var ha = guest == null || guest.kind() != kind ? null : call.cluster().haOf(guest);
-    if (guest == null || ha == null || ha.requestedState().equals("ignored")) {
+    if (guest == null
+        || ha == null
+        || ha.requestedState().equals("ignored")
+        || call.cluster().isHaIgnoring()) {
       return null;
     }
     return call.task(

@@ -1,0 +1,249 @@
+package pivm.benchmarks;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Locale;
+import java.util.LongSummaryStatistics;
+import java.util.Map;
+import java.util.Random;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import pivm.engine.kinds.containerupdate.ContainerPatching;
+import pivm.engine.kinds.nodeupdate.HostUpdate;
+import pivm.engine.manager.WholeUpdate;
+import pivm.engine.manager.pipeline.Pipeline;
+import pivm.engine.manager.pipeline.PipelineContext;
+import pivm.engine.manager.pipeline.PlanApplier;
+import pivm.engine.manager.pipeline.PlanningResult;
+import pivm.engine.model.manifest.DesiredState;
+import pivm.engine.model.manifest.read.UpdateReader;
+import pivm.engine.model.plan.HostOperation;
+import pivm.engine.model.plan.PatchOperation;
+import pivm.engine.model.plan.Plan;
+import pivm.engine.model.settings.RailPolicy;
+import pivm.engine.observe.preflight.AgentShell;
+import pivm.engine.run.follow.StopSignal;
+import pivm.engine.run.progress.RunEventListener;
+import pivm.engine.run.progress.RunResult;
+import pivm.engine.run.work.OperationWorker;
+import pivm.engine.run.work.OperationWorkers;
+import pivm.engine.store.FileStore;
+import pivm.proxmox.TimeSource;
+import pivm.proxmox.command.NodeShell;
+import pivm.simulator.SimulatedCluster;
+import pivm.simulator.config.Kind;
+import pivm.simulator.state.Guest;
+import pivm.simulator.state.SimulatedTime;
+import pivm.simulator.state.Task;
+
+/**
+ * Updates 200 guests and their 8 nodes on a simulated cluster with shared storage, and compares the
+ * simulated time and the guests' downtime with the least possible. Three of five guests are
+ * containers. A third of the guests, and all nodes, need a restart.
+ */
+final class UpdatingAll {
+  private static final int NODES = 8;
+  private static final int GUESTS = 200;
+  private static final int AT_ONCE = 4;
+
+  /** The simulator's upgrade and restart of a node. */
+  private static final int NODE_SECONDS = 30 + 70;
+
+  private final SimulatedCluster cluster = cluster();
+
+  private UpdatingAll() {}
+
+  public static void main(String[] arguments) throws IOException, InterruptedException {
+    System.out.println(run());
+  }
+
+  /** Returns the text for the table. */
+  static String run() throws IOException, InterruptedException {
+    var update = new UpdatingAll();
+    Instant began = update.cluster.now();
+    try (IdleClock clock = IdleClock.start(update.cluster)) {
+      update.update(clock, Files.createTempDirectory("pivm-updating"));
+    }
+    double took = Duration.between(began, update.cluster.now()).toSeconds();
+    double least = update.leastTime();
+    double down = update.seconds("vzmigrate|vzreboot|qmreboot").getSum();
+    double leastDown = update.leastDowntime();
+    return String.format(
+        Locale.ROOT,
+        "time %.2f × (%.0f s vs. %.0f s), downtime %.2f × (%.0f s vs. %.0f s for all guests together)",
+        took / least,
+        took,
+        least,
+        down / leastDown,
+        down,
+        leastDown);
+  }
+
+  private static SimulatedCluster cluster() {
+    String[] nodes = Samples.nodes(NODES);
+    SimulatedCluster.Builder builder =
+        SimulatedCluster.builder()
+            .seed(1)
+            .time(SimulatedTime.manual(Instant.parse("2026-11-28T01:00:00Z")))
+            .nodes(nodes)
+            .hardware(64, 1L << 40);
+    for (int i = 0; i < GUESTS; i++) {
+      int vmid = 1000 + i;
+      boolean container = i % 5 < 3;
+      String config =
+          container
+              ? Samples.container(vmid, new Random(vmid))
+              : Samples.vm(vmid, new Random(vmid));
+      builder.guest(
+          container ? Kind.LXC : Kind.QEMU,
+          vmid,
+          nodes[i % NODES],
+          config.replace("local-lvm", "ceph").replace("cpu: host\n", ""),
+          true);
+    }
+    SimulatedCluster cluster = builder.build();
+    var random = new Random(1);
+    cluster.change(state -> {
+      state.guests().forEach(guest -> Patching.toDo(guest.system(), random));
+      state.nodes().forEach(node -> node.system().publish("libc6", "2.41-14"));
+    });
+    cluster.advance(Duration.ofMinutes(1));
+    return cluster;
+  }
+
+  private void update(IdleClock clock, Path state) throws InterruptedException {
+    var proxmox = new InProcess(cluster, 1);
+    var nodes = new WaitingNodes(new InProcessNodes(cluster), clock);
+    var store = new FileStore(state);
+    var patching = new ContainerPatching(nodes, store, null, ZoneOffset.UTC);
+    var whole = new WholeUpdate(store, patching, new HostUpdate(nodes, store, null));
+    OperationWorker guests = patching.worker(clock.now());
+    PipelineContext around =
+        Patching.around(proxmox, clock, nodes, state, AT_ONCE)
+            .with(
+                new OperationWorkers(
+                    Map.of(
+                        PatchOperation.KIND,
+                        guests,
+                        PatchOperation.VM_KIND,
+                        guests,
+                        HostOperation.KIND,
+                        whole.hosts().worker("", RailPolicy.defaults()))),
+                nodes);
+    ContainerPatching.Prepared prepared =
+        patching.prepare(
+            around.observer(),
+            new AgentShell(proxmox, clock),
+            UpdateReader.containers(
+                    "",
+                    "{\"reboot\": \"if-required\", \"vms\": \"*\", \"parallel_per_storage\": 32}")
+                .value(),
+            whole.scope(false, false, clock.now()));
+    Plan hosts =
+        whole
+            .hosts()
+            .prepare(
+                around.observer(),
+                proxmox,
+                UpdateReader.hosts("", "{\"reboot\": \"if-required\"}").value(),
+                List.of(),
+                false,
+                around.window(),
+                around.policy(),
+                clock.now())
+            .plan();
+    PlanningResult planned =
+        new Pipeline(around)
+            .planDirectly(
+                new DesiredState(List.of()),
+                prepared.guests(),
+                (inventory, entries) ->
+                    WholeUpdate.together(prepared.plan(inventory, entries), hosts),
+                Pipeline.Consents.about(prepared.guests()));
+    try (PlanApplier application = PlanApplier.begin(around, "benchmark")) {
+      RunResult result = application.run(planned, new StopSignal(), RunEventListener.none());
+      if (!result.succeeded() || prepared.guests().size() != GUESTS || !prepared.left().isEmpty()) {
+        throw new IllegalStateException(
+            "not all was done: "
+                + prepared.left()
+                + result.steps().stream().filter(step -> !step.done()).limit(3).toList());
+      }
+    }
+  }
+
+  /** Lets a container's script wait for its upgrade by the given clock, not by the simulator's. */
+  private record WaitingNodes(NodeShell nodes, TimeSource clock) implements NodeShell {
+    @Override
+    public boolean reaches(String node) {
+      return true;
+    }
+
+    @Override
+    public Result run(String node, NodeShell.Task task, Consumer<String> lines)
+        throws IOException, InterruptedException {
+      var words = new ArrayList<>(task.command());
+      if (!words.getFirst().equals("pct") || !words.contains("poll")) {
+        return nodes.run(node, task, lines);
+      }
+      int left = Integer.parseInt(words.set(words.size() - 1, "0"));
+      while (true) {
+        Result result = nodes.run(node, NodeShell.Task.of(words.toArray(String[]::new)), lines);
+        if (left-- == 0 || !result.output().startsWith("state running")) {
+          return result;
+        }
+        clock.sleep(Duration.ofSeconds(1));
+      }
+    }
+  }
+
+  /** The durations of the tasks whose types match a pattern. */
+  private LongSummaryStatistics seconds(String types) {
+    return cluster.with(state ->
+        state.tasks().all().stream()
+            .filter(task -> task.type().matches(types))
+            .mapToLong(UpdatingAll::seconds)
+            .summaryStatistics());
+  }
+
+  private static long seconds(Task task) {
+    return task.endSeconds() - task.startSeconds();
+  }
+
+  /** Each container moves away and back, and each VM that needs it restarts once. */
+  private double leastDowntime() {
+    return 2 * count(Kind.LXC) * seconds("vzmigrate").getAverage() + seconds("qmreboot").getSum();
+  }
+
+  private long count(Kind kind) {
+    return cluster.with(
+        state -> state.guests().stream().filter(guest -> guest.kind() == kind).count());
+  }
+
+  /**
+   * The snapshots and upgrades of the busiest node's guests, then for each node its upgrade, its
+   * restart and the moves of its guests away and back. Four guests of a node are worked on at a
+   * time.
+   */
+  private double leastTime() {
+    double snapshot = seconds("(vz|qm)snapshot").getAverage();
+    Map<String, Double> upgrades =
+        cluster.with(state ->
+            state.guests().stream()
+                .collect(
+                    Collectors.groupingBy(
+                        Guest::node,
+                        Collectors.summingDouble(guest -> guest.system().seconds() + snapshot))));
+    double moves =
+        2
+            * (count(Kind.LXC) * seconds("vzmigrate").getAverage()
+                + count(Kind.QEMU) * seconds("qmigrate").getAverage());
+    return (Collections.max(upgrades.values()) + moves) / AT_ONCE + NODES * NODE_SECONDS;
+  }
+}

@@ -1,0 +1,49 @@
+package pivm.cli.nodes;
+
+import java.io.IOException;
+import pivm.cli.plan.ApplyFlow;
+import pivm.cli.terminal.Actors;
+import pivm.cli.terminal.Command;
+import pivm.cli.terminal.CommandCall;
+import pivm.cli.terminal.CommandOptions;
+import pivm.engine.ExitCode;
+import pivm.engine.kinds.power.ShutdownOptions;
+import pivm.engine.manager.ClusterManager;
+import pivm.engine.manager.Request;
+
+/** {@code pivm cluster shutdown}: shuts down all guests in order, and then the nodes. */
+final class ClusterShutdownCommand implements Command {
+  @Override
+  public void declare(CommandOptions options) {
+    options
+        .flag("--dry-run", "only show the order and how long it takes")
+        .flag("--unattended", "approve it now and ask nothing, for a UPS's tools")
+        .value(
+            "--timeout",
+            "SECONDS",
+            "after which a guest is powered off (default: its startup's down, or 180)");
+    ApplyFlow.declare(options).manifest();
+  }
+
+  @Override
+  public ExitCode run(CommandCall call) throws IOException, InterruptedException {
+    boolean unattended = call.parsed().has("--unattended");
+    if (unattended) {
+      Actors.needPerson(call, "approve the shutdown of a cluster");
+    }
+    Integer timeout =
+        call.parsed().has("--timeout")
+            ? (Integer) call.parsed().number("--timeout", 0, 1, 86_400)
+            : null;
+    try (ClusterManager manager = ClusterStartCommand.manager(call)) {
+      var flow =
+          new ApplyFlow(
+              call, manager, new Request.ShutDownCluster(new ShutdownOptions(timeout, unattended)));
+      if (call.parsed().has("--dry-run")) {
+        flow.show();
+        return flow.shown() == ExitCode.UNCONFIRMED ? ExitCode.DONE : flow.shown();
+      }
+      return (unattended ? flow.unasked() : flow).apply();
+    }
+  }
+}

@@ -1,0 +1,82 @@
+package pivm.cli.nodes;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import pivm.cli.gitops.FollowedRepository;
+import pivm.cli.plan.ApplyFlow;
+import pivm.cli.terminal.Command;
+import pivm.cli.terminal.CommandCall;
+import pivm.cli.terminal.CommandOptions;
+import pivm.engine.ExitCode;
+import pivm.engine.manager.ClusterManager;
+import pivm.engine.manager.Request;
+import pivm.proxmox.ProxmoxException;
+import pivm.proxmox.TimeSource;
+
+/** {@code pivm cluster start}: takes back a shutdown when the nodes are on again. */
+final class ClusterStartCommand implements Command {
+  private static final int WAIT_SECONDS = 600;
+  private static final Duration PAUSE = Duration.ofSeconds(5);
+
+  @Override
+  public void declare(CommandOptions options) {
+    options
+        .flag("--dry-run", "only show the order and how long it takes")
+        .value("--wait", "SECONDS", "how long to wait for all nodes (default " + WAIT_SECONDS + ")")
+        .flag("--forget", "start no guest; only arm HA and unset Ceph's noout");
+    ApplyFlow.declare(options).manifest();
+  }
+
+  @Override
+  public ExitCode run(CommandCall call) throws IOException, InterruptedException {
+    boolean shows = call.parsed().has("--dry-run");
+    boolean forget = call.parsed().has("--forget");
+    int seconds = call.parsed().number("--wait", shows || forget ? 0 : WAIT_SECONDS, 0, 86_400);
+    awaitNodes(call, TimeSource.system().now().plusSeconds(seconds));
+    try (ClusterManager manager = manager(call)) {
+      if (manager.power().unfinished() == null) {
+        call.say("No shutdown of the cluster is left to take back; nothing to do.");
+        return ExitCode.DONE;
+      }
+      var flow = new ApplyFlow(call, manager, new Request.StartCluster(forget));
+      if (shows) {
+        flow.show();
+        return flow.shown();
+      }
+      ExitCode exit = flow.apply();
+      String left = flow.outcome().run() == null ? null : manager.power().unfinished();
+      if (left != null) {
+        call.say("Not finished: " + left);
+      }
+      return left != null && exit == ExitCode.DONE ? ExitCode.PARTLY_DONE : exit;
+    }
+  }
+
+  private static void awaitNodes(CommandCall call, Instant until) throws InterruptedException {
+    String told = "";
+    while (TimeSource.system().now().isBefore(until)) {
+      String awaited;
+      try (ClusterManager manager = call.manager()) {
+        awaited = manager.power().awaited();
+      } catch (ProxmoxException.Unreachable | ProxmoxException.NodeUnreachable booting) {
+        awaited = "Proxmox to answer";
+      }
+      if (awaited == null) {
+        return;
+      }
+      if (!awaited.equals(told)) {
+        call.say("Waiting for " + awaited + ".");
+        told = awaited;
+      }
+      TimeSource.system().sleep(PAUSE);
+    }
+  }
+
+  /** Opens a manager with the manifests that the cluster follows. */
+  static ClusterManager manager(CommandCall call) throws IOException, InterruptedException {
+    return ClusterManager.open(
+        new FollowedRepository().working(call, _ -> List.of()), call.caller());
+  }
+}

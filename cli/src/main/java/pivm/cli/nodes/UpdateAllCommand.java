@@ -1,0 +1,115 @@
+package pivm.cli.nodes;
+
+import java.io.IOException;
+import java.time.Instant;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import pivm.cli.gitops.FollowedRepository;
+import pivm.cli.plan.ApplyFlow;
+import pivm.cli.terminal.Command;
+import pivm.cli.terminal.CommandCall;
+import pivm.cli.terminal.CommandOptions;
+import pivm.engine.ExitCode;
+import pivm.engine.kinds.ResourceKinds;
+import pivm.engine.kinds.containerupdate.ContainerPatching;
+import pivm.engine.kinds.nodeupdate.HostUpdate;
+import pivm.engine.manager.ClusterManager;
+import pivm.engine.manager.Request;
+import pivm.engine.manager.WholeUpdate;
+import pivm.engine.model.manifest.ContainerUpdates;
+import pivm.engine.model.settings.SettingKeys;
+import pivm.engine.rails.move.StayingGuests;
+import pivm.engine.report.TextTable;
+import pivm.engine.workspace.Workspace;
+import pivm.proxmox.GuestType;
+import pivm.proxmox.TimeSource;
+import pivm.proxmox.json.Json;
+
+/** {@code pivm update all}: updates containers, VMs and nodes in one run, with one report. */
+final class UpdateAllCommand implements Command {
+  @Override
+  public void declare(CommandOptions options) {
+    options
+        .flag("--dry-run", "only show the plan and the results of the safety rails")
+        .flag("--continue", "do what the last such update has left")
+        .flag("--last", "only show the report of the last such update");
+    ApplyFlow.declare(StayingOptions.declare(options)).manifest();
+  }
+
+  @Override
+  public ExitCode run(CommandCall call) throws IOException, InterruptedException {
+    boolean goesOn = call.parsed().has("--continue");
+    try (ClusterManager manager =
+        ClusterManager.open(
+            new FollowedRepository().working(call, UpdateAllCommand::asRoot), call.caller())) {
+      WholeUpdate whole = manager.wholeUpdate();
+      if (whole.began() == null && (goesOn || call.parsed().has("--last"))) {
+        call.say("pivm update all has not been run from here yet.");
+        return ExitCode.DONE;
+      }
+      if (call.parsed().has("--last")) {
+        report(call, whole, new TreeMap<>());
+        return ExitCode.DONE;
+      }
+      StayingGuests staying = StayingOptions.read(call, manager);
+      if (StayingOptions.asks(call) && !goesOn) {
+        var nodes = new Request.UpdateHosts(List.of(), false, staying);
+        staying = StayingOptions.ask(call, staying, manager.maintenance().undecided(nodes));
+      }
+      var flow = new ApplyFlow(call, manager, new Request.UpdateAll(goesOn, staying));
+      ContainerUpdates manifest = manager.declared().of(ResourceKinds.CONTAINER_UPDATES);
+      if (call.parsed().has("--dry-run")
+          || manifest.dryRun()
+          || manager.declared().of(ResourceKinds.HOST_UPDATES).dryRun()
+          || call.settings().flag(SettingKeys.LXC_DRY_RUN)
+          || call.settings().flag(SettingKeys.HOST_DRY_RUN)) {
+        UpdateGuestsCommand.tellLeft(call, "guest", flow.show().leftOut());
+        return flow.shown();
+      }
+      ExitCode exit = flow.apply();
+      whole.patching().expire(manifest, TimeSource.system().now());
+      if (goesOn || flow.outcome().run() != null) {
+        report(call, whole, flow.outcome().proposal().leftOut());
+      }
+      return exit;
+    }
+  }
+
+  private static List<String> asRoot(Workspace site) throws IOException {
+    return Stream.concat(
+            UpdateGuestsCommand.inside(site).stream(), UpdateHostsCommand.asRoot(site).stream())
+        .toList();
+  }
+
+  /** Reports all parts of the update, also those before an interruption. */
+  private static void report(CommandCall call, WholeUpdate whole, SortedMap<Integer, String> left) {
+    Instant now = TimeSource.system().now();
+    Json.Arr containers = whole.patching().last(GuestType.LXC, whole.began(), now);
+    Json.Arr vms = whole.patching().last(GuestType.QEMU, whole.began(), now);
+    Json.Arr hosts = whole.hosts().last(whole.began(), now);
+    if (call.output().json()) {
+      call.output()
+          .json(
+              Json.object()
+                  .put("containers", containers)
+                  .put("vms", vms)
+                  .put("hosts", hosts)
+                  .put("leftOut", UpdateGuestsCommand.form(left))
+                  .build());
+      return;
+    }
+    for (TextTable table :
+        List.of(
+            ContainerPatching.table(GuestType.LXC, containers),
+            ContainerPatching.table(GuestType.QEMU, vms),
+            HostUpdate.table(hosts))) {
+      if (!table.rows().isEmpty()) {
+        call.output().line("");
+        call.output().table(table);
+      }
+    }
+    UpdateGuestsCommand.tellLeft(call, "guest", left);
+  }
+}

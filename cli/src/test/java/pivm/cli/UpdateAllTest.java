@@ -1,0 +1,68 @@
+package pivm.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import pivm.engine.ExitCode;
+import pivm.engine.kinds.ResourceKinds;
+import pivm.simulator.Simulation;
+import pivm.simulator.state.ContainerSystem;
+import pivm.simulator.state.ContainerSystem.Trouble;
+
+/** {@code pivm update all} as root on a simulated node. */
+@Tag("long")
+class UpdateAllTest {
+  @TempDir Path folder;
+
+  private static ContainerSystem system(pivm.simulator.state.Cluster state, int vmid) {
+    return Objects.requireNonNull(state.findGuest(vmid)).system();
+  }
+
+  @Test
+  void anUpdateThatANodeEndsGoesOnWithoutPatchingOrRestartingAGuestTwice() throws IOException {
+    try (Simulation simulation = Simulation.start(Simulation.Options.standard().withSpeed(200))) {
+      Path infra = folder.resolve("infra");
+      Files.createDirectories(infra.resolve("compute/guest"));
+      Files.createDirectories(infra.resolve("compute/host"));
+      Files.writeString(
+          infra.resolve(ResourceKinds.HOST_UPDATES.path()), "{\"reboot\": \"if-required\"}");
+      Files.writeString(
+          infra.resolve(ResourceKinds.CONTAINER_UPDATES.path()),
+          "{\"reboot\": \"if-required\", \"vms\": [101]}");
+      simulation
+          .cluster()
+          .change(state -> {
+            Objects.requireNonNull(state.findGuest(101)).config().put("agent", "1");
+            system(state, 100).trouble(Trouble.NO_DNS);
+            system(state, 104).publish("libc6", "2.41-14");
+            state.node("pve-3").system().trouble(Trouble.FAILS);
+            state.changed();
+          });
+      InProcess pivm = InProcess.in(infra).with(InProcess.onNode(simulation, folder));
+
+      InProcess.Result first = pivm.run("update", "all", "--yes");
+      assertThat(first.exit()).as(first.toString()).isEqualTo(ExitCode.FAILED);
+      assertThat(first.toString()).contains("node/pve-2/undrain");
+
+      simulation.cluster().change(state -> state.node("pve-3").system().trouble(Trouble.NONE));
+      InProcess.Result rest = pivm.run("update", "all", "--continue", "--yes");
+      assertThat(rest.out()).contains("lxc 100", "lxc 104", "vm 101", "pve-1", "pve-2", "pve-3");
+      assertThat(rest.err()).contains("to try it again: pivm update containers 100");
+      simulation
+          .cluster()
+          .change(state -> {
+            List.of(100, 101, 104).forEach(vmid -> assertThat(system(state, vmid).begun()).isOne());
+            assertThat(system(state, 104).restart()).isNull();
+            assertThat(state.tasks().all()).noneMatch(task -> task.type().equals("vzreboot"));
+            assertThat(state.nodes()).allMatch(node -> node.boots() == 2);
+          });
+    }
+  }
+}

@@ -1,0 +1,102 @@
+package pivm.engine.kinds.power;
+
+import java.util.List;
+import java.util.Objects;
+import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.manifest.DesiredState;
+import pivm.engine.model.plan.Plan;
+import pivm.engine.observe.ObservationRequest;
+import pivm.engine.observe.Observer;
+import pivm.engine.rails.SpelledNumbers;
+import pivm.engine.run.work.OperationWorker;
+import pivm.engine.store.Store;
+import pivm.proxmox.Proxmox;
+import pivm.proxmox.command.NodeShell;
+
+/**
+ * The entry point to the shutdown and start of a cluster.
+ *
+ * @param runsPivm finds the guest that PIVM runs in
+ */
+public record ClusterPower(
+    Proxmox proxmox,
+    Observer observer,
+    Store store,
+    NodeShell shell,
+    Predicate<ObservedGuest> runsPivm) {
+  /** The number of steps at the same time. */
+  public static final int PARALLEL = PowerWaves.IN_TOTAL;
+
+  public OperationWorker worker() {
+    return new PowerWorker(store, shell);
+  }
+
+  public Plan shutdown(DesiredState entries, ShutdownOptions options) {
+    Inventory inventory = withConfigs(PowerPlan::running);
+    List<ObservedGuest> running = PowerPlan.running(inventory);
+    var switches = new ClusterSwitches(proxmox);
+    boolean audits = inventory.rights().has("/", "Sys.Audit");
+    return plan(inventory, entries, PowerTimes.read(proxmox, running, "shutdown"))
+        .shutdown(
+            options,
+            // Without the privilege, the safety rail for permissions explains the solution.
+            audits ? switches.arming() : ClusterSwitches.Arming.ARMED,
+            switches.noout(),
+            running.stream().filter(runsPivm).findFirst().orElse(null));
+  }
+
+  /**
+   * @param forget true to start no guest, and only take back the flags of HA and Ceph
+   */
+  public Plan start(DesiredState entries, boolean forget) {
+    ShutdownRecord record = ShutdownRecord.read(store);
+    Inventory inventory = withConfigs(seen -> PowerPlan.recorded(record, seen));
+    PowerTimes times = PowerTimes.read(proxmox, PowerPlan.recorded(record, inventory), "start");
+    return plan(inventory, entries, times).start(record, forget);
+  }
+
+  private PowerPlan plan(Inventory inventory, DesiredState entries, PowerTimes times) {
+    String entry =
+        inventory.rights().has("/", "Sys.Audit") ? new ClusterSwitches(proxmox).entryNode() : null;
+    String any =
+        inventory.nodes().keySet().stream().filter(inventory::online).findFirst().orElse("");
+    return new PowerPlan(inventory, entries, times, Objects.requireNonNullElse(entry, any));
+  }
+
+  private Inventory withConfigs(Function<Inventory, List<ObservedGuest>> guests) {
+    var vmids = new TreeSet<Integer>();
+    guests.apply(overview()).forEach(guest -> vmids.add(guest.vmid()));
+    return observer.observe(ObservationRequest.of(vmids));
+  }
+
+  private Inventory overview() {
+    return observer.observe(ObservationRequest.of(new TreeSet<>()));
+  }
+
+  /** Returns the changes of a shutdown that no start has taken back; null if there are none. */
+  public @Nullable String unfinished() {
+    ShutdownRecord record = ShutdownRecord.read(store);
+    return record.isEmpty()
+        ? null
+        : "the cluster's shutdown has left " + record.words() + ": pivm cluster start";
+  }
+
+  /** Returns what a start should wait for; null if the cluster is ready, or wasn't shut down. */
+  public @Nullable String awaited() {
+    ShutdownRecord record = ShutdownRecord.read(store);
+    if (record.isEmpty()) {
+      return null;
+    }
+    Inventory inventory = overview();
+    List<String> missing = PowerPlan.missing(record, inventory);
+    if (!missing.isEmpty()) {
+      return SpelledNumbers.list(missing);
+    }
+    return Boolean.FALSE.equals(inventory.cluster().quorate()) ? "quorum" : null;
+  }
+}

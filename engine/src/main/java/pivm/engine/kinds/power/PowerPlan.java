@@ -1,0 +1,322 @@
+package pivm.engine.kinds.power;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.ToIntFunction;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.kinds.power.ClusterSwitches.Arming;
+import pivm.engine.kinds.power.ClusterSwitches.Noout;
+import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.manifest.DesiredGuest;
+import pivm.engine.model.manifest.DesiredState;
+import pivm.engine.model.manifest.GuestHealth;
+import pivm.engine.model.manifest.StartOrder;
+import pivm.engine.model.plan.Change;
+import pivm.engine.model.plan.ChangeAction;
+import pivm.engine.model.plan.ChangeEffect;
+import pivm.engine.model.plan.FieldChange;
+import pivm.engine.model.plan.Obstacle;
+import pivm.engine.model.plan.Plan;
+import pivm.engine.model.plan.Planner;
+import pivm.engine.model.plan.PowerOperation;
+import pivm.engine.model.plan.Step;
+import pivm.engine.rails.PendingChange;
+import pivm.engine.rails.SpelledNumbers;
+
+/** Plans the shutdown of a cluster, or its start. Free of side effects. */
+final class PowerPlan {
+  private static final String BEGIN = "cluster/begin-shutdown";
+
+  /** Two rounds of HA's manager. */
+  private static final Duration DISARMING = Duration.ofSeconds(20);
+
+  private final Inventory inventory;
+  private final DesiredState entries;
+  private final StartOrder needs;
+  private final PowerTimes times;
+  private final String entryNode;
+  private final String cluster;
+  private final List<Step> steps = new ArrayList<>();
+  private final List<String> notes = new ArrayList<>();
+  private final List<Obstacle> obstacles = new ArrayList<>();
+
+  /**
+   * @param inventory with the configs of the guests to shut down or start
+   * @param entryNode the node that answers PIVM's calls. All steps are placed on it, so that the
+   *     loss of another node doesn't end the run
+   */
+  PowerPlan(Inventory inventory, DesiredState entries, PowerTimes times, String entryNode) {
+    this.inventory = inventory;
+    this.entries = entries;
+    this.needs = StartOrder.of(entries);
+    this.times = times;
+    this.entryNode = entryNode;
+    this.cluster = Objects.requireNonNullElse(inventory.cluster().name(), entryNode);
+  }
+
+  /** Returns the guests that a shutdown is about. */
+  static List<ObservedGuest> running(Inventory inventory) {
+    return inventory.guests().values().stream()
+        .filter(guest -> guest.running() && inventory.online(guest.node()))
+        .toList();
+  }
+
+  /**
+   * @param own the guest that PIVM runs in; null for none
+   */
+  Plan shutdown(ShutdownOptions options, Arming arming, Noout noout, @Nullable ObservedGuest own) {
+    List<ObservedGuest> running = running(inventory);
+    List<String> online = inventory.nodes().keySet().stream().filter(inventory::online).toList();
+    boolean ha = inventory.guests().values().stream().anyMatch(guest -> guest.ha() != null);
+    boolean disarm = ha && !arming.leavesGuestsAlone();
+    if (ha) {
+      describe(arming);
+    }
+    add(
+        BEGIN,
+        new PowerOperation.BeginShutdown(
+            cluster,
+            running.stream().map(ObservedGuest::vmid).toList(),
+            online,
+            disarm,
+            noout == Noout.SET || noout == Noout.UNSET,
+            noout == Noout.UNSET,
+            options.unattended()),
+        List.of(),
+        0,
+        new TreeSet<>());
+    List<ObservedGuest> guests = running.stream().filter(guest -> !guest.equals(own)).toList();
+    PowerWaves waves = PowerWaves.toStart(guests, needs).reversed();
+    ToIntFunction<ObservedGuest> limit =
+        guest ->
+            Objects.requireNonNullElse(options.timeoutSeconds(), StartupSetting.of(guest).down());
+    int stage = 0;
+    for (List<ObservedGuest> wave : waves.waves()) {
+      stage++;
+      for (ObservedGuest guest : PowerWaves.longestFirst(wave, times::seconds)) {
+        add(
+            id(guest.vmid()),
+            new PowerOperation.GuestOff(
+                cluster, guest.type(), guest.vmid(), limit.applyAsInt(guest)),
+            List.of(BEGIN),
+            stage,
+            PowerWaves.lane(guest));
+      }
+    }
+    notes.addAll(waves.notes("shuts down"));
+    describe(noout);
+    powerOff(online, own, ha, noout == Noout.UNSET, stage + 1);
+    running.forEach(this::warnOfPending);
+    Duration before = disarm ? DISARMING : Duration.ZERO;
+    notes.add(
+        "takes about "
+            + SpelledNumbers.passed(
+                waves
+                    .duration(guest -> Math.min(times.seconds(guest), limit.applyAsInt(guest)))
+                    .plus(before))
+            + " until the nodes begin to power off ("
+            + times.basis(guests)
+            + ")");
+    notes.add(
+        "a guest that doesn't shut down in time is powered off; if none does, it takes "
+            + SpelledNumbers.passed(waves.duration(limit::applyAsInt).plus(before)));
+    return plan(ChangeAction.STOP, "running", "off");
+  }
+
+  private void describe(Arming arming) {
+    switch (arming) {
+      case ARMED -> notes.add("HA is disarmed first");
+      case DISARMING, DISARMED -> notes.add("HA is disarmed already");
+      case FROZEN ->
+          obstacle(
+              "HA is frozen, so its guests can't be shut down; first run: ha-manager crm-command arm-ha");
+      case UNSUPPORTED ->
+          obstacle(
+              "this version of Proxmox VE can't disarm HA, which would move guests and reset nodes; update it to 9.2");
+    }
+  }
+
+  private void describe(Noout noout) {
+    switch (noout) {
+      case UNSET -> notes.add("Ceph's noout is set");
+      case UNREADABLE -> notes.add("Ceph's flags can't be read, so noout isn't set");
+      case SET, NO_CEPH -> {}
+    }
+  }
+
+  private void powerOff(
+      List<String> online, @Nullable ObservedGuest own, boolean ha, boolean noout, int stage) {
+    List<String> last =
+        Stream.of(own == null ? entryNode : own.node(), entryNode).distinct().toList();
+    List<String> first = online.stream().filter(node -> !last.contains(node)).toList();
+    add(
+        "cluster/power-off",
+        new PowerOperation.NodesOff(cluster, first, last, ha, noout),
+        List.of(BEGIN),
+        stage,
+        new TreeSet<>());
+    notes.add(
+        "powers off: "
+            + (first.isEmpty() ? "" : String.join(", ", first) + ", then ")
+            + String.join(", then ", last));
+    if (own != null) {
+      notes.add("PIVM runs in " + own.subject() + ", which its node shuts down");
+    }
+    inventory.nodes().keySet().stream()
+        .filter(node -> !online.contains(node))
+        .forEach(node -> notes.add("node " + node + " is offline, and left as it is"));
+  }
+
+  private void warnOfPending(ObservedGuest guest) {
+    String warning =
+        guest.config() == null
+            ? ""
+            : PendingChange.warning(guest.vmid(), PendingChange.of(guest.config()));
+    if (!warning.isEmpty()) {
+      notes.add(guest.subject() + ": " + warning);
+    }
+  }
+
+  /** Returns the guests of a shutdown that can be started now, or have been. */
+  static List<ObservedGuest> recorded(ShutdownRecord record, Inventory inventory) {
+    return inventory.guests().values().stream()
+        .filter(guest -> record.guests().contains(guest.vmid()) && !guest.template())
+        .filter(guest -> inventory.online(guest.node()))
+        .toList();
+  }
+
+  /**
+   * @param forget true to start no guest, and to take the flags back even if nodes are missing
+   */
+  Plan start(ShutdownRecord record, boolean forget) {
+    if (record.isEmpty()) {
+      return Planner.assemble(
+          List.of(), steps, obstacles, inventory.unknown(), new TreeMap<>(), List.of());
+    }
+    List<ObservedGuest> guests = forget ? List.of() : recorded(record, inventory);
+    if (record.ceph() && !guests.isEmpty()) {
+      add(
+          "cluster/await-ceph",
+          new PowerOperation.AwaitCeph(cluster),
+          List.of(),
+          0,
+          new TreeSet<>());
+      notes.add("waits until Ceph serves its data");
+    }
+    PowerWaves waves = PowerWaves.toStart(guests, needs);
+    Set<Integer> starting = guests.stream().map(ObservedGuest::vmid).collect(Collectors.toSet());
+    int stage = 0;
+    for (List<ObservedGuest> wave : waves.waves()) {
+      int place = ++stage;
+      wave.forEach(guest -> start(guest, starting, place, place < waves.waves().size()));
+    }
+    notes.addAll(waves.notes("starts"));
+    List<String> missing = forget ? List.of() : missing(record, inventory);
+    missing.forEach(
+        node -> notes.add("node " + node + " is offline; when it is back, run this again"));
+    boolean noout = record.noout() && missing.isEmpty();
+    // A guest that this user can't see may still exist.
+    List<Integer> open =
+        record.guests().stream()
+            .filter(
+                vmid -> !forget && (inventory.guest(vmid) != null || !inventory.wouldShow(vmid)))
+            .toList();
+    add(
+        "cluster/end-start",
+        new PowerOperation.EndStart(cluster, record.disarmed(), noout, open),
+        List.of(),
+        stage + 1,
+        new TreeSet<>());
+    if (record.disarmed()) {
+      notes.add("HA is armed again");
+    }
+    if (record.noout()) {
+      notes.add(
+          noout ? "Ceph's noout is unset" : "Ceph's noout stays set until all nodes are back");
+    }
+    if (!guests.isEmpty()) {
+      Duration takes =
+          waves.duration(
+              guest -> guest.running() ? 0 : times.seconds(guest) + StartupSetting.of(guest).up());
+      notes.add(
+          "takes about "
+              + SpelledNumbers.passed(takes)
+              + ", without the time in which guests boot ("
+              + times.basis(guests)
+              + ")");
+    }
+    return plan(ChangeAction.START, "off", "running");
+  }
+
+  /** Returns the nodes of a shutdown that aren't back. */
+  static List<String> missing(ShutdownRecord record, Inventory inventory) {
+    return record.nodes().stream()
+        .filter(node -> inventory.node(node) != null && !inventory.online(node))
+        .toList();
+  }
+
+  private void start(ObservedGuest guest, Set<Integer> starting, int stage, boolean othersFollow) {
+    DesiredGuest entry = entries.guest(guest.vmid());
+    boolean needed = needs.neededBy(guest.vmid()).stream().anyMatch(starting::contains);
+    add(
+        id(guest.vmid()),
+        new PowerOperation.GuestOn(
+            cluster,
+            guest.type(),
+            guest.vmid(),
+            othersFollow ? StartupSetting.of(guest).up() : 0,
+            needed && entry != null ? withoutCommand(entry.health()) : null),
+        needs.needs(guest.vmid()).stream().filter(starting::contains).map(PowerPlan::id).toList(),
+        stage,
+        PowerWaves.lane(guest));
+  }
+
+  /** Commands in guests need an approval of their own, which nobody is there to give at boot. */
+  private static @Nullable GuestHealth withoutCommand(@Nullable GuestHealth health) {
+    return health == null
+        ? null
+        : new GuestHealth(health.tcp(), health.http(), health.agent(), null, health.within());
+  }
+
+  private static String id(int vmid) {
+    return "cluster/guest-" + vmid;
+  }
+
+  private void add(
+      String id, PowerOperation operation, List<String> after, int stage, SortedSet<String> lanes) {
+    steps.add(
+        new Step(id, new TreeSet<>(after), operation, entryNode, ChangeEffect.LIVE, 0, lanes)
+            .inStage(stage));
+  }
+
+  private String subject() {
+    return PowerOperation.KIND.noun() + " " + cluster;
+  }
+
+  private void obstacle(String reason) {
+    obstacles.add(new Obstacle(null, subject(), reason));
+  }
+
+  private Plan plan(ChangeAction action, String from, String to) {
+    var field = new FieldChange("power", from, to, ChangeEffect.LIVE, "");
+    var change =
+        new Change(
+            PowerOperation.KIND, subject(), null, null, action, "asked", List.of(field), notes);
+    return Planner.assemble(
+        List.of(change),
+        steps,
+        obstacles,
+        inventory.unknown(),
+        new TreeMap<>(),
+        List.of(subject()));
+  }
+}

@@ -1,0 +1,106 @@
+package pivm.engine.kinds.power;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.PriorityQueue;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.ToLongFunction;
+import java.util.stream.Collectors;
+import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.manifest.StartOrder;
+
+/**
+ * The guests of a cluster in groups that start one after the other. Free of side effects.
+ *
+ * @param waves in the order in which they are worked on
+ */
+record PowerWaves(List<List<ObservedGuest>> waves) {
+  /** The number of guests of one node that start or shut down at the same time. */
+  static final int PER_NODE = 8;
+
+  /** The same for the whole cluster. */
+  static final int IN_TOTAL = 32;
+
+  private static final int NAMES_SHOWN = 8;
+
+  /** Sorts guests by Proxmox's start order, but always after the guests that they need. */
+  static PowerWaves toStart(Collection<ObservedGuest> guests, StartOrder needs) {
+    var orders = new TreeMap<Integer, Integer>();
+    guests.forEach(guest -> orders.put(guest.vmid(), StartupSetting.of(guest).order()));
+    // A needed guest is as early as the earliest guest that needs it.
+    var earliest = new TreeMap<>(orders);
+    orders.forEach((vmid, order) ->
+        needs
+            .needs(vmid)
+            .forEach(
+                needed -> earliest.computeIfPresent(needed, (_, own) -> Math.min(own, order))));
+    var byOrder = new TreeMap<Integer, List<Integer>>();
+    earliest.forEach(
+        (vmid, order) -> byOrder.computeIfAbsent(order, _ -> new ArrayList<>()).add(vmid));
+    return new PowerWaves(
+        byOrder.values().stream()
+            .flatMap(same -> needs.waves(same).stream())
+            .map(wave -> guests.stream().filter(guest -> wave.contains(guest.vmid())).toList())
+            .toList());
+  }
+
+  PowerWaves reversed() {
+    return new PowerWaves(waves.reversed());
+  }
+
+  /** Returns the lane that limits the work on a guest's node. */
+  static SortedSet<String> lane(ObservedGuest guest) {
+    return new TreeSet<>(List.of("power:" + guest.node() + "#" + PER_NODE));
+  }
+
+  /** Returns the time for all guests, if each takes the first free place, the longest first. */
+  Duration duration(ToLongFunction<ObservedGuest> seconds) {
+    long all = 0;
+    for (List<ObservedGuest> wave : waves) {
+      long longest = packed(wave, IN_TOTAL, seconds);
+      for (List<ObservedGuest> here :
+          wave.stream().collect(Collectors.groupingBy(ObservedGuest::node)).values()) {
+        longest = Math.max(longest, packed(here, PER_NODE, seconds));
+      }
+      all += longest;
+    }
+    return Duration.ofSeconds(all);
+  }
+
+  private static long packed(
+      List<ObservedGuest> guests, int places, ToLongFunction<ObservedGuest> seconds) {
+    var ends = new PriorityQueue<>(Collections.nCopies(places, 0L));
+    longestFirst(guests, seconds)
+        .forEach(guest -> ends.add(ends.remove() + seconds.applyAsLong(guest)));
+    return Collections.max(ends);
+  }
+
+  static List<ObservedGuest> longestFirst(
+      List<ObservedGuest> guests, ToLongFunction<ObservedGuest> seconds) {
+    return guests.stream().sorted(Comparator.comparingLong(seconds).reversed()).toList();
+  }
+
+  /** Returns a note for each group. */
+  List<String> notes(String verb) {
+    var notes = new ArrayList<String>();
+    waves.forEach(wave -> notes.add((notes.isEmpty() ? verb : "then") + ": " + names(wave)));
+    return notes;
+  }
+
+  static String names(List<ObservedGuest> guests) {
+    String shown =
+        guests.stream()
+            .limit(NAMES_SHOWN)
+            .map(ObservedGuest::subject)
+            .collect(Collectors.joining(", "));
+    return guests.size() > NAMES_SHOWN
+        ? shown + " and " + (guests.size() - NAMES_SHOWN) + " more"
+        : shown;
+  }
+}

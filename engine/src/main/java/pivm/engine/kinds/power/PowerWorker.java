@@ -1,0 +1,292 @@
+package pivm.engine.kinds.power;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.kinds.health.HealthCheck;
+import pivm.engine.kinds.health.HealthDiagnosis;
+import pivm.engine.kinds.power.ClusterSwitches.Arming;
+import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.inventory.PowerState;
+import pivm.engine.model.manifest.GuestHealth;
+import pivm.engine.model.plan.PowerOperation;
+import pivm.engine.model.plan.Step;
+import pivm.engine.observe.GuestLocation;
+import pivm.engine.observe.preflight.ContainerShell;
+import pivm.engine.run.follow.TaskEnd;
+import pivm.engine.run.lock.WorkThreads;
+import pivm.engine.run.progress.CallSettlement;
+import pivm.engine.run.work.CutOff;
+import pivm.engine.run.work.OperationWorker;
+import pivm.engine.run.work.WorkContext;
+import pivm.engine.run.work.WorkEnd;
+import pivm.engine.store.Store;
+import pivm.proxmox.ApiCall;
+import pivm.proxmox.ProxmoxException;
+import pivm.proxmox.Upid;
+import pivm.proxmox.command.NodeShell;
+
+/** Executes the steps of a cluster's shutdown and start. All of them can be repeated. */
+final class PowerWorker implements OperationWorker {
+  private static final Duration HA = Duration.ofMinutes(2);
+  private static final Duration CEPH = Duration.ofMinutes(10);
+  private static final Duration PAUSE = Duration.ofSeconds(2);
+  private static final String TOLD = "powering off the nodes";
+
+  private final Store store;
+  private final NodeShell shell;
+  private final Set<Integer> started = ConcurrentHashMap.newKeySet();
+
+  PowerWorker(Store store, NodeShell shell) {
+    this.store = store;
+    this.shell = shell;
+  }
+
+  @Override
+  public WorkEnd work(Step step, WorkContext context) {
+    if (!(step.operation() instanceof PowerOperation operation)) {
+      return WorkEnd.failed("not a shutdown or start of the cluster");
+    }
+    try {
+      return switch (operation) {
+        case PowerOperation.BeginShutdown begin -> begin(begin, context);
+        case PowerOperation.GuestOff off -> shutDown(off, context);
+        case PowerOperation.NodesOff off -> powerOff(off, context);
+        case PowerOperation.AwaitCeph _ -> awaitCeph(context);
+        case PowerOperation.GuestOn on -> start(on, context);
+        case PowerOperation.EndStart end -> end(end, context);
+      };
+    } catch (InterruptedException interrupted) {
+      Thread.currentThread().interrupt();
+      return WorkEnd.unsettled("interrupted; pivm cluster start takes the shutdown back");
+    }
+  }
+
+  /** A check that is repeated. */
+  private interface Problem {
+    /** Returns null if there is none. */
+    @Nullable String find() throws InterruptedException;
+  }
+
+  /** Waits until a problem has gone; returns it if it hasn't in time. */
+  private static @Nullable String await(WorkContext context, Duration limit, Problem check)
+      throws InterruptedException {
+    Instant until = context.now().plus(limit);
+    while (true) {
+      String problem;
+      try {
+        problem = check.find();
+      } catch (ProxmoxException unread) {
+        problem = String.valueOf(unread.getMessage()).strip();
+      }
+      if (problem == null || context.stopping() || !context.now().isBefore(until)) {
+        return problem;
+      }
+      context.waiting(problem);
+      context.pause(PAUSE);
+    }
+  }
+
+  private WorkEnd begin(PowerOperation.BeginShutdown begin, WorkContext context)
+      throws InterruptedException {
+    ShutdownRecord.add(store, begin);
+    if (!begin.disarm()) {
+      return WorkEnd.done("the running guests are noted");
+    }
+    var switches = new ClusterSwitches(context.proxmox());
+    switches.disarm();
+    String problem =
+        await(
+            context, HA, () -> switches.arming().leavesGuestsAlone() ? null : "HA is still armed");
+    return problem == null
+        ? WorkEnd.done("HA is disarmed")
+        : WorkEnd.failed(
+            "nothing was shut down: " + problem + "; to withdraw the request: pivm cluster start");
+  }
+
+  /** Never fails, since too many failures would end the run with the nodes still on. */
+  private static WorkEnd shutDown(PowerOperation.GuestOff off, WorkContext context) {
+    String name = off.type().manifestName() + " " + off.guest();
+    String problem;
+    try {
+      ObservedGuest guest = context.observer().guest(off.guest());
+      if (guest == null || guest.power() == PowerState.STOPPED) {
+        return WorkEnd.done(name + " is stopped already");
+      }
+      problem =
+          task(
+              context,
+              call(guest, "shutdown")
+                  .with("timeout", off.timeoutSeconds())
+                  .with("forceStop", true));
+    } catch (ProxmoxException refused) {
+      problem = refused.getMessage();
+    }
+    return problem == null
+        ? WorkEnd.done(name + " is shut down")
+        : WorkEnd.skipped(name + " is left to the shutdown of its node: " + problem);
+  }
+
+  private static ApiCall call(ObservedGuest guest, String verb) {
+    return ApiCall.post(
+        new GuestLocation(guest.type(), guest.vmid(), guest.node()).path() + "/status/" + verb);
+  }
+
+  /** Runs a task, and returns its error; null on success. */
+  private static @Nullable String task(WorkContext context, ApiCall call) {
+    Upid upid = Upid.parse(context.proxmox().call(call).asText());
+    TaskEnd end = upid == null ? null : context.follow(upid);
+    return end == null || end.ok() ? null : end.exitStatus();
+  }
+
+  /** The guests are down by now, so nothing is a reason to keep the nodes on. */
+  private static WorkEnd powerOff(PowerOperation.NodesOff off, WorkContext context)
+      throws InterruptedException {
+    var switches = new ClusterSwitches(context.proxmox());
+    Queue<String> problems = new ConcurrentLinkedQueue<>();
+    if (off.ha()
+        && await(
+                context,
+                HA,
+                () ->
+                    switches.arming() == Arming.DISARMED ? null : "HA's watchdogs are still active")
+            != null) {
+      problems.add("HA has not released its watchdogs, which may reset nodes");
+    }
+    if (context.stopping()) {
+      return WorkEnd.skipped("the nodes stay on; pivm cluster start takes the shutdown back");
+    }
+    if (off.noout()) {
+      attempt("Ceph's noout could not be set", problems, () -> switches.noout(true));
+    }
+    context.mark(TOLD);
+    // At the same time, since the lock can't be kept once the quorum is lost.
+    List<Thread> calls =
+        off.first().stream()
+            .map(node -> WorkThreads.start(node, () -> powerOff(node, context, problems)))
+            .toList();
+    for (Thread call : calls) {
+      call.join();
+    }
+    off.last().forEach(node -> powerOff(node, context, problems));
+    return problems.isEmpty()
+        ? WorkEnd.done("all nodes are told to power off")
+        : WorkEnd.failed(String.join("; ", problems));
+  }
+
+  private static void powerOff(String node, WorkContext context, Queue<String> problems) {
+    ApiCall call = ApiCall.post("/nodes/" + node + "/status").with("command", "shutdown");
+    attempt(
+        node + " has not confirmed that it powers off",
+        problems,
+        () -> context.proxmox().call(call));
+  }
+
+  private static void attempt(String failure, Queue<String> problems, Runnable call) {
+    try {
+      call.run();
+    } catch (ProxmoxException refused) {
+      problems.add(failure + ": " + String.valueOf(refused.getMessage()).strip());
+    }
+  }
+
+  private static WorkEnd awaitCeph(WorkContext context) throws InterruptedException {
+    String problem = await(context, CEPH, new ClusterSwitches(context.proxmox())::cephInactive);
+    return problem == null
+        ? WorkEnd.done("Ceph serves its data")
+        : WorkEnd.failed("Ceph isn't ready (" + problem + "); guests are started anyway");
+  }
+
+  private WorkEnd start(PowerOperation.GuestOn on, WorkContext context)
+      throws InterruptedException {
+    String name = on.type().manifestName() + " " + on.guest();
+    ObservedGuest guest = context.observer().guest(on.guest());
+    if (guest == null) {
+      return WorkEnd.refused(name + " is gone");
+    }
+    if (!guest.running()) {
+      String problem;
+      try {
+        problem = task(context, call(guest, "start"));
+      } catch (ProxmoxException refused) {
+        problem = refused.getMessage();
+      }
+      // Its node may have started it at the same moment, because of onboot.
+      ObservedGuest now = problem == null ? null : context.observer().guest(on.guest());
+      if (problem != null && (now == null || !now.running())) {
+        return WorkEnd.failed(
+            name + " could not be started: " + problem + "; to try it again: pivm cluster start");
+      }
+      context.pause(Duration.ofSeconds(on.delay()));
+    }
+    started.add(on.guest());
+    GuestHealth health = on.health();
+    if (health != null) {
+      var check =
+          new HealthCheck(context.proxmox(), ContainerShell.over(shell), context.time(), shell);
+      String problem =
+          await(
+              context,
+              health.within(),
+              () -> {
+                HealthDiagnosis found = check.look(guest, health);
+                return found.works() ? null : name + ": " + found.reason();
+              });
+      if (problem != null) {
+        context.remark(problem + "; the guests that need it are started anyway");
+      }
+    }
+    return WorkEnd.done(name + (guest.running() ? " is running already" : " is started"));
+  }
+
+  private WorkEnd end(PowerOperation.EndStart end, WorkContext context)
+      throws InterruptedException {
+    var switches = new ClusterSwitches(context.proxmox());
+    Queue<String> armed = new ArrayDeque<>();
+    Queue<String> unset = new ArrayDeque<>();
+    if (end.noout()) {
+      attempt("Ceph's noout could not be unset", unset, () -> switches.noout(false));
+    }
+    if (end.arm()) {
+      attempt("HA could not be armed", armed, switches::arm);
+      String problem =
+          armed.isEmpty()
+              ? await(
+                  context,
+                  HA,
+                  () -> switches.arming() == Arming.ARMED ? null : "HA is still disarmed")
+              : null;
+      Optional.ofNullable(problem).ifPresent(armed::add);
+    }
+    var open = new TreeSet<>(end.open());
+    open.removeAll(started);
+    started.clear();
+    boolean noout = ShutdownRecord.read(store).noout() && (!end.noout() || !unset.isEmpty());
+    ShutdownRecord.keep(store, open, !armed.isEmpty(), noout);
+    ShutdownRecord left = ShutdownRecord.read(store);
+    armed.addAll(unset);
+    if (!armed.isEmpty()) {
+      return WorkEnd.failed(String.join("; ", armed) + "; to try it again: pivm cluster start");
+    }
+    if (!left.isEmpty()) {
+      context.remark(
+          "this leaves " + left.words() + "; run pivm cluster start again, or with --forget");
+    }
+    return WorkEnd.done(left.isEmpty() ? "the shutdown is taken back" : "a part is left");
+  }
+
+  @Override
+  public CallSettlement settle(CutOff cutOff, WorkContext context) {
+    return cutOff.marks().contains(TOLD)
+        ? new CallSettlement.Unclear("it isn't known which nodes were told to power off")
+        : new CallSettlement.NotDone("the next shutdown or start of the cluster does what is left");
+  }
+}

@@ -1,0 +1,140 @@
+package pivm.engine.manager;
+
+import java.util.List;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.BiFunction;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.kinds.ResourceKinds;
+import pivm.engine.kinds.containerupdate.ContainerPatching;
+import pivm.engine.kinds.containerupdate.PatchScope;
+import pivm.engine.kinds.nodeupdate.HostUpdate;
+import pivm.engine.manager.pipeline.Pipeline;
+import pivm.engine.manager.pipeline.PipelineContext;
+import pivm.engine.manager.pipeline.PlanRenewal;
+import pivm.engine.manager.pipeline.PlanningResult;
+import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.manifest.DesiredState;
+import pivm.engine.model.plan.Plan;
+import pivm.engine.observe.preflight.AgentShell;
+import pivm.engine.rails.Actor;
+import pivm.engine.workspace.Workspace;
+import pivm.proxmox.GuestType;
+
+/** Plans the requests that update guests and nodes. */
+record UpdateRequests(
+    ClusterParts parts,
+    DeclaredResources declared,
+    Workspace site,
+    Pipeline pipeline,
+    EarlierAnswers answers) {
+
+  Proposal guests(Request request, GuestType type, SortedSet<Integer> named)
+      throws InterruptedException {
+    return guests(request, PatchScope.of(type, named, byTimer()), null);
+  }
+
+  Proposal hosts(Request.UpdateHosts request) throws InterruptedException {
+    HostUpdate.Prepared prepared = prepare(request);
+    PlanningResult planned = reviewed(new TreeSet<>(), (_, _) -> prepared.plan());
+    return new Proposal(
+        request, planned, List.of(), new TreeMap<>(), prepared.packages(), PlanRenewal.none());
+  }
+
+  Proposal all(Request.UpdateAll request) throws InterruptedException {
+    WholeUpdate whole = parts.wholeUpdate();
+    PatchScope scope = whole.scope(request.goesOn(), byTimer(), parts.around().time().now());
+    boolean reached = scope.stage() == PatchScope.Stage.AFTER_NODES;
+    HostUpdate.Prepared nodes =
+        reached && whole.hosts().open().isEmpty()
+            ? null
+            : prepare(new Request.UpdateHosts(List.of(), reached, request.staying()));
+    Proposal proposal = guests(request, scope, nodes);
+    PlanRenewal renewal =
+        agreed -> {
+          if (!request.goesOn()) {
+            whole.begin(parts.around().time().now());
+          }
+          return proposal.renewal().renew(agreed);
+        };
+    return new Proposal(
+        request,
+        proposal.planned(),
+        List.of(),
+        proposal.leftOut(),
+        nodes == null ? null : nodes.packages(),
+        renewal);
+  }
+
+  private boolean byTimer() {
+    return parts.around().actor() instanceof Actor.Timer;
+  }
+
+  private HostUpdate.Prepared prepare(Request.UpdateHosts request) throws InterruptedException {
+    HostUpdate update = new MaintenanceRequests(parts, declared).hostUpdate(request);
+    PipelineContext around = parts.around();
+    return update.prepare(
+        around.observer(),
+        around.proxmox(),
+        declared.of(ResourceKinds.HOST_UPDATES),
+        request.goesOn() ? update.open() : request.nodes(),
+        request.goesOn(),
+        around.window(),
+        around.policy(),
+        around.time().now());
+  }
+
+  /**
+   * @param nodes the nodes to update in the same run; null for none
+   */
+  private Proposal guests(Request request, PatchScope scope, HostUpdate.@Nullable Prepared nodes)
+      throws InterruptedException {
+    PipelineContext around = parts.around();
+    ContainerPatching.Prepared prepared =
+        parts
+            .patching()
+            .prepare(
+                around.observer(),
+                new AgentShell(around.proxmox(), around.time()),
+                declared.of(ResourceKinds.CONTAINER_UPDATES),
+                scope);
+    PlanningResult planned = reviewed(prepared, nodes);
+    PlanRenewal renewal =
+        new PatchRenewal(
+            parts.patching(),
+            around.observer(),
+            prepared,
+            (now, agreed) -> pipeline.again(reviewed(now, nodes), agreed.request().given()),
+            overtaken -> site.remark(overtaken(overtaken, planned.inventory())));
+    return new Proposal(request, planned, List.of(), prepared.left(), null, renewal);
+  }
+
+  private PlanningResult reviewed(
+      ContainerPatching.Prepared guests, HostUpdate.@Nullable Prepared nodes)
+      throws InterruptedException {
+    return reviewed(
+        guests.guests(),
+        (inventory, entries) -> {
+          Plan plan = guests.plan(inventory, entries);
+          return nodes == null ? plan : WholeUpdate.together(plan, nodes.plan());
+        });
+  }
+
+  private PlanningResult reviewed(
+      SortedSet<Integer> named, BiFunction<Inventory, DesiredState, Plan> make)
+      throws InterruptedException {
+    return pipeline.planDirectly(declared.guests(), named, make, answers.with(named));
+  }
+
+  private static String overtaken(SortedSet<Integer> vmids, Inventory seen) {
+    List<String> names =
+        seen.guests().values().stream()
+            .filter(guest -> vmids.contains(guest.vmid()))
+            .map(guest -> guest.type().manifestName() + " " + guest.vmid())
+            .toList();
+    return "Another run has worked on "
+        + String.join(", ", names)
+        + " since this one was planned: planned again.";
+  }
+}

@@ -1,0 +1,70 @@
+package pivm.engine.manager;
+
+import java.time.Instant;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.kinds.containerupdate.ContainerPatching;
+import pivm.engine.kinds.containerupdate.PatchScope;
+import pivm.engine.kinds.nodeupdate.HostUpdate;
+import pivm.engine.model.plan.Plan;
+import pivm.engine.model.plan.Planner;
+import pivm.engine.store.Store;
+import pivm.proxmox.GuestType;
+import pivm.proxmox.json.Json;
+
+/**
+ * The update of guests and nodes in one run. Guests are upgraded first, then the nodes. Containers
+ * that moving hasn't restarted by then are restarted last.
+ *
+ * <p>Only its start time is stored. The results of guests and nodes since then show what is left.
+ */
+public record WholeUpdate(Store store, ContainerPatching patching, HostUpdate hosts) {
+  private static final String DOCUMENT = "updates/all";
+  private static final int NODES = ContainerPatching.LAST_RESTARTS - 1;
+
+  /** Returns the start of the last such update from this machine; null if there was none. */
+  public @Nullable Instant began() {
+    String began = store.read(DOCUMENT).asObject().text("began");
+    return began == null ? null : Instant.parse(began);
+  }
+
+  void begin(Instant now) {
+    store.change(DOCUMENT, _ -> Json.object().put("began", now.toString()).build());
+  }
+
+  /**
+   * Returns the guests to work on.
+   *
+   * @param goesOn true to skip what the last update has done
+   * @param spare true to skip guests that another run has just patched
+   */
+  public PatchScope scope(boolean goesOn, boolean spare, Instant now) {
+    Instant since = goesOn ? began() : null;
+    var earlier = new TreeMap<Integer, Boolean>();
+    boolean reached = false;
+    if (since != null) {
+      for (GuestType type : GuestType.values()) {
+        patching
+            .last(type, since, now)
+            .objects()
+            .forEach(one -> earlier.put((int) one.integer("vmid", 0), one.flag("good")));
+      }
+      reached = !hosts.last(since, now).elements().isEmpty();
+    }
+    return new PatchScope(
+        EnumSet.allOf(GuestType.class),
+        new TreeSet<>(),
+        spare,
+        reached ? PatchScope.Stage.AFTER_NODES : PatchScope.Stage.BEFORE_NODES,
+        earlier);
+  }
+
+  /** Combines the plans. A guest that fails doesn't keep the nodes from being updated. */
+  public static Plan together(Plan guests, Plan nodes) {
+    Plan later = nodes.withSteps(nodes.steps().stream().map(step -> step.inStage(NODES)).toList());
+    return Planner.together(List.of(guests, later)).covering(guests.coverage());
+  }
+}

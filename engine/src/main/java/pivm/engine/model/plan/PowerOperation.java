@@ -1,0 +1,202 @@
+package pivm.engine.model.plan;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.model.manifest.GuestHealth;
+import pivm.proxmox.GuestType;
+
+/**
+ * An operation of the shutdown or start of a whole cluster. One approval covers it all, and none of
+ * the rails for single guests apply: in a power cut, a guest on hold goes down too.
+ */
+public sealed interface PowerOperation extends Work {
+  ObjectKind KIND =
+      new ObjectKind("power", "cluster", "cluster_power", ObjectKind.Made.CREATED, false);
+
+  /**
+   * The names of the operations in journals. They must never change, because existing journals
+   * contain them.
+   */
+  Map<String, Class<? extends Record>> JOURNAL_WORDS =
+      Map.of(
+          "begin-cluster-shutdown", BeginShutdown.class,
+          "cluster-guest-off", GuestOff.class,
+          "power-off-nodes", NodesOff.class,
+          "await-ceph", AwaitCeph.class,
+          "cluster-guest-on", GuestOn.class,
+          "end-cluster-start", EndStart.class);
+
+  /** The name of the cluster, or of its only node. */
+  String cluster();
+
+  @Override
+  default int vmid() {
+    return 0;
+  }
+
+  @Override
+  default ObjectKind kind() {
+    return KIND;
+  }
+
+  @Override
+  default String subject() {
+    return KIND.noun() + " " + cluster();
+  }
+
+  @Override
+  default boolean needsShell() {
+    return false;
+  }
+
+  @Override
+  default @Nullable String consent() {
+    return this instanceof BeginShutdown begin && begin.unattended()
+        ? "the command says --unattended"
+        : null;
+  }
+
+  @Override
+  default WorkDescription description() {
+    return switch (this) {
+      case BeginShutdown begin ->
+          new WorkDescription(
+              begin.disarm() ? "disarming HA" : "noting which guests run",
+              "",
+              List.of(
+                  new DestructiveAction(
+                      DestructiveAction.Kind.REBOOT_NODE, "shut down all guests and nodes of")),
+              new UndoRemainder(subject(), "it stays shut down", "pivm cluster start"),
+              Set.of());
+      case GuestOff off ->
+          doing("shutting down " + off.type().manifestName() + " " + off.guest(), "");
+      case NodesOff _ -> doing("powering off its nodes", "shut down");
+      case AwaitCeph _ -> doing("waiting for Ceph", "");
+      case GuestOn on -> doing("starting " + on.type().manifestName() + " " + on.guest(), "");
+      case EndStart _ -> doing("taking back the flags of its shutdown", "started");
+    };
+  }
+
+  private static WorkDescription doing(String running, String done) {
+    return new WorkDescription(running, done, List.of(), null, Set.of());
+  }
+
+  @Override
+  default List<RequiredPrivileges> privileges(String node, boolean byCommit) {
+    return switch (this) {
+      case BeginShutdown begin -> {
+        var needed = flags(begin.disarm(), begin.noout());
+        needed.add(RequiredPrivileges.on("/vms", "see all guests", "VM.Audit"));
+        needed.add(RequiredPrivileges.on("/", "see the state of HA", "Sys.Audit"));
+        needed.add(RequiredPrivileges.on("/vms", "shut guests down", "VM.PowerMgmt"));
+        // Nothing is begun that can't be finished.
+        needed.add(RequiredPrivileges.on("/nodes", "power nodes off", "Sys.PowerMgmt"));
+        yield needed;
+      }
+      case GuestOn on ->
+          List.of(RequiredPrivileges.on("/vms/" + on.guest(), "start it", "VM.PowerMgmt"));
+      case EndStart end -> flags(end.arm(), end.noout());
+      case GuestOff _, NodesOff _, AwaitCeph _ -> List.of();
+    };
+  }
+
+  private static List<RequiredPrivileges> flags(boolean ha, boolean ceph) {
+    var needed = new ArrayList<RequiredPrivileges>();
+    if (ha) {
+      needed.add(RequiredPrivileges.on("/", "disarm and arm HA", "Sys.Console"));
+    }
+    if (ceph) {
+      needed.add(RequiredPrivileges.on("/", "change Ceph's flags", "Sys.Modify"));
+    }
+    return needed;
+  }
+
+  @Override
+  default List<String> commands(String node) {
+    return switch (this) {
+      case BeginShutdown begin -> only(begin.disarm(), "ha-manager crm-command disarm-ha ignore");
+      case GuestOff off ->
+          List.of(
+              off.type().command()
+                  + " shutdown "
+                  + off.guest()
+                  + " --forceStop 1 --timeout "
+                  + off.timeoutSeconds());
+      case NodesOff off ->
+          Stream.concat(
+                  only(off.noout(), "ceph osd set noout").stream(),
+                  Stream.concat(off.first().stream(), off.last().stream())
+                      .map(one -> "pvesh create /nodes/" + one + "/status --command shutdown"))
+              .toList();
+      case AwaitCeph _ -> List.of();
+      case GuestOn on -> List.of(on.type().command() + " start " + on.guest());
+      case EndStart end ->
+          Stream.concat(
+                  only(end.arm(), "ha-manager crm-command arm-ha").stream(),
+                  only(end.noout(), "ceph osd unset noout").stream())
+              .toList();
+    };
+  }
+
+  private static List<String> only(boolean needed, String command) {
+    return needed ? List.of(command) : List.of();
+  }
+
+  /**
+   * Records what the start has to take back, and disarms HA.
+   *
+   * @param guests those that run
+   * @param nodes those that are online
+   * @param ceph true if the cluster has Ceph
+   * @param noout true if Ceph's flag is going to be set
+   * @param unattended true if the user has approved it in the command
+   */
+  record BeginShutdown(
+      String cluster,
+      List<Integer> guests,
+      List<String> nodes,
+      boolean disarm,
+      boolean ceph,
+      boolean noout,
+      boolean unattended)
+      implements PowerOperation {}
+
+  /** Shuts a guest down, and powers it off if it hasn't ended in time. */
+  record GuestOff(String cluster, GuestType type, int guest, int timeoutSeconds)
+      implements PowerOperation {}
+
+  /**
+   * Sets Ceph's flag and powers off the nodes. This is a single step, because there is no quorum to
+   * start another one with.
+   *
+   * @param first nodes that are told at the same time
+   * @param last nodes that PIVM depends on, in their order
+   * @param ha true if HA has to release its watchdogs first
+   */
+  record NodesOff(String cluster, List<String> first, List<String> last, boolean ha, boolean noout)
+      implements PowerOperation {}
+
+  /** Waits until Ceph serves all its data. */
+  record AwaitCeph(String cluster) implements PowerOperation {}
+
+  /**
+   * Starts a guest, unless Proxmox has done so.
+   *
+   * @param delay seconds to wait afterwards, from its {@code startup}
+   * @param health awaited afterwards; null if it has none, or no guest waits for it
+   */
+  record GuestOn(String cluster, GuestType type, int guest, int delay, @Nullable GuestHealth health)
+      implements PowerOperation {}
+
+  /**
+   * Arms HA and unsets Ceph's flag.
+   *
+   * @param open the guests that stay on record, unless this run has started them
+   */
+  record EndStart(String cluster, boolean arm, boolean noout, List<Integer> open)
+      implements PowerOperation {}
+}
