@@ -6,16 +6,20 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import pivm.engine.ExitCode;
 import pivm.proxmox.json.Json;
 import pivm.simulator.Simulation;
+import pivm.simulator.api.call.SimRequest;
 
 /** Each open pull request gets a comment with the effect of its merge. */
 class PlanCommentsTest {
@@ -239,6 +243,30 @@ class PlanCommentsTest {
     say("reviewer", "pivm plan " + git.head());
     look();
     assertThat(comment(2)).contains("It declares 5000000 guests");
+  }
+
+  @Test
+  @Tag("long")
+  void aReviewerHasTheChangeTriedOnACopy() throws Exception {
+    simulation
+        .cluster()
+        .handle(SimRequest.of("POST", "/nodes/pve-1/vzdump").with(Map.of("vmid", "100")).root());
+    String head = push("more", "768, \"health\": {\"tcp\": 22}", "640");
+    gitea.pull("reviewer", "example/infra", "more", "More memory");
+    var onNode = new HashMap<>(InProcess.onNode(simulation, folder));
+    onNode.remove("PIVM_PROXMOX_VIA");
+    onNode.merge("PATH", System.getenv("PATH"), (own, usual) -> own + ":" + usual);
+    onNode.putAll(InProcess.over(simulation));
+    say("stranger", "pivm try " + head);
+    InProcess.in(folder).with(onNode).run("gitops", "run", "--once");
+    assertThat(comment(2)).contains("640 → 768 MiB").doesNotContain("Tried");
+
+    say("reviewer", "pivm try " + head);
+    InProcess.in(folder).with(onNode).run("gitops", "run", "--once");
+    assertThat(comment(2))
+        .containsPattern("Tried on 1 copy in .+ s: 1 works")
+        .contains("ct100 works with the change: port 22 answers after");
+    assertThat(gitea.statuses.getLast().text("description")).startsWith("Tried on 1 copy");
   }
 
   private void say(String who, String text) {

@@ -64,6 +64,9 @@ class RehearseTest {
     pivm = InProcess.in(folder).with(InProcess.onNode(simulation, folder));
     assertThat(done("rehearse", "--yes"))
         .contains("1 of 1 came back, in ", "102 is left out: no backup of it was found");
+    declare(", \"memory\": 700");
+    assertThat(done("plan", "--try"))
+        .contains("1 guest to change", ": 1 works.", "ct100 works with the change");
     assertThat(done("rehearse", "--last", "--json"))
         .contains("came-back", "local:backup/vzdump-lxc-100-");
   }

@@ -2,7 +2,6 @@ package pivm.cli.guests;
 
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -65,22 +64,21 @@ public final class RehearseCommand implements Command {
       }
       Instant began = manager.around().time().now();
       ExitCode exit = flow.untoldWhenDone().apply();
-      List<RehearsalResult> results =
-          results(manager).stream().filter(one -> !one.at().isBefore(began)).toList();
+      List<RehearsalResult> results = records(manager).since(began);
       show(call, manager, results, flow.outcome().proposal().leftOut());
       return exit;
     }
   }
 
-  private static Collection<RehearsalResult> results(ClusterManager manager) {
-    return new RehearsalRecords(manager.around().store()).last().values();
+  private static RehearsalRecords records(ClusterManager manager) {
+    return new RehearsalRecords(manager.around().store());
   }
 
   /** Shows only guests that exist and that the user may see. */
   private static ExitCode last(CommandCall call, ClusterManager manager, SortedSet<Integer> vmids) {
     Map<Integer, String> names = names(manager);
     List<RehearsalResult> results =
-        results(manager).stream()
+        records(manager).last().values().stream()
             .filter(one ->
                 names.containsKey(one.vmid()) && (vmids.isEmpty() || vmids.contains(one.vmid())))
             .toList();
@@ -88,12 +86,8 @@ public final class RehearseCommand implements Command {
       call.say("No backup has been rehearsed yet. Next: pivm rehearse");
     }
     show(call, manager, results, new TreeMap<>());
-    for (RehearsalResult one : results) {
-      if (!one.output().isEmpty() && !call.output().json()) {
-        call.output().line("");
-        call.output().line(names.get(one.vmid()) + " said:");
-        one.output().forEach(line -> call.output().line("  " + line));
-      }
+    if (!call.output().json()) {
+      RehearsalText.output(results, names).forEach(call.output()::line);
     }
     return results.stream().anyMatch(RehearsalResult::failed)
         ? ExitCode.DIFFERENCES

@@ -39,6 +39,10 @@ public final class PlanCommand implements Command {
             "exit with 2 if there are differences, 3 if a safety rail blocks, 5 if something"
                 + " can't be read")
         .flag("--commands", "also print the equivalent commands for a node")
+        .flag(
+            "--try",
+            "then make the changes on copies from the latest backups; exits with 1 if one breaks")
+        .flag("--upgrades", "with --try: also upgrade the packages of containers")
         .flag("--markdown", "same as --output markdown, for a pull request")
         .value("--html", "FILE", "also write the plan as an HTML page")
         .value("--save", "FILE", "save the plan as JSON, for pivm apply FILE")
@@ -60,6 +64,9 @@ public final class PlanCommand implements Command {
 
   @Override
   public ExitCode run(CommandCall call) throws IOException, InterruptedException {
+    if (call.parsed().has("--upgrades") && !call.parsed().has("--try")) {
+      throw call.parsed().usage("--upgrades needs --try");
+    }
     SortedSet<Integer> guests;
     Proposal proposal;
     PlanningResult planned;
@@ -81,6 +88,8 @@ public final class PlanCommand implements Command {
       PlanPrinter.show(call, planned, applied);
     }
     PlanReport report = PlanPrinter.report(planned);
+    ExitCode tried =
+        call.parsed().has("--try") ? PlanTrial.run(call, followed, guests) : ExitCode.DONE;
     String page = call.parsed().text("--html");
     if (page != null) {
       SafeFile.write(call.shell().directory().resolve(page), PlanHtml.of(report));
@@ -91,7 +100,9 @@ public final class PlanCommand implements Command {
       SafeFile.write(
           call.shell().directory().resolve(file), JsonText.write(PlanJson.of(report)) + "\n");
       call.say("Saved as " + file + ". Next: pivm apply " + file);
-    } else if (call.format() == CommandCall.Format.TABLE && !PlanPrinter.next(planned).isEmpty()) {
+    } else if (tried != ExitCode.FAILED
+        && call.format() == CommandCall.Format.TABLE
+        && !PlanPrinter.next(planned).isEmpty()) {
       call.say("\n" + next(call, planned, follows));
       if (applied != null && !planned.reviewed().openConfirmations().isEmpty()) {
         call.say(
@@ -101,7 +112,9 @@ public final class PlanCommand implements Command {
                 + call.output().dates().next(applied));
       }
     }
-    return call.parsed().has("--detailed-exitcode") ? PlanPrinter.found(planned) : ExitCode.DONE;
+    return tried == ExitCode.DONE && call.parsed().has("--detailed-exitcode")
+        ? PlanPrinter.found(planned)
+        : tried;
   }
 
   /** On a cluster that follows git, a manual apply would be refused. */

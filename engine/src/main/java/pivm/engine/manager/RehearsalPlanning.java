@@ -5,14 +5,18 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.rehearsal.RehearsalPlanner;
 import pivm.engine.kinds.rehearsal.RehearsalRecords;
 import pivm.engine.kinds.rehearsal.RehearsalSettings;
+import pivm.engine.kinds.rehearsal.Trials;
 import pivm.engine.manager.pipeline.Pipeline;
 import pivm.engine.manager.pipeline.PipelineContext;
 import pivm.engine.manager.pipeline.PlanRenewal;
@@ -24,9 +28,16 @@ import pivm.engine.model.inventory.PowerState;
 import pivm.engine.model.inventory.Storage;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.StartOrder;
+import pivm.engine.model.plan.Obstacle;
+import pivm.engine.model.plan.PatchOperation;
 import pivm.engine.model.plan.Plan;
+import pivm.engine.model.plan.Planner;
 import pivm.engine.model.plan.PlanningNeeds;
+import pivm.engine.model.plan.RehearsalOperation;
+import pivm.engine.model.plan.Step;
 import pivm.engine.observe.ObservationRequest;
+import pivm.engine.workspace.Workspace;
+import pivm.proxmox.GuestType;
 
 /** Reads what a rehearsal needs to know, and plans it. */
 public record RehearsalPlanning(
@@ -34,6 +45,15 @@ public record RehearsalPlanning(
 
   /** Guests rehearsed this recently count towards a share, since every node may have a timer. */
   private static final Duration LATELY = Duration.ofHours(12);
+
+  /**
+   * @param storage for the copies; null for the one in the settings
+   */
+  static RehearsalPlanning of(
+      ClusterParts parts, DeclaredResources declared, Workspace site, @Nullable String storage) {
+    return new RehearsalPlanning(
+        parts.around(), declared.guests(), RehearsalSettings.of(site.settings(), storage));
+  }
 
   public Proposal plan(Request.Rehearse request) throws InterruptedException {
     Inventory first = around.observer().observe(ObservationRequest.of(new TreeSet<>()));
@@ -56,19 +76,81 @@ public record RehearsalPlanning(
       vmids.sort(Comparator.comparing(at));
       most -= all - vmids.size();
     }
-    SortedSet<Integer> read = most <= 0 ? new TreeSet<>() : StartOrder.of(desired).closure(vmids);
+    RehearsalPlanner planner = planner(first, most <= 0 ? List.of() : vmids, Map.of());
+    return proposal(request, planner, planner.plan(vmids, most, named), List.of());
+  }
+
+  /** Plans to try the changes of another plan. */
+  public Proposal plan(Request.TryOut request, PlanningResult changes) throws InterruptedException {
+    Inventory seen = changes.inventory();
+    var upgraded = new TreeSet<Integer>();
+    if (request.upgrades()) {
+      (request.vmids().isEmpty() ? desired : desired.only(request.vmids()))
+          .guests().stream()
+              .map(entry -> seen.guest(entry.vmid()))
+              .filter(guest -> guest != null && guest.type() == GuestType.LXC && guest.running())
+              .forEach(guest -> upgraded.add(Objects.requireNonNull(guest).vmid()));
+    }
+    Trials trials = Trials.of(changes.plan(), seen, upgraded);
+    List<Integer> vmids = List.copyOf(trials.byGuest().keySet());
+    RehearsalPlanner planner = planner(seen, vmids, trials.byGuest());
+    return proposal(request, planner, planner.plan(vmids, vmids.size(), false), trials.untried());
+  }
+
+  /** Makes each container's upgrade depend on its success on a copy. */
+  public Plan triedFirst(Plan updates, Inventory seen) {
+    var trials = new TreeMap<Integer, RehearsalOperation.Trial>();
+    for (Step step : updates.steps()) {
+      if (step.operation() instanceof PatchOperation.Upgrade upgrade
+          && upgrade.type() == GuestType.LXC) {
+        trials.put(step.vmid(), RehearsalOperation.Trial.UPGRADE);
+      }
+    }
+    if (trials.isEmpty()) {
+      return updates;
+    }
+    List<Integer> vmids = List.copyOf(trials.keySet());
+    Plan tries = planner(seen, vmids, trials).plan(vmids, vmids.size(), true);
+    Plan rest =
+        updates.without(
+            List.of(),
+            tries.obstacles().stream().map(Obstacle::vmid).filter(Objects::nonNull).toList());
+    List<Step> steps = new ArrayList<>();
+    for (Step step : rest.steps()) {
+      var after = new TreeSet<>(step.after());
+      if (trials.containsKey(step.vmid())) {
+        after.add(RehearsalPlanner.step(step.vmid()));
+      }
+      steps.add(step.withAfter(after));
+    }
+    return Planner.together(List.of(tries, rest.withSteps(steps)))
+        .covering(updates.coverage())
+        .withUnknown(updates.unknown());
+  }
+
+  private RehearsalPlanner planner(
+      Inventory first, List<Integer> vmids, Map<Integer, RehearsalOperation.Trial> trials) {
+    SortedSet<Integer> read = StartOrder.of(desired).closure(vmids);
     first.guests().values().stream()
         .filter(ObservedGuest::rehearsalCopy)
         .forEach(copy -> read.add(copy.vmid()));
-    var planner =
-        new RehearsalPlanner(
-            desired, withBackups(around.observer().observe(ObservationRequest.of(read))), settings);
-    Plan plan = planner.plan(vmids, most, named).asked();
+    return new RehearsalPlanner(
+        desired,
+        withBackups(around.observer().observe(ObservationRequest.of(read))),
+        settings,
+        trials);
+  }
+
+  private Proposal proposal(
+      Request request, RehearsalPlanner planner, Plan plan, List<String> remarks)
+      throws InterruptedException {
     PlanningResult planned =
         new Pipeline(around)
-            .planDirectly(desired, new TreeSet<>(), (_, _) -> plan, Pipeline.Consents.none());
+            .planDirectly(
+                desired, new TreeSet<>(), (_, _) -> plan.asked(), Pipeline.Consents.none());
     return new Proposal(
-        request, planned, planner.remarks(), planner.leftOut(), null, PlanRenewal.none());
+            request, planned, planner.remarks(), planner.leftOut(), null, PlanRenewal.none())
+        .remarking(remarks);
   }
 
   private Inventory withBackups(Inventory seen) {

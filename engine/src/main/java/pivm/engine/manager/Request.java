@@ -32,6 +32,7 @@ public sealed interface Request {
       case Act _,
           BackUp _,
           Rehearse _,
+          TryOut _,
           Recreate _,
           Restore _,
           UpdateContainers _,
@@ -72,6 +73,7 @@ public sealed interface Request {
           Act _,
           BackUp _,
           Rehearse _,
+          TryOut _,
           ChangeOnce _,
           Undo _,
           UpdateContainers _,
@@ -212,6 +214,23 @@ public sealed interface Request {
       implements Request {
     public Rehearse {
       vmids = Collections.unmodifiableSortedSet(new TreeSet<>(vmids));
+    }
+  }
+
+  /**
+   * Tries the changes that the manifests ask for on copies from backups.
+   *
+   * @param vmids selected guests; empty for all
+   * @param upgrades true to upgrade the packages of containers too
+   */
+  record TryOut(SortedSet<Integer> vmids, boolean upgrades) implements Request {
+    public TryOut {
+      vmids = Collections.unmodifiableSortedSet(new TreeSet<>(vmids));
+    }
+
+    /** Returns the request whose plan is tried. */
+    Reconcile changes() {
+      return new Reconcile(new TreeSet<ResourceKind<?>>(List.of(ResourceKinds.GUESTS)), vmids);
     }
   }
 

@@ -27,6 +27,7 @@ public enum RequestAction {
   RESTORE,
   RESTORE_COPY,
   REHEARSE,
+  TRY,
   FETCH_IMAGES,
   APPLY_NETWORK,
   REVERT_NETWORK,
@@ -123,7 +124,8 @@ public enum RequestAction {
           RESTORE_COPY,
           REHEARSE ->
           true;
-      case FETCH_IMAGES,
+      case TRY,
+          FETCH_IMAGES,
           APPLY_NETWORK,
           REVERT_NETWORK,
           UPDATE_NODES,
@@ -155,6 +157,7 @@ public enum RequestAction {
       case MOVE -> act(details, new GuestActionPlanner.Migrate(node(details.name())));
       case BACK_UP -> new Request.BackUp(guests(details), details.restore().storage());
       case REHEARSE -> new Request.Rehearse(guests(details), 100, details.restore().storage());
+      case TRY -> new Request.TryOut(details.guests(), false);
       case RESTORE -> new Request.Restore(guest(details), details.restore());
       case RESTORE_COPY -> new Request.Restore(guest(details), details.restore().asCopy());
       case FETCH_IMAGES -> Request.Reconcile.of(ResourceKinds.IMAGES);

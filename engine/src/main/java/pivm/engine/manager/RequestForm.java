@@ -74,6 +74,7 @@ final class RequestForm {
               Map.entry("restore", Request.Restore.class),
               Map.entry("back-up", Request.BackUp.class),
               Map.entry("rehearse", Request.Rehearse.class),
+              Map.entry("try", Request.TryOut.class),
               Map.entry("undo", Request.Undo.class),
               Map.entry("update-containers", Request.UpdateContainers.class),
               Map.entry("update-all", Request.UpdateAll.class),

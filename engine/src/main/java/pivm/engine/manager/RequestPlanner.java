@@ -24,7 +24,6 @@ import pivm.engine.kinds.guest.restore.RestorePlanner;
 import pivm.engine.kinds.guest.restore.UndoPlanner;
 import pivm.engine.kinds.network.live.NodeRollback;
 import pivm.engine.kinds.nodeupdate.MaintenanceForecast;
-import pivm.engine.kinds.rehearsal.RehearsalSettings;
 import pivm.engine.manager.connection.NewerKeys;
 import pivm.engine.manager.pipeline.BackgroundObservation;
 import pivm.engine.manager.pipeline.KindObserver;
@@ -91,11 +90,10 @@ final class RequestPlanner {
       case Request.Restore restore -> Proposal.of(restore, restore(restore, answers));
       case Request.BackUp backUp -> Proposal.of(backUp, backUp(backUp, answers));
       case Request.Rehearse rehearse ->
-          new RehearsalPlanning(
-                  parts.around(),
-                  declared.guests(),
-                  RehearsalSettings.of(site.settings(), rehearse.storage()))
-              .plan(rehearse);
+          RehearsalPlanning.of(parts, declared, site, rehearse.storage()).plan(rehearse);
+      case Request.TryOut trial ->
+          RehearsalPlanning.of(parts, declared, site, null)
+              .plan(trial, plan(trial.changes(), answers).planned());
       case Request.Undo undo -> undo(undo, answers);
       case Request.UpdateContainers update ->
           updates(answers).guests(update, GuestType.LXC, update.vmids());

@@ -117,6 +117,9 @@ record UpdateRequests(
         guests.guests(),
         (inventory, entries) -> {
           Plan plan = guests.plan(inventory, entries);
+          if (declared.of(ResourceKinds.CONTAINER_UPDATES).tryFirst()) {
+            plan = RehearsalPlanning.of(parts, declared, site, null).triedFirst(plan, inventory);
+          }
           return nodes == null ? plan : WholeUpdate.together(plan, nodes.plan());
         });
   }

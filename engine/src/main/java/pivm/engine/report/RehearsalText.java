@@ -2,12 +2,14 @@ package pivm.engine.report;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import pivm.engine.model.backup.RehearsalResult;
+import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.rails.SpelledNumbers;
 import pivm.proxmox.json.Json;
 
@@ -43,6 +45,56 @@ public final class RehearsalText {
       case STARTED -> "started, but " + result.reason();
       case FAILED -> "didn't come back: " + result.reason();
     };
+  }
+
+  /**
+   * The result of a change on a copy, as the end of a sentence that starts with the guest's name.
+   */
+  public static String trial(RehearsalResult result) {
+    return switch (result.outcome()) {
+      case CAME_BACK -> "works with the change: " + result.reason();
+      case STARTED -> "may or may not work with the change: " + result.reason();
+      case FAILED -> "breaks with the change: " + result.reason();
+    };
+  }
+
+  /** {@code Tried on 2 copies in 3 min 10 s: 1 works, 1 breaks.} */
+  public static String trials(Collection<RehearsalResult> results, Duration took) {
+    if (results.isEmpty()) {
+      return "Nothing was tried on a copy.";
+    }
+    List<String> counts = new ArrayList<>();
+    for (RehearsalResult.Outcome outcome : RehearsalResult.Outcome.values()) {
+      long count = results.stream().filter(one -> one.outcome() == outcome).count();
+      if (count > 0) {
+        counts.add(
+            switch (outcome) {
+              case CAME_BACK -> CountedNouns.of(count, "works", "work");
+              case STARTED -> CountedNouns.of(count, "is unclear", "are unclear");
+              case FAILED -> CountedNouns.of(count, "breaks", "break");
+            });
+      }
+    }
+    return "Tried on "
+        + CountedNouns.of(results.size(), "copy", "copies")
+        + " in "
+        + SpelledNumbers.took(took)
+        + ": "
+        + String.join(", ", counts)
+        + ".";
+  }
+
+  /** Returns the last words of failed tasks and guests, each after an empty line and a heading. */
+  public static List<String> output(
+      Collection<RehearsalResult> results, Map<Integer, String> names) {
+    List<String> lines = new ArrayList<>();
+    for (RehearsalResult one : results) {
+      if (!one.output().isEmpty()) {
+        lines.addAll(List.of("", "Last output of " + names.get(one.vmid()) + ":"));
+        one.output().forEach(line -> lines.add("  " + line));
+      }
+    }
+    return lines;
   }
 
   /** Lists failures first. */

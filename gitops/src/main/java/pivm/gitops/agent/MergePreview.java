@@ -3,6 +3,7 @@ package pivm.gitops.agent;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -14,6 +15,7 @@ import pivm.engine.kinds.network.live.NetworkConfirmation;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.ManagerCaller;
 import pivm.engine.manager.Request;
+import pivm.engine.manager.TrialReport;
 import pivm.engine.manager.connection.NewerKeys;
 import pivm.engine.manager.pipeline.Pipeline;
 import pivm.engine.manager.pipeline.PipelineContext;
@@ -28,6 +30,7 @@ import pivm.engine.observe.ObservationRequest;
 import pivm.engine.rails.Actor;
 import pivm.engine.rails.ReviewRequest;
 import pivm.engine.rails.review.Rails;
+import pivm.engine.run.progress.RunEventListener;
 import pivm.engine.store.Store;
 import pivm.engine.workspace.Workspace;
 import pivm.gitops.git.Commit;
@@ -105,6 +108,19 @@ public record MergePreview(
       return planned;
     } catch (CommitRefusal wrong) {
       throw wrong.failure();
+    }
+  }
+
+  /** Tries a merge's changes of some guests on copies. */
+  public TrialReport tryOut(Commit after, SortedSet<Integer> guests)
+      throws GitException, InterruptedException {
+    try (ClusterManager manager = ClusterManager.open(tree(after).site(), caller(after))) {
+      Instant began = manager.around().time().now();
+      var client = new UnattendedClient(new ShutdownSignal(), RunEventListener.none());
+      return TrialReport.of(
+          manager.apply(new Request.TryOut(guests, false), List.of(), client),
+          began,
+          manager.around());
     }
   }
 

@@ -3,13 +3,18 @@ package pivm.gitops.proposal;
 import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
+import pivm.engine.manager.TrialReport;
 import pivm.engine.manager.pipeline.PlanningResult;
+import pivm.engine.model.plan.Step;
 import pivm.engine.report.DateText;
 import pivm.engine.report.PlanComment;
 import pivm.engine.report.PlanReport;
+import pivm.engine.run.lock.ClusterLock;
+import pivm.engine.store.Store;
 import pivm.gitops.agent.MergePreview;
 import pivm.gitops.cluster.ManagedCluster;
 import pivm.gitops.forge.Forge.Pull;
@@ -25,9 +30,15 @@ import pivm.proxmox.TimeSource;
  * @param first one of the clusters
  * @param base the newest commit of the branch
  * @param open true if the repository is public
+ * @param tries true to try the changes on copies too
  */
 record MergeEffects(
-    MergePreview first, List<ManagedCluster> clusters, Commit base, boolean open, TimeSource time) {
+    MergePreview first,
+    List<ManagedCluster> clusters,
+    Commit base,
+    boolean open,
+    TimeSource time,
+    boolean tries) {
   /** Forges accept 65,536 characters. */
   private static final int LONGEST = 50_000;
 
@@ -41,6 +52,10 @@ record MergeEffects(
     static Answer failed(String status, String text) {
       return new Answer(false, true, status, text);
     }
+  }
+
+  MergeEffects trying() {
+    return new MergeEffects(first, clusters, base, open, time, true);
   }
 
   /** Returns null if there is nothing to comment yet. */
@@ -82,8 +97,11 @@ record MergeEffects(
   private @Nullable Answer one(MergePreview cluster, Pull pull, Commit merged)
       throws GitException, InterruptedException {
     try {
-      return planned(
-          pull.own() ? cluster.plan(base, merged) : cluster.planOfStranger(base, merged));
+      PlanningResult planned =
+          pull.own() ? cluster.plan(base, merged) : cluster.planOfStranger(base, merged);
+      return tries && pull.own() && planned != null
+          ? tried(cluster, merged, planned)
+          : planned(planned);
     } catch (PivmException wrong) {
       if (wrong.exit() != ExitCode.BAD_MANIFEST) {
         // An internal error doesn't belong in a comment.
@@ -94,6 +112,30 @@ record MergeEffects(
       return null;
     } catch (GitException unusable) {
       return unusable(unusable);
+    }
+  }
+
+  /** Returns null if another run is in the way. Guests' output stays out of comments. */
+  private @Nullable Answer tried(MergePreview cluster, Commit merged, PlanningResult planned)
+      throws GitException, InterruptedException {
+    Answer plan = planned(planned);
+    var guests = new TreeSet<Integer>();
+    planned.plan().steps().stream().filter(Step::onGuest).forEach(step -> guests.add(step.vmid()));
+    if (guests.isEmpty()) {
+      return new Answer(
+          true, true, plan.status(), plan.text() + "\nNo guest changes, so nothing was tried.\n");
+    }
+    try {
+      TrialReport report = cluster.tryOut(merged, guests);
+      String details =
+          open || report.lines().isEmpty() ? "" : "\n" + PlanComment.code(report.lines());
+      return new Answer(
+          !report.broke(),
+          true,
+          report.summary() + " " + plan.status(),
+          plan.text() + "\n**" + report.summary() + "**\n" + details);
+    } catch (Store.Busy | ClusterLock.Busy later) {
+      return null;
     }
   }
 

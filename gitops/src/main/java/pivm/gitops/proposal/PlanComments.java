@@ -54,7 +54,8 @@ public final class PlanComments {
   /**
    * The full id is required, because a commit with the same abbreviated id can be made in hours.
    */
-  private static final Pattern ASKED = Pattern.compile("(?i)\\s*pivm plan ([0-9a-f]{40,64})\\s*");
+  private static final Pattern ASKED =
+      Pattern.compile("(?i)\\s*pivm (plan|try) ([0-9a-f]{40,64})\\s*");
 
   private final Supplier<List<ManagedCluster>> clusters;
   private final String version;
@@ -147,7 +148,7 @@ public final class PlanComments {
           String place = foresight.repository().address().text() + " ";
           List<Pull> open = pulls.stream().filter(pull -> !isSettled(place, pull, base)).toList();
           if (!open.isEmpty()) {
-            var merges = new MergeEffects(foresight, same, base, forge.open(), time);
+            var merges = new MergeEffects(foresight, same, base, forge.open(), time, false);
             new Look(merges, forge, token, forge.login(), place).at(open);
           }
         }
@@ -208,8 +209,14 @@ public final class PlanComments {
     /** Returns true if there was something to comment. */
     private boolean at(Pull pull) throws GitException, InterruptedException {
       List<Comment> comments = forge.comments(pull.number());
-      boolean wanted = pull.own() || asked(comments, pull);
-      String about = pull.head() + ":" + merges.base().id() + (wanted ? "" : ":unasked");
+      boolean wanted = pull.own() || asked(comments, pull, "plan");
+      boolean tries = pull.own() && asked(comments, pull, "try");
+      String about =
+          pull.head()
+              + ":"
+              + merges.base().id()
+              + (wanted ? "" : ":unasked")
+              + (tries ? ":tried" : "");
       Comment own =
           comments.stream()
               .filter(one -> one.author().equals(login) && one.text().startsWith("<!-- pivm "))
@@ -224,7 +231,7 @@ public final class PlanComments {
           || again.getOrDefault(turn, Instant.EPOCH).isAfter(time.now())) {
         return false;
       }
-      Answer answer = wanted ? merges.plan(pull) : unasked(pull);
+      Answer answer = wanted ? (tries ? merges.trying() : merges).plan(pull) : unasked(pull);
       if (answer == null) {
         return false;
       }
@@ -290,12 +297,13 @@ public final class PlanComments {
     }
 
     /** The request has to name the commit, since its author can replace the commit at any time. */
-    private boolean asked(List<Comment> comments, Pull pull)
+    private boolean asked(List<Comment> comments, Pull pull, String verb)
         throws GitException, InterruptedException {
       for (Comment comment : comments) {
         Matcher asked = ASKED.matcher(comment.text());
         if (asked.matches()
-            && pull.head().equalsIgnoreCase(asked.group(1))
+            && verb.equalsIgnoreCase(asked.group(1))
+            && pull.head().equalsIgnoreCase(asked.group(2))
             && forge.mayWrite(comment.author())) {
           return true;
         }

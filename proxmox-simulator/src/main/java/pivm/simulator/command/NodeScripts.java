@@ -3,6 +3,7 @@ package pivm.simulator.command;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import pivm.simulator.api.guest.HaApi;
 import pivm.simulator.json.JsonOut;
 import pivm.simulator.state.ApiError;
@@ -50,6 +51,7 @@ final class NodeScripts {
                 terminal);
         case "pivm-host" -> host(cluster, node, verb, terminal);
         case "pivm-network" -> network(cluster, node, verb, terminal);
+        case "pivm-try-upgrade" -> upgrade(cluster, verb, terminal);
         case "pivm-bridge" -> bridge(cluster, node, verb, terminal);
         case "pivm-snippet" -> snippet(cluster, node, verb, terminal);
         default -> unknown(terminal);
@@ -60,6 +62,24 @@ final class NodeScripts {
   private static int unknown(Terminal terminal) {
     terminal.err("sh: there is no shell on a simulated node\n");
     return NOT_FOUND;
+  }
+
+  /** {@code COPY ORIGINAL}. */
+  private static int upgrade(Cluster cluster, List<String> words, Terminal terminal) {
+    ContainerSystem system =
+        Objects.requireNonNull(cluster.findGuest(Integer.parseInt(words.getFirst()))).system();
+    if (!Objects.requireNonNull(cluster.findGuest(Integer.parseInt(words.get(1)))).isRunning()
+        || !system.manager().equals("apt")
+        || system.trouble() == ContainerSystem.Trouble.NO_NETWORK) {
+      return 3;
+    }
+    if (system.trouble() == ContainerSystem.Trouble.FAILS) {
+      terminal.out("E: Sub-process /usr/bin/dpkg returned an error code (1)\n");
+      return 1;
+    }
+    terminal.out(system.newer().size() + "\n");
+    system.install();
+    return 0;
   }
 
   /** {@code open NAME} and {@code drop PREFIX}. */

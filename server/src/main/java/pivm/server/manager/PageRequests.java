@@ -141,6 +141,8 @@ final class PageRequests {
               (request.object().isEmpty() || seesGuest(request, rights))
                   && rights.has(guest, "VM.Console"),
               "VM.Console");
+      case Request.TryOut _ ->
+          need(rights.has(guest, "VM.Audit") && rights.has(guest, "VM.Backup"), "VM.Backup");
       case Request.BackUp _, Request.Rehearse _, Request.Restore _ ->
           need(seesGuest(request, rights) && rights.has(guest, "VM.Backup"), "VM.Backup");
       case Request.Maintenance _ -> {

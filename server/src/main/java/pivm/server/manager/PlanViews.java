@@ -4,8 +4,10 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import pivm.engine.kinds.rehearsal.Trials;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.plan.CountedNouns;
@@ -41,7 +43,12 @@ record PlanViews(
         rails(),
         standing(),
         runs && !asks && !blocked,
-        request.isAll() ? ScheduledChanges.of(seen).opens() : "");
+        request.isAll() ? ScheduledChanges.of(seen).opens() : "",
+        request.isAll()
+            && PageRequests.may(PageRequest.TRY_ALL, rights)
+            && !Trials.of(sheet.planned().plan(), sheet.planned().inventory(), Set.of())
+                .byGuest()
+                .isEmpty());
   }
 
   /** Returns what an undo can't restore, and what it does to manifests. */

@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.plan.Operation;
+import pivm.engine.model.plan.RehearsalOperation;
 import pivm.engine.model.plan.StepOmission;
 import pivm.engine.model.plan.StepStatus;
 import pivm.engine.report.DateText;
@@ -210,6 +211,11 @@ final class RunBoard implements RunEventListener {
     step.end = latest;
     step.status = result.status();
     step.omission = result.omission();
+    if (result.done()
+        && operations.get(result.step()) instanceof RehearsalOperation.Rehearse rehearsal) {
+      remarks.add(
+          new RunView.Note(rehearsal.members().getLast().vmid(), "", result.message() + "."));
+    }
     step.detail =
         result.done()
             ? String.format(Locale.ROOT, "%.1f s", result.took().toMillis() / 1000.0)
@@ -224,7 +230,10 @@ final class RunBoard implements RunEventListener {
   synchronized RunView view(IntFunction<String> names) {
     List<StepView> all = new ArrayList<>();
     steps.forEach((id, step) -> {
-      int vmid = vmid(id);
+      int vmid =
+          operations.get(id) instanceof RehearsalOperation.Rehearse rehearsal
+              ? rehearsal.members().getLast().vmid()
+              : vmid(id);
       all.add(
           new StepView(
               vmid,

@@ -16,6 +16,7 @@ import pivm.server.page.NodeMap.Paint;
 import pivm.server.page.NodeMap.Pin;
 import pivm.server.service.Overview;
 import pivm.server.service.Overview.Drift;
+import pivm.server.service.PageRequest;
 import pivm.server.service.PlanView;
 import pivm.server.service.PlanView.Kind;
 import pivm.server.service.PlanView.Part;
@@ -61,7 +62,7 @@ public final class PlanPage {
         seen == null ? Html.NONE : map(plan, seen),
         Html.all(parts),
         Html.all(plan.asides().stream().map(PlanPage::aside).toList()),
-        Html.when(alone, PlanForm.alone(plan, frame)),
+        alone ? PlanForm.alone(plan, frame) : Html.when(plan.tries(), trial()),
         seen == null || plan.commit() == null ? Html.NONE : manual(seen),
         rails(plan.rails()));
   }
@@ -149,6 +150,13 @@ public final class PlanPage {
         Html.all(
             line.notes().stream().map(note -> Html.of("<p class=\"soft\">{}</p>", note)).toList()),
         reply);
+  }
+
+  private static Html trial() {
+    return Html.of(
+        "<p class=\"with-note slim after\"><a class=\"button\" href=\"{}\">{}</a><small>from the latest backups, without a network; no guest is changed</small></p>",
+        PageRequestForm.address(PageRequest.TRY_ALL),
+        PageRequest.Verb.TRY.title());
   }
 
   private static Html aside(PlanView.Aside aside) {

@@ -11,6 +11,9 @@ public record PageRequest(Verb verb, String object, String detail) {
   /** Applies everything that is declared. */
   public static final PageRequest ALL = new PageRequest(Verb.APPLY, "", "");
 
+  /** Tries the changes of all guests on copies. */
+  public static final PageRequest TRY_ALL = new PageRequest(Verb.TRY, "", "");
+
   /** The meaning of a request's detail. */
   public enum Detail {
     NONE,
@@ -40,6 +43,11 @@ public record PageRequest(Verb verb, String object, String detail) {
     ROLL_BACK("Roll back", "Roll NAME back to DETAIL", "", Detail.SNAPSHOT),
     BACK_UP("Back up now", "Back up NAME", "", Detail.NONE),
     REHEARSE("Rehearse", "Rehearse the backup of NAME", "", Detail.NONE),
+    TRY(
+        "Try on copies",
+        "Try the changes of NAME on a copy",
+        "Try the changes on copies",
+        Detail.NONE),
     RESTORE("Restore", "Restore NAME from a backup", "", Detail.BACKUP),
     RESTORE_COPY("Restore as a copy", "Restore a copy of NAME", "", Detail.BACKUP),
     /** Reverts a run, which is its object. */

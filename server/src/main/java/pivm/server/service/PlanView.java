@@ -20,6 +20,7 @@ import pivm.engine.report.PlanGroup.Category;
  * @param rails the result of each safety rail; empty if there is nothing to do
  * @param plain true if it can be applied without approval, and nothing is blocked
  * @param opens start of the maintenance window that it waits for, as text; empty if it doesn't wait
+ * @param tries true if the user may try its changes on copies
  */
 public record PlanView(
     PageRequest request,
@@ -32,7 +33,8 @@ public record PlanView(
     List<RailCheck> rails,
     String standing,
     boolean plain,
-    String opens) {
+    String opens,
+    boolean tries) {
 
   /** Sentences with a heading. */
   public record Aside(String title, List<String> lines) {}

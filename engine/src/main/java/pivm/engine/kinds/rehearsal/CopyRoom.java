@@ -10,6 +10,7 @@ import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.PowerState;
 import pivm.engine.model.inventory.Storage;
 import pivm.engine.model.plan.PlanningNeeds;
+import pivm.engine.model.plan.RehearsalOperation;
 import pivm.engine.model.settings.RailPolicy;
 import pivm.engine.observe.ObservationRequest;
 import pivm.engine.observe.Observer;
@@ -85,7 +86,8 @@ public record CopyRoom(RailPolicy policy, int storagePercent) {
    *
    * @return why the copy doesn't fit any more; null if it does
    */
-  @Nullable String lackNow(Observer observer, String node, GuestCopy copy) {
+  @Nullable String lackNow(
+      Observer observer, String node, GuestCopy copy, RehearsalOperation.@Nullable Trial trial) {
     Inventory seen = observer.observe(ObservationRequest.of(new TreeSet<>()));
     var others = new TreeMap<>(seen.guests());
     others
@@ -100,6 +102,6 @@ public record CopyRoom(RailPolicy policy, int storagePercent) {
             seen.withGuests(others),
             PlanningNeeds.room(List.of(node)).and(PlanningNeeds.power(unreported)));
     String problem = copy.problem(node, seen);
-    return problem != null ? problem : lack(seen, node, copy.memory(), copy.sizes());
+    return problem != null ? problem : lack(seen, node, Trials.memory(copy, trial), copy.sizes());
   }
 }

@@ -12,6 +12,7 @@ import pivm.engine.kinds.guest.restore.GuestCopy;
 import pivm.engine.kinds.health.HealthDiagnosis;
 import pivm.engine.model.backup.RehearsalResult;
 import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.manifest.GuestHealth;
 import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.plan.Operation;
 import pivm.engine.model.plan.RehearsalOperation;
@@ -78,7 +79,7 @@ final class CopyRun {
     }
     var made = new GuestCopy(saved, storage);
     lacking = made.lacking();
-    String lack = room.lackNow(context.observer(), copy.node(), made);
+    String lack = room.lackNow(context.observer(), copy.node(), made, member.trial());
     if (lack != null) {
       throw new NotTried(lack);
     }
@@ -102,6 +103,39 @@ final class CopyRun {
               said.reason()
                   + (lacking.isEmpty() ? "" : "; its backups lack " + SpelledNumbers.list(lacking)),
               said.output());
+    };
+  }
+
+  /**
+   * Changes the copy, starts it again and checks it.
+   *
+   * @param before the result without the changes
+   */
+  RehearsalResult tried(RehearsalOperation.Trial trial, RehearsalResult before)
+      throws NotTried, IOException, InterruptedException {
+    if (before.failed()) {
+      return result(
+          RehearsalResult.Outcome.STARTED,
+          "even without the change, " + before.reason(),
+          before.output());
+    }
+    goOn("trying " + SpelledNumbers.list(trial.parts()));
+    Instant began = context.now();
+    InsideCheck.Said made =
+        new CopyChange(shell, context, network, copy).make(trial, member.vmid(), config());
+    Instant changed = context.now();
+    InsideCheck.Said said = made.state() == HealthDiagnosis.State.WORKS ? start() : made;
+    starting = starting.plus(Duration.between(began, context.now()));
+    GuestHealth health = member.health();
+    String proof =
+        (health == null ? "it runs" : health.words())
+            + " after "
+            + SpelledNumbers.took(Duration.between(changed, context.now()))
+            + (made.reason().isEmpty() ? "" : "; " + made.reason());
+    return switch (said.state()) {
+      case WORKS -> result(RehearsalResult.Outcome.CAME_BACK, proof, List.of());
+      case UNKNOWN -> result(RehearsalResult.Outcome.STARTED, said.reason(), said.output());
+      case FAILS -> failed(said.reason(), said.output());
     };
   }
 

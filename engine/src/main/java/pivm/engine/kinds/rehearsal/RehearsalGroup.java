@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -14,32 +15,41 @@ import pivm.engine.kinds.guest.restore.GuestCopy;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.StartOrder;
+import pivm.engine.model.plan.RehearsalOperation;
 
 /**
  * Guests that are rehearsed on one node. The needed ones stay up while the others take their turns.
  *
  * @param needed in the order of their starts
+ * @param trial changes to try on its only guest; null for none
  */
 record RehearsalGroup(
-    List<ObservedGuest> needed, List<ObservedGuest> guests, @Nullable String storage) {
+    List<ObservedGuest> needed,
+    List<ObservedGuest> guests,
+    @Nullable String storage,
+    RehearsalOperation.@Nullable Trial trial) {
 
   /** Limits the time that a group takes, so that several nodes share guests with the same needs. */
   private static final int MOST = 5;
 
   /** Groups guests by what they need. A guest that another one needs gets no group of its own. */
   static List<RehearsalGroup> of(
-      List<ObservedGuest> guests, StartOrder order, Inventory seen, @Nullable String storage) {
+      List<ObservedGuest> guests,
+      StartOrder order,
+      Inventory seen,
+      @Nullable String storage,
+      Map<Integer, RehearsalOperation.Trial> trials) {
     var covered = new HashSet<Integer>();
     guests.forEach(guest -> covered.addAll(order.needs(guest.vmid())));
     List<RehearsalGroup> groups = new ArrayList<>();
     for (ObservedGuest guest : guests) {
-      if (!covered.contains(guest.vmid())) {
+      if (!covered.contains(guest.vmid()) || trials.containsKey(guest.vmid())) {
         List<ObservedGuest> needed =
             order.waves(order.needs(guest.vmid())).stream()
                 .flatMap(Collection::stream)
                 .map(vmid -> Objects.requireNonNull(seen.guest(vmid)))
                 .toList();
-        groups.add(new RehearsalGroup(needed, List.of(guest), storage));
+        groups.add(new RehearsalGroup(needed, List.of(guest), storage, trials.get(guest.vmid())));
       }
     }
     return groups;
@@ -47,10 +57,13 @@ record RehearsalGroup(
 
   /** Returns one group with the guests of both; null if they don't belong together. */
   @Nullable RehearsalGroup with(RehearsalGroup other) {
-    return needed.isEmpty() || guests.size() >= MOST || !needed.equals(other.needed)
+    return trial != null
+            || needed.isEmpty()
+            || guests.size() >= MOST
+            || !needed.equals(other.needed)
         ? null
         : new RehearsalGroup(
-            needed, Stream.concat(guests.stream(), other.guests.stream()).toList(), storage);
+            needed, Stream.concat(guests.stream(), other.guests.stream()).toList(), storage, null);
   }
 
   List<ObservedGuest> all() {
@@ -64,7 +77,7 @@ record RehearsalGroup(
 
   /** Returns the most memory that the copies take at a time, in bytes. */
   long memory() {
-    return peak(guest -> copy(guest).memory());
+    return peak(guest -> Trials.memory(copy(guest), guests.contains(guest) ? trial : null));
   }
 
   /** Returns the most that the copies take on each storage at a time, in bytes. */

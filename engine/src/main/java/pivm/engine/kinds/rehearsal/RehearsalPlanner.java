@@ -3,6 +3,7 @@ package pivm.engine.kinds.rehearsal;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -29,6 +30,7 @@ import pivm.engine.model.plan.RehearsalOperation;
 import pivm.engine.model.plan.Step;
 import pivm.engine.rails.SpelledNumbers;
 import pivm.proxmox.GuestType;
+import pivm.proxmox.config.BooleanText;
 import pivm.proxmox.config.GuestConfig;
 
 /** Plans rehearsals, after the removal of copies that earlier ones have left. Pure. */
@@ -40,6 +42,7 @@ public final class RehearsalPlanner {
   private final Inventory seen;
   private final RehearsalSettings settings;
   private final StartOrder order;
+  private final Map<Integer, RehearsalOperation.Trial> trials;
   private final List<Change> changes = new ArrayList<>();
   private final List<Step> steps = new ArrayList<>();
   private final SortedMap<Integer, String> left = new TreeMap<>();
@@ -49,8 +52,14 @@ public final class RehearsalPlanner {
 
   /**
    * @param seen with the configurations of the guests and the copies, and with all backups
+   * @param trials changes to try, by VMID
    */
-  public RehearsalPlanner(DesiredState desired, Inventory seen, RehearsalSettings settings) {
+  public RehearsalPlanner(
+      DesiredState desired,
+      Inventory seen,
+      RehearsalSettings settings,
+      Map<Integer, RehearsalOperation.Trial> trials) {
+    this.trials = trials;
     this.desired = desired;
     this.seen = seen;
     this.settings = settings;
@@ -76,7 +85,7 @@ public final class RehearsalPlanner {
         }
       }
     }
-    RehearsalGroup.of(guests, order, seen, settings.storage()).forEach(this::place);
+    RehearsalGroup.of(guests, order, seen, settings.storage(), trials).forEach(this::place);
     SortedSet<String> first = new TreeSet<>(steps.stream().map(Step::id).toList());
     placed.forEach(one -> add(one, first));
     List<Obstacle> obstacles = new ArrayList<>();
@@ -152,10 +161,17 @@ public final class RehearsalPlanner {
     }
     RehearsalGroup group =
         RehearsalGroup.of(
-                List.of(Objects.requireNonNull(seen.guest(vmid))), order, seen, settings.storage())
+                List.of(Objects.requireNonNull(seen.guest(vmid))),
+                order,
+                seen,
+                settings.storage(),
+                trials)
             .getFirst();
     List<String> nodes = nodes(group);
     if (nodes.isEmpty()) {
+      if (upgrades(group)) {
+        return "its upgrades can only be tried on its own node, which can't read all the backups";
+      }
       return "no node can read both its latest backup and those of the guests that it needs; back them up to a shared storage";
     }
     return nodes.stream().anyMatch(node -> unfit(group, node) == null)
@@ -175,6 +191,11 @@ public final class RehearsalPlanner {
     if (config == null) {
       return "its configuration can't be read";
     }
+    if (guest.type() == GuestType.LXC
+        && !BooleanText.isOn(config.value("unprivileged"))
+        && !seen.rights().has("/", "Sys.Modify")) {
+      return "restoring a privileged container needs Sys.Modify on /; add --via cli";
+    }
     SortedSet<String> keys = GuestCopy.hostKeys(config);
     return keys.isEmpty() || seen.rights().everything()
         ? null
@@ -193,6 +214,7 @@ public final class RehearsalPlanner {
     // A VM may depend on its node's processor, ISO images and snippets.
     boolean vm = group.guests().getFirst().type() == GuestType.QEMU;
     return seen.nodes().keySet().stream()
+        .filter(node -> !upgrades(group) || node.equals(home))
         .filter(node ->
             backups.stream().allMatch(one -> one.preferring(node, seen).node().equals(node)))
         .sorted(
@@ -202,11 +224,24 @@ public final class RehearsalPlanner {
         .toList();
   }
 
+  /** The copy downloads packages through the network of its running original. */
+  private static boolean upgrades(RehearsalGroup group) {
+    return group.trial() != null && group.trial().upgrade();
+  }
+
+  /** Returns the id of the step in which a guest is the first to be rehearsed. */
+  public static String step(int vmid) {
+    return "rehearse/" + vmid;
+  }
+
   private List<RehearsalGroup> on(String node) {
     return placed.stream().filter(one -> one.node().equals(node)).map(Placed::group).toList();
   }
 
   private @Nullable String unfit(RehearsalGroup group, String node) {
+    if (seen.cluster().isOutOfService(node)) {
+      return node + " is out of service";
+    }
     return group.all().stream()
         .map(guest -> group.copy(guest).problem(node, seen))
         .filter(Objects::nonNull)
@@ -230,8 +265,8 @@ public final class RehearsalPlanner {
   private void add(Placed one, SortedSet<String> first) {
     RehearsalGroup group = one.group();
     List<RehearsalOperation.Member> members = new ArrayList<>();
-    group.needed().forEach(guest -> members.add(member(guest, true)));
-    group.guests().forEach(guest -> members.add(member(guest, false)));
+    group.needed().forEach(guest -> members.add(member(guest, true, null)));
+    group.guests().forEach(guest -> members.add(member(guest, false, group.trial())));
     var rehearsal = new RehearsalOperation.Rehearse(members, settings.storage());
     // Only a removal on the same node frees memory, and a failed one must not stop all others.
     var after = new TreeSet<>(first);
@@ -239,7 +274,7 @@ public final class RehearsalPlanner {
         steps.stream().filter(step -> step.node().equals(one.node())).map(Step::id).toList());
     steps.add(
         new Step(
-            "rehearse/" + group.guests().getFirst().vmid(),
+            step(group.guests().getFirst().vmid()),
             after,
             rehearsal,
             one.node(),
@@ -247,6 +282,9 @@ public final class RehearsalPlanner {
             0,
             lanes(one)));
     List<FieldChange> fields = new ArrayList<>();
+    if (group.trial() != null) {
+      fields.add(field("trying", SpelledNumbers.list(group.trial().parts())));
+    }
     if (!group.needed().isEmpty()) {
       fields.add(
           field("with", SpelledNumbers.list(group.needed().stream().map(this::name).toList())));
@@ -269,7 +307,8 @@ public final class RehearsalPlanner {
     return new FieldChange(path, null, value, ChangeEffect.NONE, "");
   }
 
-  private RehearsalOperation.Member member(ObservedGuest guest, boolean needed) {
+  private RehearsalOperation.Member member(
+      ObservedGuest guest, boolean needed, RehearsalOperation.@Nullable Trial trial) {
     while (seen.guest(nextCopy) != null
         || desired.guest(nextCopy) != null
         || seen.cluster().claims().containsKey(nextCopy)) {
@@ -283,7 +322,8 @@ public final class RehearsalPlanner {
         nextCopy++,
         Objects.requireNonNull(backup(guest)).volume().id(),
         entry == null ? null : entry.health(),
-        needed);
+        needed,
+        trial);
   }
 
   private String name(ObservedGuest guest) {

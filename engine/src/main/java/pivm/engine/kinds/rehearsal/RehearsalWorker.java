@@ -3,21 +3,17 @@ package pivm.engine.kinds.rehearsal;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
-import pivm.engine.model.backup.RehearsalResult;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.plan.RehearsalOperation;
 import pivm.engine.model.plan.Step;
 import pivm.engine.observe.GuestLocation;
-import pivm.engine.report.RehearsalText;
 import pivm.engine.run.progress.CallSettlement;
 import pivm.engine.run.settle.GuestUnlocker;
 import pivm.engine.run.work.CutOff;
 import pivm.engine.run.work.OperationWorker;
 import pivm.engine.run.work.WorkContext;
 import pivm.engine.run.work.WorkEnd;
-import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.command.NodeShell;
 import pivm.proxmox.config.GuestConfig;
 
@@ -26,14 +22,12 @@ public record RehearsalWorker(
     NodeShell shell, GuestUnlocker unlocker, CopyRoom room, RehearsalRecords records)
     implements OperationWorker {
 
-  /** Starts the checkpoint before a copy is made; its VMID follows. */
-  private static final String MAKING = "copy ";
-
   @Override
   public WorkEnd work(Step step, WorkContext context) {
     try {
       return switch ((RehearsalOperation) step.operation()) {
-        case RehearsalOperation.Rehearse rehearsal -> rehearse(rehearsal, step.node(), context);
+        case RehearsalOperation.Rehearse rehearsal ->
+            new GroupRun(this, rehearsal, step.node(), context).run();
         case RehearsalOperation.RemoveCopy left -> {
           String problem = remove(left, step.node(), context);
           yield problem == null ? WorkEnd.done("removed") : WorkEnd.failed(problem);
@@ -45,56 +39,6 @@ public record RehearsalWorker(
       Thread.currentThread().interrupt();
       return WorkEnd.unsettled("interrupted; pivm resume removes what is left");
     }
-  }
-
-  private WorkEnd rehearse(RehearsalOperation.Rehearse rehearsal, String node, WorkContext context)
-      throws IOException, InterruptedException {
-    CopyNetwork network = CopyNetwork.of(shell, node, rehearsal);
-    var removal = new CopyRemoval(context, unlocker);
-    List<String> said = new ArrayList<>();
-    List<@Nullable String> problems = new ArrayList<>();
-    List<GuestLocation> running = new ArrayList<>();
-    boolean failed = false;
-    String missing = null;
-    for (RehearsalOperation.Member member : rehearsal.members()) {
-      var run = new CopyRun(shell, context, network, member, node);
-      context.mark(MAKING + member.copy());
-      running.add(new GuestLocation(member.type(), member.copy(), node));
-      RehearsalResult result = null;
-      try {
-        result =
-            missing == null
-                ? run.run(room, rehearsal.storage())
-                : run.failed("it needs " + missing + ", which didn't come back", List.of());
-      } catch (CopyRun.NotTried | IOException | ProxmoxException refused) {
-        if (refused instanceof ProxmoxException.Unreachable
-            || refused instanceof ProxmoxException.NodeUnreachable) {
-          throw (ProxmoxException) refused;
-        }
-        problems.add(member.name() + " was not rehearsed: " + refused.getMessage());
-      }
-      if (result != null) {
-        records.add(result);
-        said.add(member.name() + " " + RehearsalText.result(result));
-        result.output().forEach(context::log);
-        failed |= result.failed();
-        missing = missing == null && member.needed() && result.failed() ? member.name() : missing;
-      } else if (member.needed() || context.stopping()) {
-        break;
-      }
-      if (!member.needed()) {
-        problems.add(removal.own(running.removeLast()));
-      }
-    }
-    running.reversed().forEach(copy -> problems.add(removal.own(copy)));
-    network.drop();
-    List<String> open = problems.stream().filter(Objects::nonNull).toList();
-    said.addAll(open);
-    String message = String.join("; ", said);
-    if (failed || !open.isEmpty()) {
-      return !failed && context.stopping() ? WorkEnd.skipped(message) : WorkEnd.failed(message);
-    }
-    return WorkEnd.done(message);
   }
 
   private @Nullable String remove(
@@ -137,7 +81,7 @@ public record RehearsalWorker(
     var removal = new CopyRemoval(context, unlocker);
     List<String> problems = new ArrayList<>();
     for (RehearsalOperation.Member member : rehearsal.members().reversed()) {
-      if (cutOff.marks().contains(MAKING + member.copy())) {
+      if (cutOff.marks().contains(GroupRun.MAKING + member.copy())) {
         String problem =
             removal.left(
                 new GuestLocation(member.type(), member.copy(), cutOff.node()), cutOff.task());

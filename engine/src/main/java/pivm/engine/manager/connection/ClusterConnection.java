@@ -115,7 +115,9 @@ public record ClusterConnection(
         Observer.onNodeByToken(folder, proxmox),
         user,
         folder + " and " + endpoint,
-        here != null && here.pmxcfs().equals(folder) ? here : null,
+        here != null && here.pmxcfs().equals(folder)
+            ? here
+            : NodeAccess.simulated(folder, site.environment()),
         folder);
   }
 

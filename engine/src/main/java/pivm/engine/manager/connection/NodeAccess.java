@@ -51,6 +51,13 @@ public record NodeAccess(String node, Path pmxcfs, @Nullable Path folder, Comman
     return at(pmxcfs, environment, here());
   }
 
+  /**
+   * Like {@link #at}, but null on a real node, where the folder may be a copy from another cluster.
+   */
+  static @Nullable NodeAccess simulated(Path pmxcfs, Map<String, String> environment) {
+    return Files.exists(PMXCFS) ? null : at(pmxcfs, environment, null);
+  }
+
   /** The commands of a simulated node are in one folder, those of a real one in several. */
   static @Nullable NodeAccess at(
       Path pmxcfs, Map<String, String> environment, @Nullable NodeAccess here) {

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * @param backup the backup's volume
  * @param restoring the time that the restore took
  * @param starting the time from the copy's start until its checks ended
- * @param reason why it isn't proven, as part of a sentence; empty if it is
+ * @param reason why it isn't proven, as part of a sentence; if it is, empty, or what a trial showed
  * @param output the last lines of the failed task, or of the guest; untrusted text
  * @param proven when a rehearsal last proved a backup of this guest; null if none has
  */

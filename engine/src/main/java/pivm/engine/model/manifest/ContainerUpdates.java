@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param timeout time limit for an upgrade in minutes
  * @param vms the VMs to update; empty for none
  * @param groups each selects guests that are updated one after the other
+ * @param tryFirst true to update a container only if its copy from a backup survives that
  */
 public record ContainerUpdates(
     String schedule,
@@ -37,7 +38,8 @@ public record ContainerUpdates(
     int keepLogsDays,
     boolean dryRun,
     List<GuestSelector> vms,
-    List<GuestSelector> groups) {
+    List<GuestSelector> groups,
+    boolean tryFirst) {
   public ContainerUpdates {
     include = List.copyOf(include);
     exclude = List.copyOf(exclude);

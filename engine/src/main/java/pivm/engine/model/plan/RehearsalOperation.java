@@ -1,9 +1,16 @@
 package pivm.engine.model.plan;
 
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.manifest.GuestHealth;
 import pivm.proxmox.GuestType;
@@ -49,6 +56,7 @@ public sealed interface RehearsalOperation extends Work {
    * @param backup the backup's volume
    * @param health null if none is declared
    * @param needed true if later guests need it, so that its copy stays until the end
+   * @param trial changes to try on its copy; null for none
    */
   record Member(
       GuestType type,
@@ -57,7 +65,31 @@ public sealed interface RehearsalOperation extends Work {
       int copy,
       String backup,
       @Nullable GuestHealth health,
-      boolean needed) {}
+      boolean needed,
+      @Nullable Trial trial) {}
+
+  /**
+   * Changes to try on a copy.
+   *
+   * @param set values of config keys
+   * @param upgrade true to upgrade its packages
+   */
+  record Trial(SortedMap<String, String> set, SortedSet<String> delete, boolean upgrade) {
+    public static final Trial UPGRADE = new Trial(new TreeMap<>(), new TreeSet<>(), true);
+
+    public Trial {
+      set = Collections.unmodifiableSortedMap(new TreeMap<>(set));
+      delete = Collections.unmodifiableSortedSet(new TreeSet<>(delete));
+    }
+
+    /** Returns what is tried: {@code memory}, {@code package upgrades}. */
+    public List<String> parts() {
+      return Stream.of(
+              set.keySet(), delete, upgrade ? List.of("package upgrades") : List.<String>of())
+          .flatMap(Collection::stream)
+          .toList();
+    }
+  }
 
   /**
    * Restores, starts, checks and removes copies of guests, in this order.
@@ -78,7 +110,13 @@ public sealed interface RehearsalOperation extends Work {
 
     @Override
     public WorkDescription description() {
-      return new WorkDescription("rehearsing", "rehearsed", List.of(), null, Set.of());
+      boolean tries = members.getLast().trial() != null;
+      return new WorkDescription(
+          tries ? "trying on a copy" : "rehearsing",
+          tries ? "tried on a copy" : "rehearsed",
+          List.of(),
+          null,
+          Set.of());
     }
 
     @Override
@@ -90,6 +128,10 @@ public sealed interface RehearsalOperation extends Work {
         all.add(
             RequiredPrivileges.on(
                 "/storage/" + holder, "read a backup there", "Datastore.AllocateSpace"));
+        if (one.trial() != null) {
+          all.add(
+              RequiredPrivileges.on("/vms/" + one.copy(), "run commands in a copy", "VM.Console"));
+        }
         for (String privilege :
             List.of(
                 "VM.Allocate",

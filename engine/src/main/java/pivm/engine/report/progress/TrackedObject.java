@@ -14,6 +14,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.plan.Downtime;
 import pivm.engine.model.plan.Operation;
+import pivm.engine.model.plan.RehearsalOperation;
 import pivm.engine.model.plan.Step;
 import pivm.engine.rails.SpelledNumbers;
 import pivm.engine.report.PlanItem;
@@ -155,6 +156,12 @@ final class TrackedObject {
       if (ResultText.isNotable(done) && !alone) {
         facts.addFirst(ResultText.word(done));
       }
+      // The point of a rehearsal is what it has found.
+      results.stream()
+          .filter(result ->
+              steps.containsKey(result.step())
+                  && steps.get(result.step()).operation() instanceof RehearsalOperation.Rehearse)
+          .forEach(result -> facts.add(PrintableText.line(result.message())));
       if (!facts.isEmpty()) {
         lines.add(RunSummary.Line.good(alone ? "" : item.name(), String.join(", ", facts)));
       }

@@ -3,22 +3,33 @@ package pivm.engine.kinds.rehearsal;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.ZoneId;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import pivm.engine.kinds.containerupdate.ContainerPatching;
+import pivm.engine.kinds.containerupdate.PatchScope;
 import pivm.engine.kinds.guest.PlanningWorld;
+import pivm.engine.manager.ApplyOutcome;
 import pivm.engine.manager.Proposal;
 import pivm.engine.manager.RehearsalPlanning;
 import pivm.engine.manager.Request;
+import pivm.engine.manager.TrialReport;
+import pivm.engine.manager.pipeline.Pipeline;
 import pivm.engine.manager.pipeline.PipelineContext;
 import pivm.engine.manager.pipeline.PlanApplier;
+import pivm.engine.manager.pipeline.PlanningResult;
 import pivm.engine.model.backup.RehearsalResult;
+import pivm.engine.model.manifest.DesiredState;
+import pivm.engine.model.manifest.read.UpdateReader;
+import pivm.engine.model.plan.PatchOperation;
 import pivm.engine.model.plan.RehearsalOperation;
 import pivm.engine.model.settings.RailPolicy;
 import pivm.engine.observe.Observer;
+import pivm.engine.observe.preflight.AgentShell;
 import pivm.engine.observe.preflight.ContainerShell;
 import pivm.engine.observe.preflight.PreflightReader;
 import pivm.engine.rails.Actor;
@@ -34,6 +45,7 @@ import pivm.engine.store.FileStore;
 import pivm.engine.testing.SimulatedNodes;
 import pivm.engine.testing.SimulatedProxmox;
 import pivm.proxmox.ApiCall;
+import pivm.proxmox.GuestType;
 import pivm.proxmox.Proxmox;
 import pivm.simulator.SimulatedCluster;
 import pivm.simulator.config.Kind;
@@ -167,12 +179,66 @@ final class RehearsalWorld {
             ClusterLock.none(),
             GuestUnlocker.none(),
             proxmox)
-        .with(new OperationWorkers(Map.of(RehearsalOperation.KIND, worker)), nodes);
+        .with(
+            new OperationWorkers(
+                Map.of(
+                    RehearsalOperation.KIND,
+                    worker,
+                    PatchOperation.KIND,
+                    patching().worker(proxmox.now()))),
+            nodes);
   }
 
   Proposal plan(int share, Integer... vmids) throws InterruptedException {
     return new RehearsalPlanning(around(), PlanningWorld.read(manifest), settings)
         .plan(new Request.Rehearse(new TreeSet<>(List.of(vmids)), share, null));
+  }
+
+  /** Tries what the manifest asks for. */
+  TrialReport tryOut(boolean upgrades) throws InterruptedException {
+    DesiredState desired = PlanningWorld.read(manifest);
+    PlanningResult changes = new Pipeline(around()).plan(desired, Pipeline.Consents.none());
+    Proposal plan =
+        new RehearsalPlanning(around(), desired, settings)
+            .plan(new Request.TryOut(new TreeSet<>(), upgrades), changes);
+    Instant began = proxmox.now().plusMillis(1);
+    return TrialReport.of(new ApplyOutcome(plan, run(plan), null), began, around());
+  }
+
+  /** Updates all containers, each only if its copy has survived that. */
+  RunResult patch() throws InterruptedException {
+    DesiredState desired = PlanningWorld.read(manifest);
+    ContainerPatching.Prepared prepared =
+        patching()
+            .prepare(
+                around().observer(),
+                new AgentShell(proxmox, proxmox),
+                UpdateReader.containers("updates", "{}").value(),
+                PatchScope.of(GuestType.LXC, new TreeSet<>(), false));
+    PlanningResult planned =
+        new Pipeline(around())
+            .planDirectly(
+                desired,
+                prepared.guests(),
+                (seen, all) ->
+                    new RehearsalPlanning(around(), all, settings)
+                        .triedFirst(prepared.plan(seen, all), seen),
+                Pipeline.Consents.about(prepared.guests()));
+    try (PlanApplier applier = PlanApplier.begin(around(), "test")) {
+      return applier.run(planned, new StopSignal(), RunEventListener.none());
+    }
+  }
+
+  private ContainerPatching patching() {
+    return new ContainerPatching(nodes, records.store(), null, ZoneId.of("UTC"));
+  }
+
+  String version(int vmid) {
+    return cluster.with(state ->
+        Objects.requireNonNull(state.findGuest(vmid))
+            .system()
+            .packages()
+            .getOrDefault("openssl", ""));
   }
 
   RunResult run(Proposal proposal) throws InterruptedException {

@@ -161,7 +161,8 @@ class OperationFormTest {
         new HealthOperation(
             GuestType.QEMU, 1, new GuestHealth(80, null, true, null, Duration.ofMinutes(1))),
         new RehearsalOperation.Rehearse(
-            List.of(new RehearsalOperation.Member(VM, 1, "db", 9000, "nas:backup/a", null, true)),
+            List.of(
+                new RehearsalOperation.Member(VM, 1, "db", 9000, "nas:backup/a", null, true, null)),
             "fast"),
         new RehearsalOperation.RemoveCopy(VM, 9000));
   }

@@ -84,7 +84,8 @@ public final class UpdateReader {
         whole("keep_logs_days", 90),
         flag("dry_run"),
         selectors("vms"),
-        selectors("groups"));
+        selectors("groups"),
+        flag("try_first"));
   }
 
   private HostUpdates hosts() {

@@ -59,6 +59,11 @@ public final class UpdateFields {
               "Command that exits with 0 if the container is healthy; runs before and after the"
                   + " update")
           .plain(
+              "try_first",
+              new FieldShape.Flag(),
+              false,
+              "true: update a container only if a copy from its latest backup passes its health check after the same update")
+          .plain(
               "rollback_on_failure",
               new FieldShape.Flag(),
               false,

@@ -1,0 +1,95 @@
+package pivm.cli.plan;
+
+import java.io.IOException;
+import java.time.Instant;
+import java.util.List;
+import java.util.SortedSet;
+import pivm.cli.terminal.CommandCall;
+import pivm.cli.terminal.CommandOutput;
+import pivm.engine.ExitCode;
+import pivm.engine.manager.ApplyClient;
+import pivm.engine.manager.ApplyOutcome;
+import pivm.engine.manager.ClusterManager;
+import pivm.engine.manager.PlanDecision;
+import pivm.engine.manager.Proposal;
+import pivm.engine.manager.Request;
+import pivm.engine.manager.TrialReport;
+import pivm.engine.model.backup.RehearsalResult;
+import pivm.engine.report.PrintableText;
+import pivm.engine.report.RehearsalText;
+import pivm.engine.run.RunResumer;
+import pivm.engine.run.follow.StopSignal;
+import pivm.engine.run.progress.RunEvent;
+import pivm.proxmox.json.Json;
+
+/** {@code pivm plan --try}. The option is the user's consent, since only copies are changed. */
+record PlanTrial(CommandCall call) implements ApplyClient {
+
+  static ExitCode run(CommandCall call, FollowedCluster followed, SortedSet<Integer> guests)
+      throws IOException, InterruptedException {
+    TrialReport report;
+    try (ClusterManager manager = followed.manager(call)) {
+      Instant began = manager.around().time().now();
+      ApplyOutcome outcome =
+          manager.apply(
+              new Request.TryOut(guests, call.parsed().has("--upgrades")),
+              List.of(),
+              new PlanTrial(call));
+      report = TrialReport.of(outcome, began, manager.around());
+    }
+    show(call.output(), report);
+    boolean whole =
+        report.untried().isEmpty() && report.results().stream().allMatch(RehearsalResult::cameBack);
+    return report.broke() ? ExitCode.FAILED : whole ? ExitCode.DONE : ExitCode.PARTLY_DONE;
+  }
+
+  private static void show(CommandOutput output, TrialReport report) {
+    if (output.json()) {
+      output.json(
+          Json.object()
+              .put(
+                  "tried",
+                  Json.array(report.results().stream().<Json>map(RehearsalText::json).toList()))
+              .put("untried", Json.array(report.untried().stream().<Json>map(Json::of).toList()))
+              .build());
+      return;
+    }
+    output.line("");
+    output.line(report.summary());
+    report.lines().forEach(line -> output.line("- " + line));
+    RehearsalText.output(report.results(), report.names()).forEach(output::line);
+  }
+
+  @Override
+  public void settled(List<RunResumer.Report> reports) {
+    reports.forEach(report -> call.say("Settled the interrupted run " + report.run() + "."));
+  }
+
+  @Override
+  public PlanDecision decide(Proposal proposal) {
+    return proposal.planned().reviewed().runnable().isEmpty()
+        ? new PlanDecision.Leave()
+        : new PlanDecision.Run();
+  }
+
+  @Override
+  public Following follow(StopSignal stop) {
+    InterruptHandler interruption =
+        InterruptHandler.asking(stop, () -> call.say("Stopping: the copies are removed first."));
+    return new Following() {
+      @Override
+      public void on(RunEvent event) {
+        if (event instanceof RunEvent.StepLog log) {
+          call.say("… " + PrintableText.line(log.line()));
+        } else if (event instanceof RunEvent.Waiting waiting && waiting.step().equals("run")) {
+          call.say("… waits " + PrintableText.line(waiting.reason()));
+        }
+      }
+
+      @Override
+      public void close() {
+        interruption.close();
+      }
+    };
+  }
+}

@@ -1,0 +1,98 @@
+package pivm.engine.manager;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import pivm.engine.kinds.rehearsal.RehearsalRecords;
+import pivm.engine.manager.pipeline.PipelineContext;
+import pivm.engine.model.backup.RehearsalResult;
+import pivm.engine.model.plan.RehearsalOperation;
+import pivm.engine.model.plan.Step;
+import pivm.engine.rails.Verdict;
+import pivm.engine.report.PrintableText;
+import pivm.engine.report.RehearsalText;
+import pivm.engine.run.progress.RunResult;
+import pivm.engine.run.progress.StepResult;
+
+/**
+ * The answer to {@link Request.TryOut}.
+ *
+ * @param names of the guests, by VMID
+ * @param untried sentences about everything that wasn't tried
+ */
+public record TrialReport(
+    List<RehearsalResult> results,
+    Map<Integer, String> names,
+    List<String> untried,
+    Duration took) {
+
+  /** Collects the results of a run that has just ended. */
+  public static TrialReport of(ApplyOutcome outcome, Instant began, PipelineContext around) {
+    Proposal proposal = outcome.proposal();
+    List<RehearsalResult> results = new RehearsalRecords(around.store()).trials().since(began);
+    var names = new TreeMap<Integer, String>();
+    proposal
+        .planned()
+        .inventory()
+        .guests()
+        .forEach((vmid, guest) ->
+            names.put(vmid, guest.name().isEmpty() ? guest.subject() : guest.name()));
+    List<String> untried = new ArrayList<>(proposal.settled());
+    proposal
+        .leftOut()
+        .forEach((vmid, why) -> untried.add(names.get(vmid) + " isn't tried: " + why));
+    for (Step step : proposal.planned().plan().steps()) {
+      if (step.operation() instanceof RehearsalOperation.Rehearse rehearsal) {
+        int vmid = rehearsal.members().getLast().vmid();
+        if (results.stream().noneMatch(one -> one.vmid() == vmid)) {
+          untried.add(names.get(vmid) + " isn't tried: " + reason(step, outcome));
+        }
+      }
+    }
+    return new TrialReport(results, names, untried, Duration.between(began, around.time().now()));
+  }
+
+  private static String reason(Step step, ApplyOutcome outcome) {
+    RunResult run = outcome.run();
+    return Stream.concat(
+            outcome.proposal().planned().reviewed().verdicts().stream()
+                .filter(
+                    one -> one.isBlocked() && (one.step() == null || step.id().equals(one.step())))
+                .map(Verdict::message),
+            run == null
+                ? Stream.of()
+                : run.steps().stream()
+                    .filter(one -> one.step().equals(step.id()))
+                    .map(StepResult::message))
+        .findFirst()
+        .orElse("nothing was run");
+  }
+
+  public boolean broke() {
+    return results.stream().anyMatch(RehearsalResult::failed);
+  }
+
+  public String summary() {
+    return RehearsalText.trials(results, took);
+  }
+
+  /** Returns a line for each guest, without the guests' own output. */
+  public List<String> lines() {
+    return Stream.concat(
+            results.stream()
+                .map(one ->
+                    names.get(one.vmid())
+                        + " "
+                        + RehearsalText.trial(one)
+                        + " (from "
+                        + one.backup()
+                        + ")"),
+            untried.stream())
+        .map(PrintableText::line)
+        .toList();
+  }
+}
