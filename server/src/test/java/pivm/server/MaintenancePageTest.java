@@ -46,6 +46,7 @@ class MaintenancePageTest {
               "1 container restarts, 1 guest can’t move",
               "vm103 can’t move",
               "name=\"moving\" value=\"100\"")
+          .containsPattern("\\d+ → <strong>100 % free")
           .doesNotContain(" checked");
       String token = root.form(EMPTY);
       assertThat(root.post(EMPTY, token + "&moving=100").body())

@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.SortedSet;
+import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.nodeupdate.MaintenanceForecast;
 import pivm.engine.kinds.nodeupdate.OutOfService;
 import pivm.engine.manager.Request;
@@ -13,6 +14,8 @@ import pivm.engine.model.plan.MaintenanceOperation;
 import pivm.engine.model.plan.Plan;
 import pivm.engine.model.plan.Step;
 import pivm.engine.rails.Answer;
+import pivm.engine.rails.NodeMemory;
+import pivm.engine.rails.SpelledNumbers;
 import pivm.engine.rails.move.Evacuation.Fate;
 import pivm.engine.rails.move.Evacuation.Way;
 import pivm.server.service.AccessRefused;
@@ -55,7 +58,12 @@ record MaintenanceApi(
     }
     OutOfService out = seen.out();
     List<String> obstacles = seen.obstaclesBeyondChoices();
-    List<GuestLine> guests = all.seenBy(rights);
+    List<GuestLine> guests = all.seenBy(rights).stream().map(line -> current(line, seen)).toList();
+    List<NodeView> nodes =
+        seen.inventory().nodes().keySet().stream()
+            .map(name -> all.node(name, rights))
+            .filter(Objects::nonNull)
+            .toList();
     return new MaintenanceView(
         node,
         returns,
@@ -63,11 +71,8 @@ record MaintenanceApi(
         out == null ? "" : out.words(all.view().dates()),
         !seen.plan().isEmpty() && obstacles.isEmpty(),
         seen.time(),
-        seen.inventory().nodes().keySet().stream()
-            .map(name -> all.node(name, rights))
-            .filter(Objects::nonNull)
-            .map(one -> afterwards(one, seen))
-            .toList(),
+        nodes,
+        nodes.stream().map(one -> room(one, seen)).filter(Objects::nonNull).toList(),
         guests.size() > MOST_DRAWN ? List.of() : guests,
         fates.stream().map(fate -> fate(fate, seen)).toList(),
         seen.remarks(),
@@ -97,23 +102,32 @@ record MaintenanceApi(
         fate.reason());
   }
 
-  private static NodeView afterwards(NodeView node, MaintenanceForecast seen) {
-    long allocated = node.allocated();
+  /** The forecast has asked the node, so it is more recent than the overview. */
+  private static GuestLine current(GuestLine line, MaintenanceForecast seen) {
+    ObservedGuest guest = seen.inventory().guest(line.vmid());
+    return guest == null || line.unseen() != null ? line : line.on(guest.node(), guest.running());
+  }
+
+  /** Returns null if the node's memory doesn't change, or the user may not see it. */
+  private static PlanView.@Nullable Room room(NodeView node, MaintenanceForecast seen) {
+    long added = 0;
     for (Fate fate : seen.guests().fates()) {
       long memory = fate.guest().maxMemory();
-      if (fate.guest().node().equals(node.name())
-          && (fate.moves() || fate.way() == Way.SHUT_DOWN)) {
-        allocated += seen.returns() && !fate.moves() ? memory : -memory;
+      if (fate.guest().node().equals(node.name()) && fate.way() != Way.STAYS) {
+        added +=
+            !seen.returns() || fate.moves() ? -memory : fate.way() == Way.SHUT_DOWN ? memory : 0;
       }
-      allocated += target(fate, seen).equals(node.name()) ? memory : 0;
+      added += target(fate, seen).equals(node.name()) ? memory : 0;
     }
-    return new NodeView(
+    NodeMemory.Known memory = NodeMemory.of(seen.inventory(), node.name()).known();
+    if (added == 0 || node.total() == 0 || memory == null) {
+      return null;
+    }
+    long free = memory.total() - memory.committed();
+    return new PlanView.Room(
         node.name(),
-        node.online(),
-        node.outOfService(),
-        node.total(),
-        Math.max(0, allocated),
-        List.of());
+        (int) SpelledNumbers.percent(free, memory.total()),
+        (int) SpelledNumbers.percent(free - added, memory.total()));
   }
 
   @Override

@@ -12,7 +12,7 @@ import pivm.server.service.MaintenanceView.GuestFate;
 final class MaintenanceMap {
   private static final Html LEGEND =
       Html.of(
-          "<p class=\"legend\">{}{}{}{}<small>Free memory is shown as it will be afterwards.</small></p>",
+          "<p class=\"legend\">{}{}{}{}</p>",
           key("up", 1, "arrives and keeps running"),
           key("r", 5, "arrives and restarts"),
           key("moved", 1, "leaves"),
@@ -39,12 +39,13 @@ final class MaintenanceMap {
     for (GuestLine guest : seen.guests()) {
       GuestFate fate = fates.get(guest.vmid());
       if (fate != null && !fate.target().isEmpty() && !fate.target().equals(guest.node())) {
-        drawn.add(guest.on(fate.target()));
+        drawn.add(guest.on(fate.target(), guest.running()));
       }
     }
     var pins = new HashMap<Integer, NodeMap.Pin>();
     stuck.forEach(fate -> pins.put(fate.vmid(), new NodeMap.Pin(pins.size() + 1, "stuck")));
-    var paint = new NodeMap.Paint(guest -> fill(guest, fates.get(guest.vmid())), pins, List.of());
+    var paint =
+        new NodeMap.Paint(guest -> fill(guest, fates.get(guest.vmid())), pins, seen.rooms());
     return NodeMap.of(seen.nodes(), drawn, paint, Html.when(!fates.isEmpty(), LEGEND));
   }
 

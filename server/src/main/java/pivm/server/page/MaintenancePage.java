@@ -33,7 +33,10 @@ public final class MaintenancePage {
         MaintenanceMap.of(seen, stuck),
         Html.when(seen.acts(), form(seen, stuck, frame)),
         Html.when(
-            !seen.returns() && !seen.state().isEmpty(), backButton(seen.node(), !seen.acts())),
+            !seen.returns() && !seen.state().isEmpty(),
+            Html.of(
+                "{}<p class=\"after\"><a href=\"/outages\">What if another node fails now?</a></p>",
+                backButton(seen.node(), !seen.acts()))),
         routes(seen),
         facts(seen));
   }
@@ -88,7 +91,7 @@ public final class MaintenancePage {
                   "{} once more",
                   NumberText.of(containers.size(), "container")
                       + (containers.size() == 1 ? " restarts" : " restart")),
-              "Until then they run where they are",
+              "They can only move with a restart",
               radios(
                   "Containers",
                   radio("stay", "", false, "Bring them back", "they restart"),
@@ -192,7 +195,7 @@ public final class MaintenancePage {
     return Html.when(
         !rows.isEmpty(),
         Html.of(
-            "<section class=\"part\"><h2>Who goes where</h2><table><thead><tr><td></td><th scope=\"col\">Move and keep running</th><th scope=\"col\">Restart</th></tr></thead><tbody>{}</tbody></table></section>",
+            "<section class=\"part\"><h2>Who goes where</h2><table><thead><tr><th scope=\"col\">Node</th><th scope=\"col\">Move and keep running</th><th scope=\"col\">Restart</th></tr></thead><tbody>{}</tbody></table></section>",
             Html.all(rows)));
   }
 

@@ -55,10 +55,9 @@ public record GuestLine(
         : new GuestLine(vmid, type, name, node, memory, running, since, state, why, tags, planned);
   }
 
-  /** Returns the guest as it would be on another node. */
-  public GuestLine on(String other) {
-    return new GuestLine(
-        vmid, type, name, other, memory, running, unseen, state, why, tags, planned);
+  /** Returns the guest on a node and in a power state. */
+  public GuestLine on(String other, boolean runs) {
+    return new GuestLine(vmid, type, name, other, memory, runs, unseen, state, why, tags, planned);
   }
 
   /** {@code running}, {@code stopped}, {@code unknown} or {@code not created}. */

@@ -9,7 +9,7 @@ import pivm.engine.rails.move.Evacuation;
  * @param state {@code out of service since 09:41, by mara@pam}; empty if it is in service
  * @param acts true if there is something to do, and only the user's choices are missing
  * @param time the estimate: {@code about 9 minutes}
- * @param nodes with the memory that is allocated afterwards
+ * @param rooms the free memory of the nodes on which it changes
  * @param guests all guests where they are now; empty if there are too many to draw
  * @param fates the guests that are concerned
  * @param remarks further effects
@@ -25,6 +25,7 @@ public record MaintenanceView(
     boolean acts,
     String time,
     List<Overview.NodeView> nodes,
+    List<PlanView.Room> rooms,
     List<GuestLine> guests,
     List<GuestFate> fates,
     List<String> remarks,

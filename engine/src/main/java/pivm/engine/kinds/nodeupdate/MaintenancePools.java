@@ -1,7 +1,9 @@
 package pivm.engine.kinds.nodeupdate;
 
+import java.util.Collection;
 import java.util.List;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
@@ -83,16 +85,22 @@ record MaintenancePools(Proxmox proxmox) {
   }
 
   /**
-   * Removes a node's guests from the records of nodes that left service later. Those only had them
-   * as visitors, and must not fetch them again.
+   * Takes over a node's returning guests from the records of nodes that left service later. Those
+   * only had them as visitors, and must not fetch or start them again.
    */
-  void reclaim(String node) {
+  void reclaim(String node, Collection<Integer> guests) {
     SortedMap<String, Json.Obj> all = all();
-    Json.Obj own = all.getOrDefault(node, Json.object().build());
+    String since = all.getOrDefault(node, Json.object().build()).text(SINCE, "");
     all.forEach((other, form) -> {
-      if (form.text(SINCE, "").compareTo(own.text(SINCE, "")) > 0) {
-        of(other).remove(DrainRecord.MOVED, DrainRecord.away(own));
-        of(other).remove(DrainRecord.BY_HA, DrainRecord.away(own));
+      if (form.text(SINCE, "").compareTo(since) > 0) {
+        for (String list : List.of(DrainRecord.STOPPED, DrainRecord.AUTOSTART)) {
+          SortedSet<Integer> visitors = DrainRecord.vmids(form, list);
+          visitors.retainAll(guests);
+          of(node).add(list, visitors);
+          of(other).remove(list, visitors);
+        }
+        of(other).remove(DrainRecord.MOVED, guests);
+        of(other).remove(DrainRecord.BY_HA, guests);
       }
     });
   }

@@ -112,10 +112,11 @@ final class MaintenanceWorker implements OperationWorker {
     if (back.ceph()) {
       new CephNode(node).awaitOsds();
     }
-    pools.reclaim(node.name());
+    List<Integer> returning = back.sources().keySet().stream().map(Integer::valueOf).toList();
+    pools.reclaim(node.name(), returning);
     List<String> problems =
         new NodeReturn(node, record, room, node.context().now().plus(LIMIT))
-            .revert(vmid -> back.sources().containsKey(vmid.toString()), back.parallel());
+            .revert(returning::contains, back.parallel());
     if (!problems.isEmpty()) {
       return WorkEnd.failed(
           node.name()

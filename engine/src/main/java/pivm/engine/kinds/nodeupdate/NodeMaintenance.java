@@ -93,8 +93,14 @@ public record NodeMaintenance(
     String node = terms.node();
     Json.Obj known = new MaintenancePools(proxmox).all().get(node);
     OutOfService out = known == null ? null : OutOfService.of(node, known);
+    // The cluster's list is some seconds old. Only the node itself can confirm that it is empty.
     Inventory inventory =
-        inventory(guest -> guest.node().equals(node) && guest.power() != PowerState.STOPPED);
+        inventory(
+            guest ->
+                guest.node().equals(node)
+                    && !guest.template()
+                    && (out != null || guest.power() != PowerState.STOPPED),
+            out != null);
     if (!inventory.online(node)) {
       var nobody = new Evacuation(node, List.of());
       var plan = new MaintenancePlan(inventory, nobody);
@@ -257,8 +263,11 @@ public record NodeMaintenance(
     Json.Obj known = new MaintenancePools(proxmox).all().get(node);
     OutOfService out = known == null ? null : OutOfService.of(node, known);
     Inventory inventory =
-        inventory(guest ->
-            out != null && (out.away().contains(guest.vmid()) || out.off().contains(guest.vmid())));
+        inventory(
+            guest ->
+                out != null
+                    && (out.away().contains(guest.vmid()) || out.off().contains(guest.vmid())),
+            true);
     boolean exists = inventory.node(node) != null;
     var guests =
         new Evacuation(node, known != null && exists ? fates(terms, known, inventory) : List.of());
@@ -337,14 +346,21 @@ public record NodeMaintenance(
         guest, byHa ? Way.REFUSES : Way.UNDECIDED, "", String.join(". Also, ", found), 0);
   }
 
-  /** Reads the cluster, with the configuration and the snapshots of some guests. */
-  private Inventory inventory(Predicate<ObservedGuest> which) {
+  /**
+   * Reads the cluster, with the configuration and the snapshots of some guests.
+   *
+   * @param fresh true to ask their nodes for their power states
+   */
+  private Inventory inventory(Predicate<ObservedGuest> which, boolean fresh) {
     var vmids = new TreeSet<Integer>();
     observer.listed().stream().filter(which).forEach(guest -> vmids.add(guest.vmid()));
     Inventory seen = observer.observe(ObservationRequest.of(vmids));
     return observer.details(
         seen,
         new PlanningNeeds(
-            vmids, new TreeSet<>(), new TreeMap<>(), new TreeSet<>(seen.nodes().keySet())));
+            vmids,
+            fresh ? vmids : new TreeSet<>(),
+            new TreeMap<>(),
+            new TreeSet<>(seen.nodes().keySet())));
   }
 }

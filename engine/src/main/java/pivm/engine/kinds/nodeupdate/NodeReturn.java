@@ -47,7 +47,7 @@ final class NodeReturn {
     SortedSet<Integer> stopped = DrainRecord.vmids(known, DrainRecord.STOPPED);
     SortedSet<Integer> away = DrainRecord.away(known);
     boolean checked = !room.fitsAsBefore(node.name(), known, node.context());
-    stopped.forEach(vmid -> start(vmid, checked));
+    stopped.stream().filter(vmid -> !away.contains(vmid)).forEach(vmid -> start(vmid, checked));
     boolean barred = !DrainRecord.vmids(known, DrainRecord.BY_HA).isEmpty() && ha.isOn();
     if (!barred) {
       ha.awaitReturn(deadline);
@@ -62,6 +62,10 @@ final class NodeReturn {
                 ? null
                 : room.home(guest.vmid(), node.name(), checked, node.context());
     problems.addAll(moves.migrate(guests, home, room, parallel, true));
+    // Guests that were shut down on another node only start once they are back.
+    node.find(stopped).stream()
+        .filter(guest -> away.contains(guest.vmid()) && guest.node().equals(node.name()))
+        .forEach(guest -> start(guest.vmid(), checked));
     forget(away);
     return problems;
   }

@@ -280,6 +280,16 @@ class NodeMaintenanceTest {
   }
 
   @Test
+  void aNodeIsNotCalledEmptyIfSomebodyHasJustStartedAGuestThere() throws InterruptedException {
+    MaintainedCluster world = usual();
+    done(world.empty(NODE, off(204)));
+    world.cluster.advance(Duration.ofSeconds(15));
+    world.cluster.change(all -> all.startProcess(Objects.requireNonNull(all.findGuest(205))));
+
+    assertThat(world.emptying(NODE, NONE).isSafe()).isFalse();
+  }
+
+  @Test
   void aFailedMigrationHoldsBackNeitherTheOthersNorTheNextRun() throws InterruptedException {
     MaintainedCluster world = usual();
     boolean[] fails = {true};
