@@ -51,7 +51,7 @@ public final class PivmRole {
     var uses = new LinkedHashMap<String, String>();
     uses.put("Sys.Console", "HA resources and rules");
     uses.put("Sys.Modify", "start order of VMs, host network, package lists");
-    uses.put("Sys.PowerMgmt", "rebooting and powering off nodes");
+    uses.put("Sys.PowerMgmt", "rebooting a host, or powering it off");
     uses.put("Sys.AccessNetwork", "images that the node downloads");
     uses.put("Datastore.Allocate", "seeing leftover volumes of other users, deleting images");
     uses.put("Mapping.Use", "mapped PCI and USB devices");
