@@ -24,7 +24,8 @@ class RequestFormTest {
   private static final NetworkOptions NETWORK = new NetworkOptions(45, true, false);
   private static final List<Request> REQUESTS =
       List.of(
-          new Request.Reconcile(new TreeSet<>(ResourceKinds.applied()), GUESTS, NETWORK, true),
+          new Request.Reconcile(
+              ResourceKinds.planned(List.of("guests", "images")), GUESTS, NETWORK, true),
           Request.Reconcile.of(ResourceKinds.NETWORK),
           act(new GuestActionPlanner.Start()),
           act(new GuestActionPlanner.Shutdown(60)),
