@@ -79,6 +79,19 @@ class LargeClusterTest {
   }
 
   @Test
+  void aWaitingDestroyDoesNotMakeEachChangeReadAllGuests() throws Exception {
+    site.declare(
+        "{\"type\": \"lxc\", \"vmid\": 102, \"template\": \"EXISTING\", \"state\": \"absent\"}");
+    Site.Person root = site.root();
+    assertThat(current(root, "/")).contains("1 change needs your approval");
+    assertThat(read.get()).isGreaterThanOrEqualTo(GUESTS);
+    read.set(0);
+    site.lookAnew();
+    assertThat(current(root, "/")).contains("1 change needs your approval");
+    assertThat(read.get()).isLessThan(60);
+  }
+
+  @Test
   void aManualChangeThatProxmoxListsIsSeenAtOnceAndAnyOtherWithinMinutes() throws Exception {
     Site.Person root = site.root();
     current(root, "/");

@@ -3,6 +3,7 @@ package pivm.engine.observe;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -14,6 +15,7 @@ import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.Node;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.UnreadPart;
+import pivm.engine.model.inventory.VolumeUses;
 import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.model.plan.PlanningNeeds;
 import pivm.proxmox.Proxmox;
@@ -27,6 +29,9 @@ import pivm.proxmox.config.GuestConfig;
 final class ApiObserver implements Observer {
   private final Proxmox proxmox;
   private final boolean root;
+
+  /** The volumes of the guests that the last observation took over from an earlier one, by VMID. */
+  private volatile Map<Integer, List<VolumeUses.Use>> keptUses = Map.of();
 
   ApiObserver(Proxmox proxmox, boolean root) {
     this.proxmox = proxmox;
@@ -44,6 +49,9 @@ final class ApiObserver implements Observer {
     List<UnreadPart> unknown = new ArrayList<>(answers.unknown());
     unknown.addAll(offline(nodes, guests));
     AccessRights rights = root ? AccessRights.all() : rights(answers);
+    EarlierObservation earlier = request.earlier();
+    keptUses =
+        earlier == null ? Map.of() : earlier.uses(guests.values(), since(earlier, answers, rights));
     List<ObservedGuest> wanted = unread(request, guests, answers, rights);
     var reader = new GuestConfigReader(proxmox, nodes, ha, request.everyConfig());
     reader.read(wanted, guests, unknown);
@@ -74,7 +82,7 @@ final class ApiObserver implements Observer {
     if (earlier == null) {
       return wanted;
     }
-    RecentTasks tasks = recent(answers, rights, earlier.age().toSeconds() + 1);
+    RecentTasks tasks = since(earlier, answers, rights);
     List<ObservedGuest> unread = new ArrayList<>();
     for (ObservedGuest guest : wanted) {
       GuestConfig config = earlier.config(guest, tasks);
@@ -85,6 +93,11 @@ final class ApiObserver implements Observer {
       }
     }
     return unread;
+  }
+
+  private static RecentTasks since(
+      EarlierObservation earlier, ClusterAnswers answers, AccessRights rights) {
+    return recent(answers, rights, earlier.age().toSeconds() + 1);
   }
 
   @Override
@@ -143,7 +156,7 @@ final class ApiObserver implements Observer {
 
   @Override
   public Inventory withUses(Inventory inventory) {
-    return inventory.withUses(new UsesReading(proxmox, inventory).read());
+    return inventory.withUses(new UsesReading(proxmox, inventory).read(keptUses));
   }
 
   @Override

@@ -1,13 +1,19 @@
 package pivm.engine.observe;
 
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.PowerState;
+import pivm.engine.model.inventory.VolumeUses;
 import pivm.proxmox.config.GuestConfig;
 
 /**
@@ -31,9 +37,34 @@ public record EarlierObservation(Inventory inventory, Duration age, SortedSet<In
    * @param tasks the tasks since this observation
    */
   @Nullable GuestConfig config(ObservedGuest listed, RecentTasks tasks) {
+    ObservedGuest known = unchanged(listed, tasks);
+    return known == null ? null : known.config();
+  }
+
+  /**
+   * Returns the volumes of the guests that seem unchanged, by VMID; empty if they weren't all read.
+   */
+  Map<Integer, List<VolumeUses.Use>> uses(Collection<ObservedGuest> listed, RecentTasks tasks) {
+    Map<Integer, List<VolumeUses.Use>> kept = new HashMap<>();
+    VolumeUses uses = inventory.uses();
+    if (uses != null && uses.unread().isEmpty()) {
+      listed.stream()
+          .filter(guest -> unchanged(guest, tasks) != null)
+          .forEach(guest -> kept.put(guest.vmid(), new ArrayList<>()));
+      for (VolumeUses.Use use : uses.uses()) {
+        List<VolumeUses.Use> own = kept.get(use.vmid());
+        if (own != null) {
+          own.add(use);
+        }
+      }
+    }
+    return kept;
+  }
+
+  /** Returns the guest as it was observed; null if it may have changed. */
+  private @Nullable ObservedGuest unchanged(ObservedGuest listed, RecentTasks tasks) {
     ObservedGuest known = inventory.guest(listed.vmid());
     return known == null
-            || known.config() == null
             || known.lock() != null
             || changed.contains(listed.vmid())
             || tasks.concern(listed)
@@ -46,6 +77,6 @@ public record EarlierObservation(Inventory inventory, Duration age, SortedSet<In
             || !listed.name().equals(known.name())
             || !listed.tags().equals(known.tags())
         ? null
-        : known.config();
+        : known;
   }
 }

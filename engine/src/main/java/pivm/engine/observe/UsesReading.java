@@ -1,6 +1,7 @@
 package pivm.engine.observe;
 
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -45,10 +46,21 @@ final class UsesReading {
   /** The volumes of a guest, or the reason why they are unknown. */
   private record Found(List<VolumeUses.Use> uses, @Nullable UnreadPart unread) {}
 
-  VolumeUses read() {
+  /**
+   * @param known by VMID, the volumes of guests that need not be read
+   */
+  VolumeUses read(Map<Integer, List<VolumeUses.Use>> known) {
     List<VolumeUses.Use> uses = new ArrayList<>();
     List<UnreadPart> unread = new ArrayList<>(hidden(inventory));
-    List<ObservedGuest> guests = List.copyOf(inventory.guests().values());
+    List<ObservedGuest> guests = new ArrayList<>();
+    for (ObservedGuest guest : inventory.guests().values()) {
+      List<VolumeUses.Use> own = known.get(guest.vmid());
+      if (own == null) {
+        guests.add(guest);
+      } else {
+        uses.addAll(own);
+      }
+    }
     for (Found found : ParallelReads.mapSlow(guests, this::found)) {
       uses.addAll(found.uses());
       UnreadPart unknown = found.unread();
@@ -56,6 +68,7 @@ final class UsesReading {
         unread.add(unknown);
       }
     }
+    uses.sort(Comparator.comparingInt(VolumeUses.Use::vmid));
     return new VolumeUses(uses, unread);
   }
 

@@ -90,7 +90,7 @@ record OverviewBuilder(
         ClusterSearch.states(here),
         fleet.nodes(rights, many ? here : List.of()),
         many ? List.of() : here,
-        new WaitingChanges(view, rights, commit == null ? null : commit.at()).all(proposals),
+        new WaitingChanges(view, rights).all(proposals),
         drifts(here),
         ClusterSearch.tags(here, MOST_TAGS),
         past.last(rights),

@@ -12,7 +12,6 @@ import pivm.engine.model.plan.StepOmission;
 import pivm.engine.model.plan.StepStatus;
 import pivm.engine.rails.Verdict;
 import pivm.engine.report.PastChanges;
-import pivm.engine.report.progress.CompletedWork;
 import pivm.engine.report.progress.CurrentAction;
 import pivm.engine.run.history.History;
 import pivm.engine.run.history.JournalRecord;
@@ -85,8 +84,7 @@ final class PastRuns {
       }
     }
     RunLine.Result result = RunIndex.result(end);
-    String what =
-        end == null ? PastChanges.of(start.changes()) : CompletedWork.of(run, start.changes());
+    String what = RunIndex.what(run, start.changes());
     // The summary of a run that was partly done counts what is left.
     String title = result == RunLine.Result.PARTLY ? what : what + ": " + result.text();
     return new RunView(run.id(), title, false, since(start.at(), last), List.of(), steps, null);

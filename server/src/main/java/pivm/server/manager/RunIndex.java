@@ -96,14 +96,27 @@ record RunIndex(List<Entry> entries) {
 
   private static RunLine run(
       Run run, JournalRecord.RunStarted start, List<String> changes, Set<Integer> vmids) {
-    JournalRecord.RunEnded end = run.ended();
     return new RunLine(
         run.id(),
         start.at(),
         Actor.parse(start.actor()).displayName(),
         result(run, vmids),
-        end == null ? PastChanges.of(changes) : CompletedWork.of(run, changes),
+        what(run, changes),
         (int) vmids.stream().filter(vmid -> vmid != 0).count());
+  }
+
+  /** Summarizes a run. One without an end lists its changes, except those that it leaves out. */
+  static String what(Run run, List<String> changes) {
+    if (run.ended() != null) {
+      return CompletedWork.of(run, changes);
+    }
+    Set<Integer> leftOut =
+        run.steps().stream()
+            .filter(step -> step.vmid() != 0 && step.intents().isEmpty() && step.outcome() != null)
+            .map(Run.StepRecord::vmid)
+            .collect(Collectors.toSet());
+    return PastChanges.of(
+        changes.stream().filter(one -> !leftOut.contains(PastChanges.vmid(one))).toList());
   }
 
   /** A run that left out other guests is done for those whose steps all succeeded. */

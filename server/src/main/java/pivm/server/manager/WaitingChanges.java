@@ -1,12 +1,10 @@
 package pivm.server.manager;
 
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.plan.CountedNouns;
@@ -15,12 +13,8 @@ import pivm.engine.report.PlanGroup;
 import pivm.engine.report.PlanGroup.Category;
 import pivm.server.service.Overview.Wait;
 
-/**
- * Lists what waits for a person or for a later time, for the start page.
- *
- * @param since the time of the commit that requests the changes; null if there is none
- */
-record WaitingChanges(ClusterCache.View view, AccessRights rights, @Nullable Instant since) {
+/** Lists what waits for a person or for a later time, for the start page. */
+record WaitingChanges(ClusterCache.View view, AccessRights rights) {
   private static final int MOST_WAITS = 8;
   private static final int MOST_NAMED = 4;
 
@@ -56,8 +50,7 @@ record WaitingChanges(ClusterCache.View view, AccessRights rights, @Nullable Ins
               proposals == 1 ? "is open" : "are open",
               "",
               "/proposals",
-              "Open",
-              null));
+              "Open"));
     }
     for (PlanGroup group : groups) {
       Category category = group.category();
@@ -92,8 +85,7 @@ record WaitingChanges(ClusterCache.View view, AccessRights rights, @Nullable Ins
         String.join(", ", said.subList(0, Math.min(MOST_NAMED, said.size())))
             + (said.size() > MOST_NAMED ? " and more" : ""),
         "/plan",
-        mine ? "Review" : "See plan",
-        since);
+        mine ? "Review" : "See plan");
   }
 
   private Wait single(Category category, PlanGroup.Line line, ScheduledChanges next) {
@@ -109,8 +101,7 @@ record WaitingChanges(ClusterCache.View view, AccessRights rights, @Nullable Ins
         line.predicate() + (line.what().isEmpty() ? "" : ": " + line.what()),
         line.notes().isEmpty() ? "" : line.notes().getFirst(),
         own ? "/guests/" + line.vmids().getFirst() : "/plan",
-        later ? "See plan" : "See why",
-        null);
+        later ? "See plan" : "See why");
   }
 
   /** True if it is about a node that is offline, or only about its guests. */

@@ -152,13 +152,12 @@ public final class MapPage {
 
   private static Html wait(Wait one) {
     return Html.of(
-        "<li class=\"wait\">{}<div><a href=\"{}\">{}</a> {}<small class=\"soft\">{}</small></div><span class=\"small soft\">{}</span><a class=\"button{}\" href=\"{}\" aria-label=\"{}: {}\">{}</a></li>",
+        "<li class=\"wait\">{}<div><a href=\"{}\">{}</a> {}<small class=\"soft\">{}</small></div><span></span><a class=\"button{}\" href=\"{}\" aria-label=\"{}: {}\">{}</a></li>",
         one.mine() ? new Html("<strong>you</strong>") : Html.of("<span>{}</span>", one.reason()),
         one.path(),
         one.names(),
         one.what(),
         one.note(),
-        one.since() == null ? "" : "since " + MomentText.since(one.since()),
         one.mine() ? " main" : "",
         one.path(),
         one.action(),

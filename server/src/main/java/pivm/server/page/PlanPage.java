@@ -55,7 +55,9 @@ public final class PlanPage {
         plan.title(),
         plan.id().isEmpty()
             ? plan.standing()
-            : plan.commit() == null ? "" : CommitText.of(plan.commit()),
+            : plan.commit() == null
+                ? ""
+                : Html.of("Newest commit: {}", CommitText.of(plan.commit())),
         filled.refusal().isEmpty()
             ? Html.NONE
             : Html.of("<p class=\"refusal\" role=\"alert\">{}</p>", filled.refusal()),

@@ -92,7 +92,6 @@ public record Overview(
    * @param mine true if the user has to act
    * @param path the page with the details
    * @param action the label of the button that leads there
-   * @param since null if it isn't known
    */
   public record Wait(
       String reason,
@@ -101,8 +100,7 @@ public record Overview(
       String what,
       String note,
       String path,
-      String action,
-      @Nullable Instant since) {}
+      String action) {}
 
   /**
    * A guest that differs from git and can be reset without an approval.
