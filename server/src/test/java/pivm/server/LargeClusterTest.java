@@ -51,7 +51,10 @@ class LargeClusterTest {
 
   /** Waits for a page with current data. */
   private String current(Site.Person person, String path) throws Exception {
-    site.await(() -> !person.get(path).body().contains("class=\"as-of\""));
+    site.await(() -> {
+      var page = person.get(path);
+      return page.statusCode() == 200 && !page.body().contains("class=\"as-of\"");
+    });
     return person.get(path).body();
   }
 

@@ -53,7 +53,8 @@ class OutagePageTest {
     assertThat(guest.statusCode()).isEqualTo(200);
     assertThat(title(guest)).startsWith("ct" + LOST + ": unknown since ");
     assertThat(guest.body())
-        .contains((ran ? "running" : "stopped") + " when it was last seen", "<td>512 MiB</td>")
+        .contains(
+            (ran ? "running" : "stopped") + " when it was last seen", "<strong>512 MiB</strong>")
         .doesNotContain("value=\"power-off\"", "Apply now");
   }
 
