@@ -6,10 +6,11 @@ import java.time.LocalDate;
 import java.time.ZoneId;
 import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.SequencedMap;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.manager.PlanRecords;
 import pivm.engine.model.plan.CountedNouns;
@@ -17,6 +18,7 @@ import pivm.engine.rails.Actor;
 import pivm.engine.report.NameList;
 import pivm.engine.run.activity.ActivityEntry;
 import pivm.engine.run.activity.ClusterActivity;
+import pivm.engine.run.activity.TaskRuns;
 import pivm.engine.run.history.History;
 import pivm.engine.run.history.JournalRecord;
 import pivm.engine.run.history.Run;
@@ -41,15 +43,20 @@ record ChangesTool(ToolContext scene) {
         ClusterActivity.since(
                 from, manager.connection().proxmox(), manager.around().shell(), scene.seen())
             .withOwnEdits(new History(scene.store()), from, scene.seen());
-    List<String> undoable = new ArrayList<>();
-    Map<String, String> runs = runs(from, undoable);
+    var runs = new TaskRuns(new History(scene.store()), from);
+    Map<String, String> approvers = new PlanRecords(scene.store()).approvers();
+    SequencedMap<String, Run> listed = new LinkedHashMap<>();
     List<String> lines = new ArrayList<>();
     List<Json> changes = new ArrayList<>();
     for (ActivityEntry deed : all.deeds()) {
-      String by = by(deed, runs);
+      Run run = runs.of(deed);
+      String by = run == null ? UntrustedText.value(deed.by()) : by(run, approvers);
       String line = line(deed, by);
       if (find.isEmpty() || line.toLowerCase(Locale.ROOT).contains(find.toLowerCase(Locale.ROOT))) {
         lines.add(line);
+        if (run != null) {
+          listed.putIfAbsent(run.id(), run);
+        }
         changes.add(
             Json.object()
                 .put("at", deed.at().toString())
@@ -61,7 +68,11 @@ record ChangesTool(ToolContext scene) {
     }
     lines.addFirst(
         CountedNouns.of(lines.size(), "change") + " since " + scene.dates().moment(from));
-    undoable.removeIf(run -> lines.stream().noneMatch(line -> line.contains(" by run " + run)));
+    List<String> undoable =
+        listed.values().stream()
+            .filter(run -> RunChanges.of(run).canBeUndone())
+            .map(ChangesTool::shortId)
+            .toList();
     if (!undoable.isEmpty()) {
       lines.add("Can be undone (plan_task undo): run " + NameList.some(undoable, MOST_RUNS));
     }
@@ -92,9 +103,18 @@ record ChangesTool(ToolContext scene) {
                 .build());
   }
 
-  private static String by(ActivityEntry deed, Map<String, String> runs) {
-    String run = runs.get(deed.task());
-    return run == null ? UntrustedText.value(deed.by()) : run;
+  /** Returns who requested a run, and who approved it. */
+  private static String by(Run run, Map<String, String> approvers) {
+    JournalRecord.RunStarted start = run.started();
+    String approver = approvers.getOrDefault(run.id(), "");
+    return (start == null ? "PIVM" : UntrustedText.value(Actor.parse(start.actor()).displayName()))
+        + (approver.isEmpty() ? "" : ", approved by " + UntrustedText.value(approver) + ",")
+        + " by run "
+        + shortId(run);
+  }
+
+  private static String shortId(Run run) {
+    return run.id().substring(run.id().length() - DIGITS);
   }
 
   private String what(ActivityEntry deed) {
@@ -131,34 +151,5 @@ record ChangesTool(ToolContext scene) {
     } catch (DateTimeParseException wrong) {
       return null;
     }
-  }
-
-  /**
-   * Returns who requested PIVM's runs, by task.
-   *
-   * @param undoable receives the short ids of runs that can be undone
-   */
-  private Map<String, String> runs(Instant since, List<String> undoable) {
-    var runs = new HashMap<String, String>();
-    Map<String, String> approvers = new PlanRecords(scene.store()).approvers();
-    for (Run run : new History(scene.store()).latestFirst()) {
-      JournalRecord.RunStarted start = run.started();
-      JournalRecord.RunEnded end = run.ended();
-      if (end != null && end.at().isBefore(since)) {
-        break;
-      }
-      String approver = approvers.getOrDefault(run.id(), "");
-      String who =
-          (start == null ? "PIVM" : UntrustedText.value(Actor.parse(start.actor()).displayName()))
-              + (approver.isEmpty() ? "" : ", approved by " + UntrustedText.value(approver) + ",")
-              + " by run "
-              + run.id().substring(run.id().length() - DIGITS);
-      runs.put(run.id(), who);
-      if (RunChanges.of(run).canBeUndone()) {
-        undoable.add(run.id().substring(run.id().length() - DIGITS));
-      }
-      run.steps().forEach(step -> step.upids().forEach(task -> runs.put(task, who)));
-    }
-    return runs;
   }
 }

@@ -136,7 +136,7 @@ record StatusTool(ToolContext scene) {
     List<Json> plans =
         new PlanRecords(scene.store())
             .all().stream()
-                .filter(one -> one.state() == PlanRecord.State.OPEN && !one.approved())
+                .filter(PlanRecord::waitsForPerson)
                 .map(one -> Json.of(one.id()))
                 .toList();
     return form.put(
@@ -299,7 +299,7 @@ record StatusTool(ToolContext scene) {
     List<PlanRecord> all = new PlanRecords(scene.store()).all();
     List<String> lines = new ArrayList<>();
     plans(lines, "Approved, for apply_plan: ", all, one -> isOpen(one) && one.approved());
-    plans(lines, "Needs a person's approval: ", all, one -> isOpen(one) && !one.approved());
+    plans(lines, "Needs a person's approval: ", all, PlanRecord::waitsForPerson);
     plans(
         lines,
         "Proposed in git (show_plan shows if it is merged): ",

@@ -153,6 +153,15 @@ class EverydayGuestsTest {
   }
 
   @Test
+  void aTaskOfANodesCommandBelongsToItsRun() throws IOException {
+    try (Simulation inRealTime = Simulation.start(Simulation.Options.standard())) {
+      InProcess root = InProcess.in(folder).with(InProcess.onNode(inRealTime, folder));
+      assertThat(root.run("snapshot", "100", "before", "--yes").exit()).isEqualTo(ExitCode.DONE);
+      assertThat(root.run("changes").out()).contains("snapshot taken", "PIVM, run");
+    }
+  }
+
+  @Test
   void aPartOfAFieldChangesAndTheOthersStay() {
     done("import");
     done("guest", "set", "vlan:20", "net0.tag=30");

@@ -1,10 +1,8 @@
 package pivm.cli.plan;
 
 import java.time.Instant;
-import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -20,10 +18,9 @@ import pivm.engine.report.PrintableText;
 import pivm.engine.report.TextTable;
 import pivm.engine.run.activity.ActivityEntry;
 import pivm.engine.run.activity.ClusterActivity;
+import pivm.engine.run.activity.TaskRuns;
 import pivm.engine.run.history.History;
-import pivm.engine.run.history.JournalRecord;
 import pivm.engine.run.history.Run;
-import pivm.engine.store.Store;
 import pivm.proxmox.json.Json;
 
 /** {@code pivm changes}: lists all changes on the cluster, declared or not. */
@@ -52,12 +49,12 @@ public final class ChangesCommand implements Command {
           ClusterActivity.since(
                   since, manager.connection().proxmox(), manager.around().shell(), seen)
               .withOwnEdits(new History(manager.around().store()), since, seen);
-      Map<String, String> runs = runs(manager.around().store(), since);
+      var runs = new TaskRuns(new History(manager.around().store()), since);
       List<ActivityEntry> deeds =
           all.deeds().stream()
               .filter(
                   deed -> guests.isEmpty() || guests.stream().anyMatch(one -> isAbout(deed, one)))
-              .filter(deed -> !call.parsed().has("--others") || !runs.containsKey(deed.task()))
+              .filter(deed -> !call.parsed().has("--others") || runs.of(deed) == null)
               .filter(deed -> isBy(deed, call.parsed().text("--by")))
               .toList();
       show(call, since, deeds, runs);
@@ -77,22 +74,13 @@ public final class ChangesCommand implements Command {
     return who == null || deed.by().equals(who) || deed.by().startsWith(who + "!");
   }
 
-  /** Returns the runs of PIVM by the UPIDs of their tasks. */
-  private static Map<String, String> runs(Store store, Instant since) {
-    var runs = new HashMap<String, String>();
-    for (Run run : new History(store).latestFirst()) {
-      JournalRecord.RunEnded end = run.ended();
-      if (end != null && end.at().isBefore(since)) {
-        break;
-      }
-      runs.put(run.id(), run.id());
-      run.steps().forEach(step -> step.upids().forEach(upid -> runs.put(upid, run.id())));
-    }
-    return runs;
+  private static @Nullable String run(ActivityEntry deed, TaskRuns runs) {
+    Run run = runs.of(deed);
+    return run == null ? null : run.id();
   }
 
   private static void show(
-      CommandCall call, Instant since, List<ActivityEntry> deeds, Map<String, String> runs) {
+      CommandCall call, Instant since, List<ActivityEntry> deeds, TaskRuns runs) {
     if (call.output().json()) {
       call.output().json(Json.array(deeds.stream().map(deed -> (Json) form(deed, runs)).toList()));
       return;
@@ -115,7 +103,7 @@ public final class ChangesCommand implements Command {
     call.output().line("");
     TextTable.Builder table = TextTable.of("When", "Who", "What").whole("When");
     for (ActivityEntry deed : deeds) {
-      String run = runs.get(deed.task());
+      String run = run(deed, runs);
       String who = run == null ? deed.by() : "PIVM, run " + run.substring(run.length() - 4);
       table.row(call.output().dates().moment(deed.at()), who, PrintableText.line(what(deed)));
     }
@@ -129,7 +117,7 @@ public final class ChangesCommand implements Command {
         + (deed.failed() ? " (failed)" : "");
   }
 
-  private static Json.Obj form(ActivityEntry deed, Map<String, String> runs) {
+  private static Json.Obj form(ActivityEntry deed, TaskRuns runs) {
     return Json.object()
         .put("at", deed.at().toString())
         .put("by", deed.by())
@@ -137,7 +125,7 @@ public final class ChangesCommand implements Command {
         .put("what", deed.what())
         .put("failed", deed.failed())
         .put("task", deed.task().startsWith("UPID:") ? deed.task() : "")
-        .put("run", runs.get(deed.task()))
+        .put("run", run(deed, runs))
         .build();
   }
 }

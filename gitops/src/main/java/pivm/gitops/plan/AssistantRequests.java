@@ -26,7 +26,8 @@ import pivm.proxmox.json.Json;
 final class AssistantRequests {
   private static final String CONTAINERS = "all_containers";
   private static final String VMS = "all_vms";
-  private static final String APART = "Update containers, VMs and nodes in separate calls.";
+  private static final String APART =
+      "Update containers, VMs and nodes in separate calls, or all of them by the target all.";
   private static final String NODES = "all_nodes";
   private static final String IMAGES = "all_images";
 
@@ -170,6 +171,9 @@ final class AssistantRequests {
     }
     if (targets.equals(List.of(NODES))) {
       return new Request.UpdateHosts(List.of(), false);
+    }
+    if (targets.equals(List.of("all"))) {
+      return new Request.UpdateAll(false, null);
     }
     if (targets.equals(List.of(VMS))) {
       return new Request.UpdateVms(new TreeSet<>());

@@ -42,6 +42,6 @@ public record GuestHealth(
     if (command != null) {
       return "'" + command + "' succeeds in it";
     }
-    return agent ? "its guest agent answers" : "it runs";
+    return agent ? "its guest agent answers" : "the guest is running";
   }
 }

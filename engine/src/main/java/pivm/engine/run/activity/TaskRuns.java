@@ -1,0 +1,64 @@
+package pivm.engine.run.activity;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.run.history.History;
+import pivm.engine.run.history.JournalRecord;
+import pivm.engine.run.history.Run;
+import pivm.proxmox.Upid;
+
+/** Finds the run of PIVM that made a change. */
+public final class TaskRuns {
+  /** A UPID has whole seconds. */
+  private static final Duration SLACK = Duration.ofSeconds(2);
+
+  private final Map<String, Run> byTask = new HashMap<>();
+  private final Map<String, List<LocalCall>> byGuest = new HashMap<>();
+
+  /** A step that ran a node's command, which waits for its task and doesn't print the UPID. */
+  private record LocalCall(Run run, String node, Instant from, Instant to) {}
+
+  /** Reads the runs that ended after a point in time. */
+  public TaskRuns(History history, Instant since) {
+    for (Run run : history.latestFirst()) {
+      JournalRecord.RunEnded end = run.ended();
+      if (end != null && end.at().isBefore(since)) {
+        break;
+      }
+      byTask.put(run.id(), run);
+      run.steps().forEach(step -> add(run, step));
+    }
+  }
+
+  private void add(Run run, Run.StepRecord step) {
+    step.upids().forEach(upid -> byTask.put(upid, run));
+    JournalRecord.Outcome outcome = step.outcome();
+    if (step.upids().isEmpty() && !step.intents().isEmpty() && outcome != null) {
+      JournalRecord.Intent sent = step.intents().getLast();
+      byGuest
+          .computeIfAbsent(String.valueOf(step.vmid()), _ -> new ArrayList<>())
+          .add(new LocalCall(run, sent.node(), sent.at().minus(SLACK), outcome.at()));
+    }
+  }
+
+  /** Returns null if none of the runs made it. */
+  public @Nullable Run of(ActivityEntry deed) {
+    Run known = byTask.get(deed.task());
+    Upid task = Upid.parse(deed.task());
+    if (known != null || task == null || !task.user().equals("root@pam")) {
+      return known;
+    }
+    return byGuest.getOrDefault(task.id(), List.of()).stream()
+        .filter(call -> call.node().equals(task.node()))
+        .filter(
+            call -> !task.startTime().isBefore(call.from()) && !task.startTime().isAfter(call.to()))
+        .map(LocalCall::run)
+        .findFirst()
+        .orElse(null);
+  }
+}
