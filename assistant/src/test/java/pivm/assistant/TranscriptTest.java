@@ -15,7 +15,7 @@ import pivm.proxmox.json.JsonText;
 
 /**
  * The charter's two examples and three workflows, by a client over standard streams. The guide
- * shows just what is said here; {@code -Dpivm.write=true} writes it anew.
+ * shows just what is said here; {@code -Dpivm.docs.write=true} writes it anew.
  */
 class TranscriptTest {
   private static final Path GUIDE = Path.of("..", "docs", "assistant-examples.md");
@@ -110,7 +110,7 @@ class TranscriptTest {
     String end = "\n<!-- end of transcripts -->";
     int from = guide.indexOf(begin) + begin.length();
     int to = guide.indexOf(end);
-    if (Boolean.getBoolean("pivm.write")) {
+    if (Boolean.getBoolean("pivm.docs.write")) {
       Files.writeString(GUIDE, guide.substring(0, from) + transcripts + guide.substring(to));
       return;
     }

@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.Objects;
 import pivm.engine.model.inventory.FileSystemUse;
 import pivm.engine.model.inventory.ObservedGuest;
-import pivm.engine.model.inventory.StartOrder;
+import pivm.engine.model.inventory.StartupSetting;
 import pivm.engine.model.manifest.NetworkCard;
 import pivm.engine.rails.SpelledNumbers;
 import pivm.proxmox.config.Subnet;
@@ -110,14 +110,14 @@ public sealed interface GuestAspect {
   record Start() implements GuestAspect {
     @Override
     public String text(ObservedGuest guest) {
-      StartOrder start = StartOrder.of(guest);
+      StartupSetting start = StartupSetting.of(guest);
       if (guest.byHa() || guest.config() == null) {
         return guest.byHa() ? "left to HA" : "unknown";
       }
       if (!start.onBoot() || guest.template()) {
         return "not at boot";
       }
-      return (start.order() == StartOrder.LAST
+      return (start.order() == StartupSetting.LAST
               ? "at boot, no order"
               : "at boot, order " + start.order())
           + (start.pause() == 0 ? "" : ", then " + start.pause() + " s pause");
@@ -126,8 +126,8 @@ public sealed interface GuestAspect {
     @Override
     public Comparator<ObservedGuest> order() {
       return Comparator.comparing(ObservedGuest::node)
-          .thenComparing(guest -> guest.byHa() || !StartOrder.of(guest).onBoot())
-          .thenComparing(StartOrder.GUESTS);
+          .thenComparing(guest -> guest.byHa() || !StartupSetting.of(guest).onBoot())
+          .thenComparing(StartupSetting.GUESTS);
     }
   }
 }

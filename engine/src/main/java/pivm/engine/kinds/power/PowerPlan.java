@@ -16,6 +16,7 @@ import pivm.engine.kinds.power.ClusterSwitches.Arming;
 import pivm.engine.kinds.power.ClusterSwitches.Noout;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.inventory.StartupSetting;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.GuestHealth;
@@ -98,7 +99,8 @@ final class PowerPlan {
     PowerWaves waves = PowerWaves.toStart(guests, needs).reversed();
     ToIntFunction<ObservedGuest> limit =
         guest ->
-            Objects.requireNonNullElse(options.timeoutSeconds(), StartupSetting.of(guest).down());
+            Objects.requireNonNullElse(
+                options.timeoutSeconds(), StartupSetting.of(guest).timeout());
     int stage = 0;
     for (List<ObservedGuest> wave : waves.waves()) {
       stage++;
@@ -245,8 +247,8 @@ final class PowerPlan {
     }
     if (!guests.isEmpty()) {
       Duration takes =
-          waves.duration(
-              guest -> guest.running() ? 0 : times.seconds(guest) + StartupSetting.of(guest).up());
+          waves.duration(guest ->
+              guest.running() ? 0 : times.seconds(guest) + StartupSetting.of(guest).pause());
       notes.add(
           "takes about "
               + SpelledNumbers.passed(takes)
@@ -273,7 +275,7 @@ final class PowerPlan {
             cluster,
             guest.type(),
             guest.vmid(),
-            othersFollow ? StartupSetting.of(guest).up() : 0,
+            othersFollow ? StartupSetting.of(guest).pause() : 0,
             needed && entry != null ? withoutCommand(entry.health()) : null),
         needs.needs(guest.vmid()).stream().filter(starting::contains).map(PowerPlan::id).toList(),
         stage,

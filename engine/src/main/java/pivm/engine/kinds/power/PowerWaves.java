@@ -13,6 +13,7 @@ import java.util.TreeSet;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.inventory.StartupSetting;
 import pivm.engine.model.manifest.StartOrder;
 
 /**

@@ -9,13 +9,12 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.HaResource;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.Node;
 import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.inventory.StartupSetting;
 import pivm.engine.model.outage.GuestOutcome.Cause;
 import pivm.engine.model.outage.GuestOutcome.Fate;
 import pivm.engine.model.outage.OutageFacts.HaManager;
@@ -45,8 +44,6 @@ final class OutagePrediction {
 
   /** Failures after which HA can try another node. Migrations fail too if a volume is missing. */
   private static final Set<Cause> RELOCATED = Set.of(Cause.BRIDGE, Cause.DEVICE, Cause.CPUS);
-
-  private static final Pattern ORDER = Pattern.compile("(?:^|,)(?:order=)?(\\d{1,9})(?:,|$)");
 
   private final OutageFacts facts;
   private final Inventory inventory;
@@ -271,16 +268,9 @@ final class OutagePrediction {
         .filter(guest -> inventory.online(guest.node()))
         .sorted(
             Comparator.comparing(ObservedGuest::byHa)
-                .thenComparingInt(OutagePrediction::order)
+                .thenComparingInt(guest -> StartupSetting.of(guest).order())
                 .thenComparingInt(ObservedGuest::vmid))
         .toList();
-  }
-
-  private static int order(ObservedGuest guest) {
-    GuestConfig config = guest.config();
-    String startup = config == null ? null : config.value("startup");
-    Matcher order = startup == null ? null : ORDER.matcher(startup);
-    return order != null && order.find() ? Integer.parseInt(order.group(1)) : Integer.MAX_VALUE;
   }
 
   private GuestOutcome atBoot(ObservedGuest guest, HaPlacement placement) {

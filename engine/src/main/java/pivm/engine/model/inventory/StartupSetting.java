@@ -14,9 +14,11 @@ import pivm.proxmox.config.GuestConfig;
  *
  * @param order {@link #LAST} if the guest has none
  * @param pause seconds before the next guest starts
+ * @param timeout seconds for its shutdown
  */
-public record StartOrder(boolean onBoot, int order, int pause) {
+public record StartupSetting(boolean onBoot, int order, int pause, int timeout) {
   public static final int LAST = Integer.MAX_VALUE;
+  private static final int USUAL_TIMEOUT = 180;
 
   /** Sorts guests as their node starts them. */
   public static final Comparator<ObservedGuest> GUESTS =
@@ -26,14 +28,20 @@ public record StartOrder(boolean onBoot, int order, int pause) {
   private static final Pattern ORDER = Pattern.compile("(?:^|,)(?:order=)?(\\d{1,9})(?:,|$)");
   private static final Pattern PAUSE = Pattern.compile("(?:^|,)up=(\\d{1,9})(?:,|$)");
 
+  private static final Pattern TIMEOUT = Pattern.compile("(?:^|,)down=(\\d{1,9})(?:,|$)");
+
   /** Reads a guest's configuration; without one, the guest has no order and doesn't start. */
-  public static StartOrder of(ObservedGuest guest) {
+  public static StartupSetting of(ObservedGuest guest) {
     GuestConfig config = guest.config();
-    String startup = config == null ? "" : Objects.requireNonNullElse(config.value("startup"), "");
-    return new StartOrder(
+    String startup =
+        config == null
+            ? ""
+            : Objects.requireNonNullElse(config.value("startup"), "").replace(" ", "");
+    return new StartupSetting(
         config != null && BooleanText.isOn(config.value("onboot")),
         number(ORDER.matcher(startup), LAST),
-        number(PAUSE.matcher(startup), 0));
+        number(PAUSE.matcher(startup), 0),
+        number(TIMEOUT.matcher(startup), USUAL_TIMEOUT));
   }
 
   private static int number(Matcher part, int usual) {
