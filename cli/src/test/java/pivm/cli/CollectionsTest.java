@@ -246,6 +246,18 @@ class CollectionsTest {
   }
 
   @Test
+  void aJobThatVanishesRightBeforeItsRemovalCountsAsRemoved() throws IOException {
+    job("nightly", "schedule", "02:00", "vmid", "101");
+    declare("backup-jobs", "{'id': 'nightly', 'state': 'absent'}");
+    Faults.in(simulation.cluster())
+        .once(
+            request -> request.isWrite() && request.path().equals("/cluster/backup/nightly"),
+            new Fault.Change("purged with its guest", cluster -> cluster.backupJobs().clear()));
+
+    applied(here().confirmed("apply", "--yes"));
+  }
+
+  @Test
   void aLostAnswerIsSettledByReadingTheObject() throws IOException {
     declare("storages", NAS);
     Faults.in(simulation.cluster())

@@ -112,7 +112,7 @@ class GitopsTest extends FollowedScene {
     commit("A pool");
     simulation.cluster().change(cluster -> cluster.pools().put("other", new Pool()));
     follow();
-    assertThat(look(ExitCode.DONE).out()).contains("is applied: ", "pool shop");
+    assertThat(look(ExitCode.DONE).out()).contains("is applied: shop created");
 
     simulation
         .cluster()

@@ -64,6 +64,12 @@ public record ObjectWorker(ClusterCollection row, SecretReader secrets) implemen
       return WorkEnd.refused(write.subject() + " is left as it is: " + missing.getMessage());
     } catch (ProxmoxException.DigestMismatch changed) {
       return overtaken(write);
+    } catch (ProxmoxException.InvalidParameters | ProxmoxException.NotFound refused) {
+      // Proxmox removes a backup job together with its last guest, which the same run may destroy.
+      if (write.action() == ChangeAction.DESTROY && !reading.objects().containsKey(write.id())) {
+        return WorkEnd.done(write.subject() + " is already removed");
+      }
+      throw refused;
     }
   }
 
