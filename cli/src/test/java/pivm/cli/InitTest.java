@@ -58,6 +58,12 @@ class InitTest {
   }
 
   @Test
+  void theRepositoryHasTheBranchThatTheAgentFollowsByDefault() throws IOException {
+    nobody().run("init");
+    assertThat(Files.readString(folder.resolve(".git/HEAD"))).contains("refs/heads/main");
+  }
+
+  @Test
   void thePersonMayWantNone() throws IOException {
     typing("none\n").run("init", "--no-git");
     assertThat(manifest()).doesNotContain("defaults");

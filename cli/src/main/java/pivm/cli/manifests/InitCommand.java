@@ -73,7 +73,7 @@ public final class InitCommand implements Command {
   private static void git(Path folder, List<String> made) throws InterruptedException {
     try {
       Process git =
-          new ProcessBuilder("git", "init", "--quiet", folder.toString())
+          new ProcessBuilder("git", "init", "--quiet", "--initial-branch=main", folder.toString())
               .redirectErrorStream(true)
               .redirectOutput(ProcessBuilder.Redirect.DISCARD)
               .start();

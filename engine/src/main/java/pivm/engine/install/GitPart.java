@@ -51,7 +51,7 @@ public record GitPart(Path place, String path, @Nullable String repository, Comm
   public void make() throws IOException {
     String failed =
         repository == null
-            ? run("init", "--quiet", place.toString())
+            ? run("init", "--quiet", "--initial-branch=main", place.toString())
             : run("clone", "--quiet", repository, place.toString());
     if (failed != null) {
       throw new IOException("git can't create a repository in " + path + ": " + failed);
