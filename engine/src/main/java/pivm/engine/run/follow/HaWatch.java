@@ -1,6 +1,7 @@
 package pivm.engine.run.follow;
 
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -69,7 +70,11 @@ public final class HaWatch {
             + limits.haWait().toMinutes()
             + " minutes, but may still do so; check with: ha-manager status";
       }
-      waiting.accept("for HA to finish with " + service(flight) + ", until " + until);
+      waiting.accept(
+          "for HA to finish with "
+              + service(flight)
+              + ", until "
+              + until.truncatedTo(ChronoUnit.SECONDS));
       patience.whileRunning(limits.lockPoll());
     }
   }
