@@ -9,6 +9,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import pivm.server.service.AccessRefused;
@@ -43,6 +45,9 @@ class TakenOverTest {
     }
     if (type == int.class) {
       return 100;
+    }
+    if (type == SortedSet.class) {
+      return new TreeSet<Integer>();
     }
     return type == boolean.class
         ? true
