@@ -114,6 +114,20 @@ class ChosenChangesTest {
   }
 
   @Test
+  void theMapShowsTheFreeMemoryFromWhichThePlanStarts() throws Exception {
+    try (var site = new Site(folder, MEMORY.formatted(100).replace("640", "8192"))) {
+      Site.Person root = site.root();
+      MatchResult planned =
+          Pattern.compile("(pve-\\d</a><span class=\"\">\\d+) → ")
+              .matcher(root.get("/plan").body())
+              .results()
+              .findFirst()
+              .orElseThrow();
+      assertThat(root.get("/").body()).contains(planned.group(1) + " % free");
+    }
+  }
+
+  @Test
   void nothingChosenDoesNothing() throws Exception {
     try (var site = new Site(folder, MANY)) {
       Site.Person root = site.root();

@@ -17,6 +17,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.settings.RailPolicy.RamBasis;
 import pivm.engine.rails.NodeMemory;
 import pivm.engine.report.GuestState;
 import pivm.engine.report.GuestStates;
@@ -277,7 +278,7 @@ record GuestOverview(
         view.planned().inventory().online(name),
         view.planned().inventory().cluster().isOutOfService(name),
         known instanceof NodeMemory.Known is ? is.total() : 0,
-        known instanceof NodeMemory.Known is ? is.committed() : 0,
+        known instanceof NodeMemory.Known is ? is.promised(RamBasis.COMMITTED) : 0,
         piles);
   }
 }

@@ -16,6 +16,7 @@ import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.Node;
 import pivm.engine.model.inventory.Storage;
 import pivm.engine.model.plan.PlanningNeeds;
+import pivm.engine.model.settings.RailPolicy.RamBasis;
 import pivm.engine.rails.NodeMemory;
 import pivm.server.service.NewGuestView;
 import pivm.server.service.NewGuestView.Place;
@@ -57,7 +58,7 @@ final class NewGuests {
         List.copyOf(templates),
         List.copyOf(images),
         storages(seen.inventory(), rights),
-        nodes(known, rights),
+        nodes(known, rights, fleet.view().planned().request().policy().ramBasis()),
         bridges(seen.inventory()));
   }
 
@@ -101,13 +102,13 @@ final class NewGuests {
         .orElse(0);
   }
 
-  private static List<Place> nodes(Inventory seen, AccessRights rights) {
+  private static List<Place> nodes(Inventory seen, AccessRights rights, RamBasis basis) {
     List<Place> all = new ArrayList<>();
     for (String name : seen.nodes().keySet()) {
       NodeMemory.Known known =
           rights.has("/nodes/" + name, "Sys.Audit") ? NodeMemory.of(seen, name).known() : null;
       if (known != null) {
-        all.add(new Place(name, Math.max(0, known.total() - known.committed())));
+        all.add(new Place(name, Math.max(0, known.total() - known.promised(basis))));
       }
     }
     all.sort(ROOMIEST);

@@ -325,7 +325,7 @@ final class NodeMap {
     return Html.of(
         "<span class=\"{}\">{} % {}</span>",
         share < FREE ? "risk" : "",
-        Math.round(100 * Math.abs(share)),
+        Math.abs(Math.floorDiv(100 * (node.total() - node.allocated()), node.total())),
         share < 0 ? "too much" : "free");
   }
 

@@ -56,7 +56,7 @@ public record Overview(
    * A node.
    *
    * @param total its memory in bytes; 0 if unknown
-   * @param allocated memory allocated to its running guests
+   * @param allocated memory allocated to its running guests, or the memory in use if that is more
    * @param piles its running guests, largest first; only used for large clusters
    */
   public record NodeView(
