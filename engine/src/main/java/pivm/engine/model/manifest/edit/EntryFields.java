@@ -97,7 +97,7 @@ public final class EntryFields {
 
   /** Returns true if a field is a relative amount. */
   public static boolean isRelative(String field) {
-    return addition(field) != null;
+    return field.matches("[\\w-]+(\\.[\\w-]+)*=.*") && addition(field) != null;
   }
 
   private static @Nullable RelativeAmount addition(String field) {
