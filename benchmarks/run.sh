@@ -1,11 +1,21 @@
 #!/usr/bin/env bash
 # Measures PIVM and prints a Markdown table. Uses this machine alone, a quarter of an hour.
-#   benchmarks/run.sh [ROUNDS]     how often each thing is measured (5); the median counts
+#   benchmarks/run.sh [ROUNDS [PART...]]
+# ROUNDS is how often each thing is measured (5); the median counts. Without a PART, all are measured.
 set -eu
 
 here=$(cd -P -- "$(dirname -- "${BASH_SOURCE[0]}")" && pwd)
 root=${here%/*}
 rounds=${1:-5}
+all=(plans timers clusters runs images page idle planner)
+parts=("${@:2}")
+((${#parts[@]})) || parts=("${all[@]}")
+for part in "${parts[@]}"; do
+  if [[ " ${all[*]} " != *" $part "* ]]; then
+    printf 'benchmarks: there is no part %s; choose from: %s\n' "$part" "${all[*]}" >&2
+    exit 64
+  fi
+done
 
 "$root/pivm" version >/dev/null
 jdk=$(PIVM_SHOW=jdk "$root/pivm")
@@ -20,7 +30,7 @@ if [[ ! -e $target/built || -n $(find "$root/pom.xml" "$root"/*/pom.xml "$root"/
 fi
 
 classpath="$target/classes:$target/lib/*"
-"$jdk/bin/java" -Xmx1g -cp "$classpath" org.openjdk.jmh.Main -jvmArgs -Xmx1g \
+[[ " ${parts[*]} " != *" planner "* ]] || "$jdk/bin/java" -Xmx1g -cp "$classpath" org.openjdk.jmh.Main -jvmArgs -Xmx1g \
   -rf csv -rff "$target/jmh.csv" PlanBenchmark >"$target/jmh.log" 2>&1
 printf 'load %s on %s processors\n\n' "$(cut -d ' ' -f 1-3 /proc/loadavg)" "$(nproc)"
-exec "$jdk/bin/java" -Xmx1g -cp "$classpath" pivm.benchmarks.Report "$root/pivm" "$rounds" "$target/jmh.csv"
+exec "$jdk/bin/java" -Xmx1g -cp "$classpath" pivm.benchmarks.Report "$root/pivm" "$rounds" "$target/jmh.csv" "${parts[@]}"

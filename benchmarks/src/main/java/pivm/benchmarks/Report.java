@@ -1,10 +1,14 @@
 package pivm.benchmarks;
 
+import static pivm.benchmarks.Rows.MIB;
+import static pivm.benchmarks.Rows.median;
+import static pivm.benchmarks.Rows.milliseconds;
+import static pivm.benchmarks.Rows.row;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -28,7 +32,6 @@ public final class Report {
           "/cluster/ha/rules",
           "/cluster/replication",
           "/cluster/backup");
-  private static final long MIB = 1L << 20;
 
   private final Path launcher;
   private final Processes processes;
@@ -46,7 +49,8 @@ public final class Report {
   }
 
   /**
-   * @param args the launcher, the number of repetitions, and the CSV file with JMH's results
+   * @param args the launcher, the number of repetitions, the CSV file with JMH's results, and the
+   *     parts to measure
    */
   public static void main(String[] args) throws IOException, InterruptedException {
     Path work = Files.createTempDirectory("pivm-benchmarks");
@@ -58,16 +62,29 @@ public final class Report {
         "goal");
     row("---", "---", "---", "---");
     report.start();
-    report.overHttps();
-    report.onFiles();
-    report.byTimer();
-    report.manyClusters();
-    applying();
-    report.fetching();
-    patching();
-    report.page(Path.of(args[0]).toAbsolutePath());
-    for (String line : Files.readAllLines(Path.of(args[2]))) {
-      jmh(line);
+    for (String part : List.of(args).subList(3, args.length)) {
+      report.measure(part, Path.of(args[2]));
+    }
+  }
+
+  private void measure(String part, Path jmh) throws IOException, InterruptedException {
+    var page = new PageReport(processes, launcher, work, rounds);
+    switch (part) {
+      case "plans" -> overHttps();
+      case "timers" -> {
+        onFiles();
+        byTimer();
+      }
+      case "clusters" -> manyClusters();
+      case "runs" -> {
+        applying();
+        patching();
+      }
+      case "images" -> fetching();
+      case "page" -> page.large();
+      case "idle" -> page.idle();
+      case "planner" -> Files.readAllLines(jmh).forEach(Report::jmh);
+      default -> throw new IllegalArgumentException("there is no part " + part);
     }
   }
 
@@ -319,70 +336,6 @@ public final class Report {
         "");
   }
 
-  private void page(Path launcher) throws IOException, InterruptedException {
-    try (var large = new Serving(processes, launcher, work, 10_000, false)) {
-      row(
-          "web page with 10,000 guests: 95th percentile of lists, and of searches",
-          String.format(
-              Locale.ROOT,
-              "%.0f ms, %.0f ms",
-              large.slowest("/guests", "/guests?page=40", "/guests?state=foreign"),
-              large.slowest("/guests?q=ct1", "/guests?q=node:pve-3", "/guests?q=vm+42")),
-          "100 ms",
-          "30 ms");
-      row("its map right after a change", large.afterChange("/").text(), "1 s", "");
-      row("its list right after a change", large.afterChange("/guests").text(), "1 s", "");
-      row("a search right after a change", large.afterChange("/guests?q=ct1").text(), "1 s", "");
-      large.open();
-      row(
-          "200 open web pages while nothing changes",
-          Serving.share(large.cost(60).cores()),
-          "10 %",
-          "");
-    }
-    try (var usual = new Serving(processes, launcher, work, 1000, true)) {
-      usual.cost(120);
-      Serving.Cost idle = usual.cost(240);
-      row(
-          "idle web page and agent for 1,000 guests: memory of both processes",
-          idle.bytes() / MIB + " MiB",
-          "260 MiB",
-          "180 MiB");
-      row("their CPU time", Serving.share(idle.cores()), "2 %", "0.5 %");
-      row(
-          "their calls to the Proxmox API between two full checks of the cluster",
-          String.format(Locale.ROOT, "%.1f a minute", idle.calls()),
-          "10 a minute",
-          "");
-      reaction(usual);
-    }
-  }
-
-  private void reaction(Serving page) throws IOException, InterruptedException {
-    Path copy = Files.createDirectories(work.resolve("copy"));
-    Serving.git(copy, "clone", "-q", page.folder().toString(), ".");
-    var warm = new Warm(page.folder(), page.environment());
-    var all = new ArrayList<Webhooks>();
-    for (int i = 0; i < rounds; i++) {
-      // The agent increases its delay if webhooks arrive in quick succession.
-      Thread.sleep(i == 0 ? 0 : 70_000);
-      all.add(Webhooks.measure(processes, page, warm, copy, i));
-    }
-    all.sort(Comparator.comparingDouble(Webhooks::ratio));
-    Webhooks usual = all.get(all.size() / 2);
-    row(
-        "from a webhook to the first change to a guest, relative to `git fetch`, a plan and 1 s",
-        String.format(
-            Locale.ROOT,
-            "%.2f × (%s vs. %s, %s and 1 s)",
-            usual.ratio(),
-            milliseconds(usual.seconds()),
-            milliseconds(usual.fetch()),
-            milliseconds(usual.plan())),
-        "1 ×",
-        "");
-  }
-
   /**
    * Parses a line of JMH's CSV file: benchmark, mode, threads, samples, score, error, unit,
    * parameters.
@@ -408,18 +361,5 @@ public final class Report {
       seconds.add(processes.run(folder, environment, words).seconds());
     }
     return byStart(median(seconds));
-  }
-
-  private static double median(List<Double> values) {
-    List<Double> sorted = values.stream().sorted().toList();
-    return sorted.get(sorted.size() / 2);
-  }
-
-  private static String milliseconds(double seconds) {
-    return String.format(Locale.ROOT, "%.0f ms", 1000 * seconds);
-  }
-
-  private static void row(String... cells) {
-    System.out.println("| " + String.join(" | ", cells) + " |");
   }
 }
