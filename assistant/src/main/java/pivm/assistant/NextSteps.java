@@ -7,7 +7,7 @@ import pivm.engine.install.InstallLayout;
 import pivm.engine.install.Systemd;
 import pivm.engine.install.TimerPart;
 import pivm.engine.model.settings.SettingKey;
-import pivm.engine.model.settings.SettingKeys;
+import pivm.engine.model.settings.UnitKeys;
 import pivm.engine.workspace.Workspace;
 import pivm.proxmox.json.Json;
 
@@ -51,8 +51,8 @@ record NextSteps(Workspace site) {
   List<String> timer(String kind) {
     SettingKey key =
         switch (kind) {
-          case "host_updates" -> SettingKeys.SVC_HOST_UP;
-          case "container_updates" -> SettingKeys.SVC_LXC_UP;
+          case "host_updates" -> UnitKeys.HOST_UP;
+          case "container_updates" -> UnitKeys.LXC_UP;
           default -> null;
         };
     if (key == null) {

@@ -17,6 +17,7 @@ import pivm.engine.install.TimerPart;
 import pivm.engine.install.UnitFiles;
 import pivm.engine.model.settings.SettingKey;
 import pivm.engine.model.settings.SettingKeys;
+import pivm.engine.model.settings.UnitKeys;
 import pivm.engine.workspace.secret.ThisUser;
 
 /** Manages the git agent's systemd service. */
@@ -25,7 +26,7 @@ final class AgentService {
 
   /** Timers that the agent replaces. */
   private static final List<SettingKey> TIMERS =
-      List.of(SettingKeys.SVC_IAC, SettingKeys.SVC_ISO, SettingKeys.SVC_DRIFT);
+      List.of(UnitKeys.IAC, UnitKeys.ISO, UnitKeys.DRIFT);
 
   private final CommandCall call;
   private final Machine machine;

@@ -10,6 +10,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import pivm.cli.terminal.CommandCall;
 import pivm.engine.model.manifest.edit.SectionEditor;
+import pivm.engine.model.settings.GitKeys;
 import pivm.engine.model.settings.SettingKey;
 import pivm.engine.model.settings.SettingKeys;
 import pivm.engine.model.settings.SettingSource;
@@ -44,16 +45,16 @@ final class AgentSettings {
   /** Settings that also apply to other clusters of the same repository. */
   private static final Set<SettingKey> OF_REPOSITORY =
       Set.of(
-          SettingKeys.GIT_BRANCH,
-          SettingKeys.GIT_INTERVAL,
-          SettingKeys.GIT_KEY,
-          SettingKeys.GIT_HOSTS,
-          SettingKeys.GIT_TOKEN,
-          SettingKeys.GIT_SIGNERS,
-          SettingKeys.GIT_KEYRING,
-          SettingKeys.GIT_FORGE,
-          SettingKeys.GIT_FORGE_TOKEN,
-          SettingKeys.GIT_PUSH_KEY);
+          GitKeys.BRANCH,
+          GitKeys.INTERVAL,
+          GitKeys.KEY,
+          GitKeys.HOSTS,
+          GitKeys.TOKEN,
+          GitKeys.SIGNERS,
+          GitKeys.KEYRING,
+          GitKeys.FORGE,
+          GitKeys.FORGE_TOKEN,
+          GitKeys.PUSH_KEY);
 
   private final CommandCall call;
   private final ManagedClusters clusters;
@@ -100,7 +101,7 @@ final class AgentSettings {
    * @param git values of the section {@code gitops} by name
    */
   Path draft(Map<SettingKey, String> git) throws IOException {
-    Map<SettingKey, String> before = before(git.get(SettingKeys.GIT_URL));
+    Map<SettingKey, String> before = before(git.get(GitKeys.URL));
     String text = "{}\n";
     for (Settings.Value value : call.settings().all()) {
       SettingKey key = value.key();
@@ -124,7 +125,7 @@ final class AgentSettings {
       boolean own = other.name().equals(name);
       var said =
           VariablesFile.read(other.file().toString(), Files.readString(other.file())).entries();
-      VariablesFile.Entry followed = said.get(SettingKeys.GIT_URL.path());
+      VariablesFile.Entry followed = said.get(GitKeys.URL.path());
       boolean same = followed != null && followed.text().equals(url);
       for (SettingKey key : SettingKeys.ALL) {
         VariablesFile.Entry entry = said.get(key.path());
@@ -139,9 +140,7 @@ final class AgentSettings {
   private static boolean lasts(SettingKey key, boolean own, boolean same) {
     boolean ofRepository = OF_REPOSITORY.contains(key);
     return key.section().equals("gitops")
-        && (same
-            ? own || ofRepository
-            : own && !ofRepository && !key.equals(SettingKeys.GIT_FOLDER));
+        && (same ? own || ofRepository : own && !ofRepository && !key.equals(GitKeys.FOLDER));
   }
 
   /** Writes a draft with changed values. */

@@ -12,8 +12,8 @@ import pivm.cli.terminal.CommandOptions;
 import pivm.cli.terminal.Prompt;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
+import pivm.engine.model.settings.GitKeys;
 import pivm.engine.model.settings.SettingKey;
-import pivm.engine.model.settings.SettingKeys;
 import pivm.engine.workspace.Workspace;
 import pivm.gitops.agent.MergePreview;
 import pivm.gitops.agent.RepositorySettings;
@@ -50,7 +50,7 @@ public final class GitopsConnectCommand implements Command {
       return ExitCode.DONE;
     }
     Map<SettingKey, String> given = new HashMap<>();
-    Map.of(TOKEN, SettingKeys.GIT_FORGE_TOKEN, "--forge", SettingKeys.GIT_FORGE)
+    Map.of(TOKEN, GitKeys.FORGE_TOKEN, "--forge", GitKeys.FORGE)
         .forEach((option, key) -> {
           String text = call.parsed().given(option);
           if (text != null) {
@@ -62,8 +62,7 @@ public final class GitopsConnectCommand implements Command {
     }
     Path draft = settings.changed(given);
     ProposalDelivery delivery =
-        checked(
-            call, settings.as(draft).settings(), given.containsKey(SettingKeys.GIT_FORGE_TOKEN));
+        checked(call, settings.as(draft).settings(), given.containsKey(GitKeys.FORGE_TOKEN));
     settings.take(draft);
     call.output().line("PIVM can create proposals in " + address.name() + " from now on.");
     if (delivery.forge() == null) {

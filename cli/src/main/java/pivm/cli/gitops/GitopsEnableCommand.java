@@ -17,6 +17,7 @@ import pivm.engine.PivmException;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.GitSource;
 import pivm.engine.manager.pipeline.PlanningResult;
+import pivm.engine.model.settings.GitKeys;
 import pivm.engine.model.settings.SettingKey;
 import pivm.engine.model.settings.SettingKeys;
 import pivm.engine.model.settings.SettingSource;
@@ -162,27 +163,26 @@ public final class GitopsEnableCommand implements Command {
 
   private static Map<SettingKey, String> given(CommandCall call) {
     var given = new HashMap<SettingKey, String>();
-    given.put(SettingKeys.GIT_URL, place(call, call.parsed().parameters().getFirst()));
+    given.put(GitKeys.URL, place(call, call.parsed().parameters().getFirst()));
     Map.of(
-            "--branch", SettingKeys.GIT_BRANCH,
-            "--folder", SettingKeys.GIT_FOLDER,
-            "--git-token", SettingKeys.GIT_TOKEN,
+            "--branch", GitKeys.BRANCH,
+            "--folder", GitKeys.FOLDER,
+            "--git-token", GitKeys.TOKEN,
             "--look-token", SettingKeys.LOOK_TOKEN,
-            "--signers", SettingKeys.GIT_SIGNERS,
-            "--keyring", SettingKeys.GIT_KEYRING,
-            "--after", SettingKeys.GIT_AFTER,
-            "--rest", SettingKeys.GIT_REST)
+            "--signers", GitKeys.SIGNERS,
+            "--keyring", GitKeys.KEYRING,
+            "--after", GitKeys.AFTER,
+            "--rest", GitKeys.REST)
         .forEach((option, key) -> {
           String text = call.parsed().given(option);
           if (text != null) {
-            boolean path =
-                key.equals(SettingKeys.GIT_SIGNERS) || key.equals(SettingKeys.GIT_KEYRING);
+            boolean path = key.equals(GitKeys.SIGNERS) || key.equals(GitKeys.KEYRING);
             given.put(key, path ? call.shell().directory().resolve(text).toString() : text);
           }
         });
     String name = call.parsed().text(NAME);
     if (name != null) {
-      given.putIfAbsent(SettingKeys.GIT_FOLDER, "clusters/" + name);
+      given.putIfAbsent(GitKeys.FOLDER, "clusters/" + name);
     }
     return given;
   }

@@ -14,9 +14,11 @@ import pivm.engine.install.InstallLayout;
 import pivm.engine.install.JobSchedules;
 import pivm.engine.install.ScheduledJob;
 import pivm.engine.install.ScheduledJob.Confinement;
+import pivm.engine.model.settings.RehearsalKeys;
 import pivm.engine.model.settings.SettingKey;
 import pivm.engine.model.settings.SettingKeys;
 import pivm.engine.model.settings.Settings;
+import pivm.engine.model.settings.UnitKeys;
 
 /** The scheduled jobs, with their schedules from settings and manifests. */
 public final class Jobs {
@@ -53,7 +55,7 @@ public final class Jobs {
     List<ScheduledJob> jobs = new ArrayList<>();
     jobs.add(
         job(
-            SettingKeys.SVC_DRIFT,
+            UnitKeys.DRIFT,
             "looks for drift",
             "drift --detailed-exitcode --quiet",
             set(SettingKeys.DRIFT_SCHEDULE),
@@ -61,7 +63,7 @@ public final class Jobs {
             Confinement.READER));
     jobs.add(
         job(
-            SettingKeys.SVC_IAC,
+            UnitKeys.IAC,
             "applies declared guests",
             "apply guests --yes --quiet",
             set(SettingKeys.SCHEDULE),
@@ -69,21 +71,21 @@ public final class Jobs {
             Confinement.GUESTS));
     add(
         jobs,
-        SettingKeys.SVC_ISO,
+        UnitKeys.ISO,
         "fetches declared images",
         "images sync",
         in("storage/host/proxmox_iso_sync.json", "*-*-* 03:00"),
         Confinement.GUESTS);
     add(
         jobs,
-        SettingKeys.SVC_HOST_UP,
+        UnitKeys.HOST_UP,
         "updates hosts",
         "update hosts",
         in("compute/host/proxmox_autoupdate.json", "Sun 04:00"),
         Confinement.PACKAGES);
     add(
         jobs,
-        SettingKeys.SVC_LXC_UP,
+        UnitKeys.LXC_UP,
         "patches containers",
         // If one container can't be backed up first, the others are updated anyway.
         "update containers --skip-blocked",
@@ -91,10 +93,10 @@ public final class Jobs {
         Confinement.PACKAGES);
     add(
         jobs,
-        SettingKeys.SVC_REHEARSE,
+        UnitKeys.REHEARSE,
         "rehearses backups",
-        "rehearse --share " + settings.whole(SettingKeys.REHEARSAL_SHARE),
-        set(SettingKeys.REHEARSAL_SCHEDULE),
+        "rehearse --share " + settings.whole(RehearsalKeys.SHARE),
+        set(RehearsalKeys.SCHEDULE),
         // It makes bridges, which a sandbox forbids.
         Confinement.PACKAGES);
     return jobs;

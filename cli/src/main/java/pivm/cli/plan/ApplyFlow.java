@@ -5,7 +5,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
@@ -21,7 +20,6 @@ import pivm.engine.manager.pipeline.PlanningResult;
 import pivm.engine.model.manifest.edit.EntryEdit;
 import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.CountedNouns;
-import pivm.engine.model.plan.StepStatus;
 import pivm.engine.rails.Actor;
 import pivm.engine.rails.Answer;
 import pivm.engine.rails.review.ReviewedPlan;
@@ -118,7 +116,7 @@ public final class ApplyFlow implements ApplyClient {
     }
     PlanPrinter.show(call, proposal.planned());
     UndoPrinter.show(call, manager.site(), proposal);
-    left = standing(proposal.planned()).orElse(ExitCode.DONE);
+    left = ApplyExitCodes.ofPlan(proposal.planned()).orElse(ExitCode.DONE);
     return proposal;
   }
 
@@ -147,7 +145,7 @@ public final class ApplyFlow implements ApplyClient {
     if (run == null) {
       return left;
     }
-    List<ExitCode> ends = new ArrayList<>(List.of(end(run)));
+    List<ExitCode> ends = new ArrayList<>(List.of(ApplyExitCodes.ofRun(run)));
     ends.add(someLeftOut ? ExitCode.PARTLY_DONE : ExitCode.DONE);
     ends.add(
         outcome.proposal().planned().plan().coverage().complete()
@@ -184,7 +182,7 @@ public final class ApplyFlow implements ApplyClient {
     checkAwaited(proposal);
     PlanningResult planned = proposal.planned();
     remarks(proposal);
-    if (shows && (!call.output().json() || standing(planned).isPresent())) {
+    if (shows && (!call.output().json() || ApplyExitCodes.ofPlan(planned).isPresent())) {
       PlanPrinter.show(call, planned);
     }
     UndoPrinter.show(call, manager.site(), proposal);
@@ -224,7 +222,7 @@ public final class ApplyFlow implements ApplyClient {
   private PlanDecision blocked(PlanningResult planned, String sentence) {
     call.sayWhyNot("\n" + sentence);
     next(planned);
-    return leave(standing(planned).orElse(ExitCode.PARTLY_DONE));
+    return leave(ApplyExitCodes.ofPlan(planned).orElse(ExitCode.PARTLY_DONE));
   }
 
   private void checkAwaited(Proposal proposal) {
@@ -246,20 +244,6 @@ public final class ApplyFlow implements ApplyClient {
   private PlanDecision leave(ExitCode exit) {
     left = exit;
     return new PlanDecision.Leave();
-  }
-
-  /** Returns the exit code for a plan that is only shown. */
-  private static Optional<ExitCode> standing(PlanningResult planned) {
-    ReviewedPlan reviewed = planned.reviewed();
-    if (reviewed.onlyLooks() || reviewed.notPermitted()) {
-      return Optional.of(ExitCode.NOT_PERMITTED);
-    }
-    if (reviewed.blocked()) {
-      return Optional.of(ExitCode.BLOCKED);
-    }
-    return reviewed.openConfirmations().isEmpty()
-        ? Optional.empty()
-        : Optional.of(ExitCode.UNCONFIRMED);
   }
 
   private PlanDecision nothingToDo(PlanningResult planned) {
@@ -363,7 +347,7 @@ public final class ApplyFlow implements ApplyClient {
         if (event instanceof RunEvent.RunEnded end) {
           RunSummary ended = run.summary(end);
           summary = ended;
-          if (!call.output().json() && (tells || !well(end.result()))) {
+          if (!call.output().json() && (tells || !ApplyExitCodes.isFlawless(end.result()))) {
             call.output().text(SummaryText.of(ended, call.output().screen()));
           }
         }
@@ -375,22 +359,6 @@ public final class ApplyFlow implements ApplyClient {
         interruption.close();
       }
     };
-  }
-
-  /**
-   * True if there is nothing more to report: a step can be done although a part of its task failed.
-   */
-  private static boolean well(RunResult result) {
-    return result.succeeded()
-        && result.steps().stream().allMatch(step -> step.warnings().isEmpty());
-  }
-
-  private static ExitCode end(RunResult result) {
-    if (result.succeeded()) {
-      return ExitCode.DONE;
-    }
-    boolean failed = result.count(StepStatus.FAILED) + result.count(StepStatus.UNSETTLED) > 0;
-    return failed ? ExitCode.FAILED : ExitCode.PARTLY_DONE;
   }
 
   private ExitCode verify(PlanningResult now, RunResult result) {

@@ -9,7 +9,7 @@ import pivm.cli.terminal.CommandCall;
 import pivm.engine.manager.Proposal;
 import pivm.engine.model.manifest.edit.EntryEdit;
 import pivm.engine.model.plan.UndoRemainder;
-import pivm.engine.model.settings.SettingKeys;
+import pivm.engine.model.settings.GitKeys;
 import pivm.engine.report.PrintableText;
 import pivm.engine.workspace.Workspace;
 
@@ -30,7 +30,7 @@ final class UndoPrinter {
       }
     }
     if (!proposal.edits().isEmpty()) {
-      boolean merged = site.settings().text(SettingKeys.GIT_URL) != null;
+      boolean merged = site.settings().text(GitKeys.URL) != null;
       tell(call, merged ? "\nProposed for git after it" : "\nThe manifest goes back too");
       SequencedMap<String, TreeSet<Integer>> alike = new LinkedHashMap<>();
       for (EntryEdit edit : proposal.edits()) {

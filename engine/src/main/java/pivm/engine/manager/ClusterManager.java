@@ -23,6 +23,7 @@ import pivm.engine.manager.pipeline.BackgroundObservation;
 import pivm.engine.manager.pipeline.PipelineContext;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.manifest.DesiredState;
+import pivm.engine.model.settings.GitKeys;
 import pivm.engine.model.settings.SettingKeys;
 import pivm.engine.observe.EarlierObservation;
 import pivm.engine.observe.ObservationRequest;
@@ -191,7 +192,7 @@ public final class ClusterManager implements AutoCloseable {
    */
   public ApplyOutcome apply(Request request, List<String> ids, ApplyClient face)
       throws InterruptedException {
-    if (site.settings().text(SettingKeys.GIT_URL) == null) {
+    if (site.settings().text(GitKeys.URL) == null) {
       sources().check(request, around().actor(), around().time().now());
     }
     return applier().apply(request, ids, face);
@@ -297,7 +298,7 @@ public final class ClusterManager implements AutoCloseable {
 
   /** Returns the next free VMID, without reserving it. */
   public int freeId(Inventory seen) {
-    return planner().spare(seen);
+    return planner().recovery().spare(seen);
   }
 
   /** Returns the state of each declared image. */

@@ -40,6 +40,7 @@ import pivm.engine.model.plan.PatchOperation;
 import pivm.engine.model.plan.PowerOperation;
 import pivm.engine.model.plan.RehearsalOperation;
 import pivm.engine.model.plan.SetupOperation;
+import pivm.engine.model.settings.GitKeys;
 import pivm.engine.model.settings.RailPolicy;
 import pivm.engine.model.settings.SettingKeys;
 import pivm.engine.model.settings.Settings;
@@ -92,7 +93,7 @@ final class ClusterParts {
             connection.proxmox(),
             ContainerShell.over(shell),
             TimeSource.system(),
-            new GuestRoles(site.settings().text(SettingKeys.GIT_URL), machine));
+            new GuestRoles(site.settings().text(GitKeys.URL), machine));
     this.images = new ImageParts(site, connection, caller.version(), store, shell);
     this.networks = NetworkParts.of(site, connection, store);
     this.network = networks.worker(caller.attendant());
@@ -180,8 +181,8 @@ final class ClusterParts {
   private static SecretSource secrets(Workspace site, Store store) {
     var source =
         new SecretSource(site.environment(), site.directory()).with(() -> ClusterKey.read(store));
-    String named = site.settings().text(SettingKeys.GIT_SECRETS);
-    return site.settings().text(SettingKeys.GIT_URL) == null
+    String named = site.settings().text(GitKeys.SECRETS);
+    return site.settings().text(GitKeys.URL) == null
         ? source
         : source.only(
             named == null ? Set.of() : Set.copyOf(List.of(named.strip().split("[,\\s]+"))));

@@ -2,7 +2,7 @@ package pivm.engine.manager;
 
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
-import pivm.engine.model.settings.SettingKeys;
+import pivm.engine.model.settings.GitKeys;
 import pivm.engine.store.RecordCodec;
 import pivm.engine.store.Store;
 import pivm.engine.workspace.Workspace;
@@ -43,9 +43,7 @@ public record GitSource(
    */
   static @Nullable String commitOf(Workspace site) {
     String id = String.valueOf(site.directory().getFileName()).replaceFirst("-.*", "");
-    return id.matches("[0-9a-f]{40,64}") && site.settings().text(SettingKeys.GIT_URL) != null
-        ? id
-        : null;
+    return id.matches("[0-9a-f]{40,64}") && site.settings().text(GitKeys.URL) != null ? id : null;
   }
 
   void keep(Store store) {

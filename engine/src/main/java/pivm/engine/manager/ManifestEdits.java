@@ -13,7 +13,7 @@ import pivm.engine.PivmException;
 import pivm.engine.model.manifest.edit.EntryEdit;
 import pivm.engine.model.manifest.edit.ManifestChange;
 import pivm.engine.model.plan.Obstacle;
-import pivm.engine.model.settings.SettingKeys;
+import pivm.engine.model.settings.GitKeys;
 import pivm.engine.run.progress.RunResult;
 import pivm.engine.store.Store;
 import pivm.engine.workspace.SafeFile;
@@ -37,7 +37,7 @@ final class ManifestEdits {
   void follow(Proposal applied, @Nullable RunResult result) {
     SortedSet<Integer> left = left(applied, result);
     // For a commit, the manifests are only a copy; changes need a proposal.
-    boolean ofCommit = site.settings().text(SettingKeys.GIT_URL) != null;
+    boolean ofCommit = site.settings().text(GitKeys.URL) != null;
     List<EntryEdit> edits =
         applied.edits().stream().filter(edit -> !ofCommit && !left.contains(edit.vmid())).toList();
     try {

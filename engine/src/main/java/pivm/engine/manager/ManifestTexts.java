@@ -1,7 +1,6 @@
 package pivm.engine.manager;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -16,7 +15,6 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
-import pivm.engine.kinds.ResourceKind;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.collection.ClusterCollection;
 import pivm.engine.kinds.collection.ClusterCollections;
@@ -38,17 +36,14 @@ import pivm.engine.model.manifest.edit.ImageEditor;
 import pivm.engine.model.manifest.edit.ManifestChange;
 import pivm.engine.model.manifest.edit.ManifestEditor;
 import pivm.engine.model.manifest.edit.NetworkEditor;
-import pivm.engine.model.manifest.edit.UpdateEditor;
 import pivm.engine.model.manifest.read.ManifestReader;
 import pivm.engine.model.manifest.read.NeedsCheck;
 import pivm.engine.model.manifest.read.ReadManifest;
 import pivm.engine.model.manifest.schema.KnownKeys;
-import pivm.engine.model.settings.SettingKeys;
 import pivm.engine.observe.ObservationRequest;
 import pivm.engine.workspace.FileEdits;
 import pivm.engine.workspace.GuestManifests;
 import pivm.engine.workspace.ManifestEditLock;
-import pivm.engine.workspace.ManifestFile;
 import pivm.engine.workspace.Workspace;
 import pivm.proxmox.json.Json;
 
@@ -61,13 +56,13 @@ import pivm.proxmox.json.Json;
  */
 public final class ManifestTexts {
   private static final String NETWORKS = "{ \"nodes\": {} }\n";
-  private static final String SETTINGS = "{}\n";
 
   private final Workspace site;
   private final KnownKeys keys;
   private final GuestManifests guests;
   private final Function<ObservationRequest, Inventory> cluster;
   private final EditedTexts texts;
+  private final KindTexts kinds;
   private final SortedMap<Integer, EntryUpdate.Result> updates = new TreeMap<>();
   private @Nullable GuestAdoption adoption;
 
@@ -83,6 +78,7 @@ public final class ManifestTexts {
     this.keys = NewerKeys.of(site);
     this.guests = GuestManifests.of(site);
     this.texts = new EditedTexts(site);
+    this.kinds = new KindTexts(site, texts);
   }
 
   /** Opens the manifests of a workspace for changes that don't need the cluster. */
@@ -153,23 +149,25 @@ public final class ManifestTexts {
         case ManifestChange.Ignore(var vmids, var fields) -> ignore(vmids, fields);
         case ManifestChange.EditEntries(var edits) -> edit(edits);
         case ManifestChange.AddImage(String os, var fields) ->
-            image(text -> ImageEditor.add(text, os, fields));
+            kinds.image(text -> ImageEditor.add(text, os, fields));
         case ManifestChange.SetImage(String os, var fields) ->
-            image(text -> ImageEditor.set(text, os, fields));
-        case ManifestChange.RemoveImage(String os) -> image(text -> ImageEditor.remove(text, os));
+            kinds.image(text -> ImageEditor.set(text, os, fields));
+        case ManifestChange.RemoveImage(String os) ->
+            kinds.image(text -> ImageEditor.remove(text, os));
         case ManifestChange.SetNetwork(String id, var fields) ->
-            edit(ResourceKinds.NETWORK, NETWORKS, text -> NetworkEditor.set(text, id, fields));
+            kinds.edit(
+                ResourceKinds.NETWORK, NETWORKS, text -> NetworkEditor.set(text, id, fields));
         case ManifestChange.SetObject(String word, String id, var fields) -> {
           ClusterCollection row = ClusterCollections.get(word);
-          edit(
+          kinds.edit(
               ResourceKinds.of(row),
               CollectionImport.empty(row),
               text -> CollectionEditor.set(row, text, id, fields));
         }
-        case ManifestChange.SetUpdates(boolean nodes, var fields) -> updates(nodes, fields);
+        case ManifestChange.SetUpdates(boolean nodes, var fields) -> kinds.updates(nodes, fields);
         case ManifestChange.DeclareObjects(String word, var entries, boolean update) -> {
           ClusterCollection row = ClusterCollections.get(word);
-          edit(
+          kinds.edit(
               ResourceKinds.of(row),
               CollectionImport.empty(row),
               text -> CollectionImport.into(row, text, entries, update));
@@ -302,7 +300,7 @@ public final class ManifestTexts {
             "");
       }
       var ignored = new TreeSet<>(guest.ignored());
-      fields.forEach(field -> ignored.add(name(field)));
+      fields.forEach(field -> ignored.add(EntryFieldNames.ofDrift(field)));
       edits.add(
           new EntryEdit(
               vmid, List.of("ignore"), Json.array(ignored.stream().<Json>map(Json::of).toList())));
@@ -316,16 +314,6 @@ public final class ManifestTexts {
       sources.add(new ManifestReader.Source(site.relative(file), texts.text(file)));
     }
     return ManifestReader.read(sources, keys).value();
-  }
-
-  /** Converts a field's name from drift to that in an entry. Keys are compared as a whole. */
-  private static String name(String field) {
-    String key = field.replaceFirst("\\..*", "");
-    return switch (key) {
-      case "power" -> "state";
-      case "name" -> "hostname";
-      default -> key;
-    };
   }
 
   private void edit(List<EntryEdit> edits) throws IOException {
@@ -357,38 +345,6 @@ public final class ManifestTexts {
    */
   private void restate(Path file, UnaryOperator<String> edit) throws IOException {
     texts.edit(file, EditedTexts.EMPTY_LIST, edit, null);
-  }
-
-  private void image(UnaryOperator<String> edit) throws IOException {
-    edit(ResourceKinds.IMAGES, EditedTexts.EMPTY_LIST, edit);
-  }
-
-  private void updates(boolean nodes, List<String> fields) throws IOException {
-    edit(
-        nodes ? ResourceKinds.HOST_UPDATES : ResourceKinds.CONTAINER_UPDATES,
-        SETTINGS,
-        text -> UpdateEditor.set(text, nodes, fields));
-  }
-
-  /** Edits the manifest of a kind other than guests. */
-  private void edit(ResourceKind<?> kind, String empty, UnaryOperator<String> edit)
-      throws IOException {
-    Path found = ManifestFile.of(site, kind).file();
-    texts.edit(
-        found == null ? folder().resolve(kind.path()) : found,
-        empty,
-        edit,
-        (name, _, after) -> errors(kind.format().read(name, after).findings()));
-  }
-
-  private Path folder() {
-    String named = site.settings().text(SettingKeys.MANIFEST);
-    Path place = named == null ? null : site.directory().resolve(named);
-    if (place != null && Files.isDirectory(place)) {
-      return place;
-    }
-    Path tree = site.tree();
-    return tree == null ? site.directory() : tree;
   }
 
   /** Returns all manifests of guests, including new ones. */

@@ -1,13 +1,10 @@
 package pivm.engine.manager;
 
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -16,12 +13,6 @@ import pivm.engine.PivmException;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.guest.GuestActionPlanner;
 import pivm.engine.kinds.guest.MannerSteps;
-import pivm.engine.kinds.guest.restore.BackupPlanner;
-import pivm.engine.kinds.guest.restore.CopyPlanner;
-import pivm.engine.kinds.guest.restore.RecreationPlanner;
-import pivm.engine.kinds.guest.restore.RestoreOptions;
-import pivm.engine.kinds.guest.restore.RestorePlanner;
-import pivm.engine.kinds.guest.restore.UndoPlanner;
 import pivm.engine.kinds.network.live.NodeRollback;
 import pivm.engine.kinds.nodeupdate.MaintenanceForecast;
 import pivm.engine.manager.connection.NewerKeys;
@@ -30,25 +21,14 @@ import pivm.engine.manager.pipeline.KindObserver;
 import pivm.engine.manager.pipeline.Pipeline;
 import pivm.engine.manager.pipeline.PlanRenewal;
 import pivm.engine.manager.pipeline.PlanningResult;
-import pivm.engine.model.inventory.DiskKeeper;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
-import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DesiredNetwork;
 import pivm.engine.model.manifest.DesiredState;
-import pivm.engine.model.manifest.Origin;
-import pivm.engine.model.manifest.edit.EntryEdit;
 import pivm.engine.model.plan.Plan;
 import pivm.engine.model.plan.Planner;
 import pivm.engine.model.plan.RunManner;
-import pivm.engine.model.plan.UndoRemainder;
-import pivm.engine.model.settings.SettingKeys;
-import pivm.engine.observe.ObservationRequest;
-import pivm.engine.observe.SavedConfig;
-import pivm.engine.rails.Actor;
 import pivm.engine.rails.Answer;
-import pivm.engine.run.history.RunChanges;
-import pivm.engine.workspace.GuestManifests;
 import pivm.engine.workspace.Workspace;
 import pivm.proxmox.GuestType;
 
@@ -86,15 +66,16 @@ final class RequestPlanner {
       }
       case Request.Act act -> act(act, answers);
       case Request.ChangeOnce change -> Proposal.of(change, changeOnce(change, answers));
-      case Request.Recreate recreate -> Proposal.of(recreate, recreate(recreate.vmid(), answers));
-      case Request.Restore restore -> Proposal.of(restore, restore(restore, answers));
-      case Request.BackUp backUp -> Proposal.of(backUp, backUp(backUp, answers));
+      case Request.Recreate recreate ->
+          Proposal.of(recreate, recovery().recreate(recreate.vmid(), answers));
+      case Request.Restore restore -> Proposal.of(restore, recovery().restore(restore, answers));
+      case Request.BackUp backUp -> Proposal.of(backUp, recovery().backUp(backUp, answers));
       case Request.Rehearse rehearse ->
           RehearsalPlanning.of(parts, declared, site, rehearse.storage()).plan(rehearse);
       case Request.TryOut trial ->
           RehearsalPlanning.of(parts, declared, site, null)
               .plan(trial, plan(trial.changes(), answers).planned());
-      case Request.Undo undo -> undo(undo, answers);
+      case Request.Undo undo -> recovery().undo(undo, answers);
       case Request.UpdateContainers update ->
           updates(answers).guests(update, GuestType.LXC, update.vmids());
       case Request.UpdateVms update ->
@@ -174,7 +155,7 @@ final class RequestPlanner {
     return asked == null ? RunManner.USUAL : asked;
   }
 
-  private static ObservedGuest seen(Inventory inventory, int vmid) {
+  static ObservedGuest seen(Inventory inventory, int vmid) {
     ObservedGuest guest = inventory.guest(vmid);
     if (guest == null) {
       throw new PivmException(
@@ -186,7 +167,7 @@ final class RequestPlanner {
     return guest;
   }
 
-  private PlanningResult directly(
+  PlanningResult directly(
       SortedSet<Integer> named,
       EarlierAnswers answers,
       BiFunction<Inventory, DesiredState, Plan> make)
@@ -210,136 +191,8 @@ final class RequestPlanner {
     return known;
   }
 
-  private PlanningResult recreate(int vmid, EarlierAnswers answers) throws InterruptedException {
-    Inventory seen = parts.around().observer().observe(ObservationRequest.of(new TreeSet<>()));
-    int spare = spare(seen);
-    var named = new TreeSet<>(List.of(vmid, spare));
-    ObservedGuest keeper = DiskKeeper.of(vmid, seen);
-    if (keeper != null) {
-      named.add(keeper.vmid());
-    }
-    DesiredGuest entry = declared.guests().guest(vmid);
-    if (entry != null && entry.origin() instanceof Origin.Clone(int source, _)) {
-      named.add(source);
-    }
-    return directly(
-        named,
-        answers,
-        (inventory, all) ->
-            new RecreationPlanner(vmid, all, inventory, pipeline.options(), spare).plan());
-  }
-
-  /**
-   * Always returns the same VMID while nothing changes, because plans are confirmed by an id that
-   * depends on it.
-   */
-  int spare(Inventory seen) {
-    return spare(seen, 0);
-  }
-
-  private int spare(Inventory seen, int except) {
-    int id = site.settings().whole(SettingKeys.FIRST_VMID);
-    while (id == except
-        || seen.guest(id) != null
-        || declared.guests().guest(id) != null
-        || seen.cluster().claims().containsKey(id)) {
-      id++;
-    }
-    return id;
-  }
-
-  private PlanningResult restore(Request.Restore request, EarlierAnswers answers)
-      throws InterruptedException {
-    RestoreOptions options = request.options();
-    RestorePlanner.Saved saved =
-        (backup, type, node) -> SavedConfig.in(parts.around().proxmox(), backup, type, node);
-    var named = new TreeSet<>(List.of(request.vmid()));
-    if (options.as() == null && options.node() == null) {
-      return inPlace(request, named, saved, answers);
-    }
-    // Naming a free VMID has the backups on all nodes listed.
-    Integer given = options.newVmid();
-    int copy =
-        given != null
-            ? given
-            : spare(
-                parts.around().observer().observe(ObservationRequest.of(new TreeSet<>())),
-                request.vmid());
-    named.add(copy);
-    if (options.as() == null) {
-      return inPlace(request, named, saved, answers);
-    }
-    var planner =
-        new CopyPlanner(
-            request.vmid(), copy, options, parts.around().actor() instanceof Actor.Assistant);
-    return directly(named, answers, (inventory, all) -> planner.plan(all, inventory, saved));
-  }
-
-  private PlanningResult inPlace(
-      Request.Restore request,
-      SortedSet<Integer> named,
-      RestorePlanner.Saved saved,
-      EarlierAnswers answers)
-      throws InterruptedException {
-    var planner = new RestorePlanner(request.vmid(), request.options());
-    return directly(
-        named,
-        answers,
-        (inventory, all) -> planner.plan(all, inventory, pipeline.options(), saved));
-  }
-
-  private PlanningResult backUp(Request.BackUp request, EarlierAnswers answers)
-      throws InterruptedException {
-    var planner = new BackupPlanner(request.storage(), parts.around().policy());
-    return directly(
-        request.vmids(),
-        answers,
-        (inventory, _) ->
-            Planner.together(
-                request.vmids().stream()
-                    .map(vmid -> planner.plan(seen(inventory, vmid), inventory))
-                    .toList()));
-  }
-
-  private Proposal undo(Request.Undo request, EarlierAnswers answers) throws InterruptedException {
-    RunChanges changes = new UndoTarget(parts.around().store()).changes(request);
-    var undone = new AtomicReference<UndoPlanner.Back>();
-    PlanningResult planned =
-        directly(
-            new TreeSet<>(changes.guests().keySet()),
-            answers,
-            (inventory, all) -> {
-              var back =
-                  UndoPlanner.plan(
-                      changes.guests().values(),
-                      inventory,
-                      all,
-                      pipeline.options(),
-                      NewerKeys.of(site));
-              undone.set(back);
-              return back.plan();
-            });
-    UndoPlanner.Back back = undone.get();
-    List<UndoRemainder> remains = new ArrayList<>(back.remains());
-    remains.addAll(UndoTarget.remains(changes));
-    return new Proposal(
-        request,
-        planned,
-        List.of(),
-        new TreeMap<>(),
-        null,
-        remains,
-        plainest(back.edits()),
-        PlanRenewal.none());
-  }
-
-  private List<EntryEdit> plainest(List<EntryEdit> edits) {
-    try {
-      return GuestManifests.plainest(site, edits, NewerKeys.of(site));
-    } catch (IOException unreadable) {
-      throw new UncheckedIOException(
-          "a manifest can't be read: " + unreadable.getMessage(), unreadable);
-    }
+  RecoveryRequests recovery() {
+    return new RecoveryRequests(this, parts, declared, site, pipeline);
   }
 
   private UpdateRequests updates(EarlierAnswers answers) {

@@ -14,7 +14,7 @@ import pivm.engine.kinds.network.live.NetworkConfirmation;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.ManagerCaller;
 import pivm.engine.model.manifest.DesiredGuest;
-import pivm.engine.model.settings.SettingKeys;
+import pivm.engine.model.settings.GitKeys;
 import pivm.engine.rails.Actor;
 import pivm.engine.rails.Hold;
 import pivm.engine.report.DateText;
@@ -66,11 +66,11 @@ record ClusterRings(List<ManagedCluster> before, Duration rest, String version) 
         open.addAll(before(next.settings(), clusters));
       }
     }
-    return new ClusterRings(before, settings.settings().duration(SettingKeys.GIT_REST), version);
+    return new ClusterRings(before, settings.settings().duration(GitKeys.REST), version);
   }
 
   private static List<ManagedCluster> before(Workspace settings, ManagedClusters clusters) {
-    String said = settings.settings().text(SettingKeys.GIT_AFTER);
+    String said = settings.settings().text(GitKeys.AFTER);
     if (said == null || said.equals("none")) {
       return List.of();
     }
@@ -95,9 +95,7 @@ record ClusterRings(List<ManagedCluster> before, Duration rest, String version) 
                 + name
                 + " doesn't follow git from here. To wait for it no longer: "
                 + settings.command(
-                    "gitops enable "
-                        + settings.settings().text(SettingKeys.GIT_URL)
-                        + " --after none")),
+                    "gitops enable " + settings.settings().text(GitKeys.URL) + " --after none")),
         null);
   }
 

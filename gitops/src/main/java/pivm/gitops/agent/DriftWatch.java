@@ -20,7 +20,7 @@ import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.model.plan.FieldChange;
 import pivm.engine.model.plan.Plan;
-import pivm.engine.model.settings.SettingKeys;
+import pivm.engine.model.settings.GitKeys;
 import pivm.engine.report.DateText;
 import pivm.engine.report.notice.NoticeSender;
 import pivm.engine.run.history.DriftLog;
@@ -97,7 +97,7 @@ record DriftWatch(CommitRun runs, Store store) {
 
   /** Returns the guests that are reverted automatically. */
   private SortedSet<Integer> corrected(ClusterManager manager) {
-    String said = runs.settings().settings().text(SettingKeys.GIT_CORRECT);
+    String said = runs.settings().settings().text(GitKeys.CORRECT);
     if (said == null || said.equals("none")) {
       return new TreeSet<>();
     }

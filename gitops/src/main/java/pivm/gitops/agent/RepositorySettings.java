@@ -9,8 +9,8 @@ import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.model.inventory.TextDigest;
 import pivm.engine.model.manifest.SecretReference;
+import pivm.engine.model.settings.GitKeys;
 import pivm.engine.model.settings.SettingKey;
-import pivm.engine.model.settings.SettingKeys;
 import pivm.engine.model.settings.Settings;
 import pivm.engine.workspace.StateFolder;
 import pivm.engine.workspace.Workspace;
@@ -46,7 +46,7 @@ public record RepositorySettings(
    * @throws PivmException if settings name no usable repository
    */
   public static RepositorySettings of(Workspace site) {
-    String url = site.settings().text(SettingKeys.GIT_URL);
+    String url = site.settings().text(GitKeys.URL);
     if (url == null) {
       throw new PivmException(
           ExitCode.WRONG_USAGE,
@@ -68,18 +68,17 @@ public record RepositorySettings(
       throw new PivmException(ExitCode.WRONG_USAGE, List.of(wrong.getMessage() + "."), wrong);
     }
     Path keys = StateFolder.of(site).resolve("gitops");
-    String below = Objects.requireNonNullElse(settings.text(SettingKeys.GIT_FOLDER), "");
+    String below = Objects.requireNonNullElse(settings.text(GitKeys.FOLDER), "");
     return new RepositorySettings(
         address,
         new GitAccess(
-            path(settings, SettingKeys.GIT_KEY, keys.resolve("key")),
-            path(settings, SettingKeys.GIT_HOSTS, keys.resolve("known_hosts")),
-            secret(site, SettingKeys.GIT_TOKEN)),
-        Objects.requireNonNullElse(settings.text(SettingKeys.GIT_BRANCH), "main"),
+            path(settings, GitKeys.KEY, keys.resolve("key")),
+            path(settings, GitKeys.HOSTS, keys.resolve("known_hosts")),
+            secret(site, GitKeys.TOKEN)),
+        Objects.requireNonNullElse(settings.text(GitKeys.BRANCH), "main"),
         below.replaceAll("^/+|/+$", ""),
-        new AllowedSigners(
-            path(settings, SettingKeys.GIT_SIGNERS), path(settings, SettingKeys.GIT_KEYRING)),
-        settings.duration(SettingKeys.GIT_INTERVAL),
+        new AllowedSigners(path(settings, GitKeys.SIGNERS), path(settings, GitKeys.KEYRING)),
+        settings.duration(GitKeys.INTERVAL),
         ManagedClusters.folder(site).resolve(TextDigest.of(url, DIGITS)));
   }
 

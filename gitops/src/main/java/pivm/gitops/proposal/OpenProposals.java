@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import pivm.engine.model.settings.SettingKeys;
+import pivm.engine.model.settings.GitKeys;
 import pivm.gitops.agent.MergePreview;
 import pivm.gitops.agent.RepositorySettings;
 import pivm.gitops.forge.Forge;
@@ -32,14 +32,12 @@ final class OpenProposals {
     List<SentBranch> sent = SentBranch.open(foresight.mirror(), newest, MOST);
     RepositorySettings repository = foresight.repository();
     ProposedCommits asked = repository.proposed();
-    String token = RepositorySettings.secret(foresight.settings(), SettingKeys.GIT_FORGE_TOKEN);
+    String token = RepositorySettings.secret(foresight.settings(), GitKeys.FORGE_TOKEN);
     Forge forge =
         token == null
             ? null
             : ForgeDetector.find(
-                repository.address(),
-                foresight.settings().settings().text(SettingKeys.GIT_FORGE),
-                token);
+                repository.address(), foresight.settings().settings().text(GitKeys.FORGE), token);
     List<Open> open = new ArrayList<>();
     if (forge == null) {
       for (SentBranch one : sent) {

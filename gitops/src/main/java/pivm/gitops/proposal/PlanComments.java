@@ -18,7 +18,7 @@ import java.util.regex.Pattern;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 import org.jspecify.annotations.Nullable;
-import pivm.engine.model.settings.SettingKeys;
+import pivm.engine.model.settings.GitKeys;
 import pivm.engine.model.settings.Settings;
 import pivm.engine.workspace.Workspace;
 import pivm.gitops.agent.MergePreview;
@@ -120,7 +120,7 @@ public final class PlanComments {
 
   private boolean isDue(List<ManagedCluster> all) {
     Workspace first = all.getFirst().settings();
-    Duration interval = first.settings().duration(SettingKeys.GIT_INTERVAL);
+    Duration interval = first.settings().duration(GitKeys.INTERVAL);
     return all.size() == 1
         || !looked.plus(interval.dividedBy(2)).isAfter(time.now())
         || WakeUpSignal.of(first).given().toInstant().isAfter(looked);
@@ -130,7 +130,7 @@ public final class PlanComments {
     Map<String, List<ManagedCluster>> same = new TreeMap<>();
     for (ManagedCluster one : all) {
       Settings settings = one.settings().settings();
-      String key = settings.text(SettingKeys.GIT_URL) + " " + settings.text(SettingKeys.GIT_BRANCH);
+      String key = settings.text(GitKeys.URL) + " " + settings.text(GitKeys.BRANCH);
       same.computeIfAbsent(key, _ -> new ArrayList<>()).add(one);
     }
     return same.values();
@@ -138,7 +138,7 @@ public final class PlanComments {
 
   private void look(List<ManagedCluster> same) throws GitException, InterruptedException {
     for (ManagedCluster one : same) {
-      String token = RepositorySettings.secret(one.settings(), SettingKeys.GIT_FORGE_TOKEN);
+      String token = RepositorySettings.secret(one.settings(), GitKeys.FORGE_TOKEN);
       if (token != null) {
         MergePreview foresight = MergePreview.of(one.settings(), version);
         Forge forge = ProposalDelivery.of(foresight).forge();

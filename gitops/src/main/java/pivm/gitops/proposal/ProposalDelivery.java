@@ -6,7 +6,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
-import pivm.engine.model.settings.SettingKeys;
+import pivm.engine.model.settings.GitKeys;
 import pivm.engine.workspace.StateFolder;
 import pivm.engine.workspace.Workspace;
 import pivm.gitops.agent.MergePreview;
@@ -34,11 +34,11 @@ public record ProposalDelivery(OutgoingCommits outgoing, String into, @Nullable 
     Workspace settings = foresight.settings();
     RepositorySettings repository = foresight.repository();
     RepositoryAddress address = repository.address();
-    String token = RepositorySettings.secret(settings, SettingKeys.GIT_FORGE_TOKEN);
+    String token = RepositorySettings.secret(settings, GitKeys.FORGE_TOKEN);
     Forge forge =
         token == null
             ? null
-            : ForgeDetector.find(address, settings.settings().text(SettingKeys.GIT_FORGE), token);
+            : ForgeDetector.find(address, settings.settings().text(GitKeys.FORGE), token);
     Path key = key(settings);
     boolean byKey = token == null && address.ssh();
     if ((token == null && address.https()) || (byKey && !Files.exists(key))) {
@@ -59,7 +59,7 @@ public record ProposalDelivery(OutgoingCommits outgoing, String into, @Nullable 
 
   /** Returns the ssh key that sends proposals if there is no token. */
   public static Path key(Workspace settings) {
-    String named = settings.settings().text(SettingKeys.GIT_PUSH_KEY);
+    String named = settings.settings().text(GitKeys.PUSH_KEY);
     return named == null
         ? StateFolder.of(settings).resolve("gitops").resolve("proposals-key")
         : Path.of(named);

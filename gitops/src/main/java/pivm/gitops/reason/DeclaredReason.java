@@ -12,7 +12,7 @@ import pivm.engine.PivmException;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.DeclaredField;
 import pivm.engine.model.manifest.edit.FieldSource;
-import pivm.engine.model.settings.SettingKeys;
+import pivm.engine.model.settings.GitKeys;
 import pivm.engine.workspace.GuestManifests;
 import pivm.engine.workspace.Workspace;
 import pivm.gitops.agent.RepositorySettings;
@@ -75,7 +75,7 @@ final class DeclaredReason {
     String name = site.relative(file);
     try {
       RepositorySettings followed =
-          site.settings().text(SettingKeys.GIT_URL) == null ? null : RepositorySettings.of(site);
+          site.settings().text(GitKeys.URL) == null ? null : RepositorySettings.of(site);
       Path commits = followed == null ? null : followed.state().resolve("commits");
       if (followed != null && commits != null && file.startsWith(commits)) {
         Path place = commits.relativize(file);

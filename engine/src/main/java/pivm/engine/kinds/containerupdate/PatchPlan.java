@@ -11,7 +11,6 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.containerupdate.ContainerProbe.Found;
 import pivm.engine.kinds.guest.GuestBasis;
@@ -20,7 +19,6 @@ import pivm.engine.model.inventory.GuestAgent;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.PowerState;
-import pivm.engine.model.inventory.Storage;
 import pivm.engine.model.inventory.UnreadPart;
 import pivm.engine.model.manifest.ContainerUpdates;
 import pivm.engine.model.manifest.DesiredState;
@@ -198,7 +196,7 @@ final class PatchPlan {
             guest.node(),
             effect,
             starts ? guest.maxMemory() : 0,
-            lanes(guest)));
+            PatchLanes.of(guest, inventory, manifest.parallelPerStorage())));
     if (!starts && manifest.reboot()) {
       restart(guest, terms, new TreeSet<>(List.of(vmid + "/upgrade")));
     }
@@ -381,29 +379,5 @@ final class PatchPlan {
       // Without access to the guest, the safety rail for permissions explains the solution.
       case null -> null;
     };
-  }
-
-  /** Limits parallel upgrades per storage. A local storage counts separately on each node. */
-  private SortedSet<String> lanes(ObservedGuest guest) {
-    String root = rootVolume(guest);
-    int colon = root == null ? -1 : root.indexOf(':');
-    if (root == null || colon < 0) {
-      return new TreeSet<>();
-    }
-    String id = root.substring(0, colon);
-    Storage storage = inventory.storage(id);
-    boolean shared = storage != null && storage.shared();
-    String where = shared ? id : id + "@" + guest.node();
-    return new TreeSet<>(List.of("patch:" + where + "#" + manifest.parallelPerStorage()));
-  }
-
-  /** The system of a VM is taken to be on its first disk. */
-  private static @Nullable String rootVolume(ObservedGuest guest) {
-    GuestConfig config = guest.config();
-    return Stream.of("rootfs", "scsi0", "virtio0", "sata0", "ide0")
-        .map(key -> config == null ? null : config.value(key))
-        .filter(Objects::nonNull)
-        .findFirst()
-        .orElse(null);
   }
 }

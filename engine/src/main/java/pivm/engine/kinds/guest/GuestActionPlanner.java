@@ -12,7 +12,6 @@ import pivm.engine.kinds.guest.change.GuestRemoval;
 import pivm.engine.kinds.guest.compare.CloudInitDrive;
 import pivm.engine.kinds.guest.compare.EffectRules;
 import pivm.engine.kinds.guest.compare.StepChain;
-import pivm.engine.model.inventory.GuestAgent;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.PowerState;
@@ -32,9 +31,7 @@ import pivm.engine.model.plan.Planner;
 import pivm.engine.model.plan.SetupOperation;
 import pivm.engine.rails.PendingChange;
 import pivm.engine.rails.backup.SnapshotsInTheWay;
-import pivm.engine.rails.move.MigrationObstacles;
 import pivm.proxmox.GuestType;
-import pivm.proxmox.config.GuestConfig;
 
 /**
  * Plans a single action on one guest, requested by a user ({@code pivm guest stop 210}). Such plans
@@ -128,72 +125,9 @@ public sealed interface GuestActionPlanner {
     };
   }
 
-  /** Returns why the action is impossible for this guest; null if no problem is known. */
-  private @Nullable String problem(ObservedGuest guest, Inventory inventory) {
-    return switch (this) {
-      case Migrate(String target) -> immobile(guest, target, inventory);
-      case Start _ when guest.template() -> "it is a template, which can't be started; clone it";
-      case SetUp _ when !guest.running() ->
-          "its setup runs inside it, so start it first: pivm guest start " + guest.vmid();
-      case SetUp _ when guest.type() == GuestType.QEMU && !agent(guest) ->
-          "its setup runs through the guest agent, which is disabled; add \"options\": {\"agent\":"
-              + " 1}, and install qemu-guest-agent in it";
-      case SetUp(GuestSetup setup) when setup.lacksScript() ->
-          "its setup.script " + setup.script() + " can't be read";
-      case Reboot _ when guest.power() == PowerState.STOPPED ->
-          "it is stopped, so there is nothing to restart: pivm guest start " + guest.vmid();
-      case Snapshot(String name, _) when Boolean.TRUE.equals(has(guest, name)) ->
-          "it already has a snapshot " + name + "; use another name, or delete that one first";
-      case DeleteSnapshot(String name) when Boolean.FALSE.equals(has(guest, name)) ->
-          missing(guest, name);
-      case Rollback(String name) when Boolean.FALSE.equals(has(guest, name)) ->
-          missing(guest, name);
-      default -> null;
-    };
-  }
-
-  private static @Nullable String immobile(
-      ObservedGuest guest, String target, Inventory inventory) {
-    if (inventory.node(target) == null) {
-      return "there is no node "
-          + target
-          + "; the cluster has "
-          + String.join(", ", inventory.nodes().keySet());
-    }
-    GuestConfig config = guest.config();
-    List<MigrationObstacles.Hindrance> found =
-        config == null
-            ? List.of()
-            : MigrationObstacles.hindrances(guest, config, guest.running(), target, inventory);
-    return found.isEmpty()
-        ? null
-        : "it can't be moved to "
-            + target
-            + ": "
-            + String.join(". Also, ", found.stream().map(one -> one.sentence()).toList());
-  }
-
-  private static boolean agent(ObservedGuest guest) {
-    return guest.config() != null && GuestAgent.on(guest.config());
-  }
-
-  private static @Nullable Boolean has(ObservedGuest guest, String name) {
-    List<pivm.engine.model.inventory.Snapshot> known = guest.snapshots();
-    return known == null ? null : known.stream().anyMatch(one -> one.name().equals(name));
-  }
-
-  private static String missing(ObservedGuest guest, String name) {
-    List<pivm.engine.model.inventory.Snapshot> known = guest.snapshots();
-    String rest =
-        known == null || known.isEmpty()
-            ? "it has none"
-            : "it has " + String.join(", ", known.stream().map(one -> one.name()).toList());
-    return "there is no snapshot " + name + "; " + rest;
-  }
-
   /** Plans the action for this guest; the plan is empty if there is nothing to do. */
   default Plan plan(ObservedGuest guest, Inventory inventory) {
-    String problem = problem(guest, inventory);
+    String problem = GuestActionProblems.of(this, guest, inventory);
     if (problem != null || settled(guest) != null) {
       List<Obstacle> obstacles =
           problem == null

@@ -1,6 +1,7 @@
 package pivm.engine.kinds.rehearsal;
 
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.settings.RehearsalKeys;
 import pivm.engine.model.settings.SettingKeys;
 import pivm.engine.model.settings.Settings;
 
@@ -17,8 +18,8 @@ public record RehearsalSettings(int firstVmid, @Nullable String storage, CopyRoo
    */
   public static RehearsalSettings of(Settings settings, @Nullable String storage) {
     return new RehearsalSettings(
-        settings.whole(SettingKeys.REHEARSAL_VMID),
-        storage == null ? settings.text(SettingKeys.REHEARSAL_STORAGE) : storage,
+        settings.whole(RehearsalKeys.VMID),
+        storage == null ? settings.text(RehearsalKeys.STORAGE) : storage,
         new CopyRoom(settings.railPolicy(), settings.whole(SettingKeys.STORAGE_LIMIT)));
   }
 }

@@ -1,9 +1,10 @@
 package pivm.engine.model.settings;
 
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** All settings. */
+/** Lists all settings. Larger sections have their own classes. */
 public final class SettingKeys {
   public static final SettingKey ENDPOINT =
       key("proxmox", "endpoint", new SettingType.Endpoint(), null, "address of the Proxmox VE API");
@@ -153,30 +154,6 @@ public final class SettingKeys {
   public static final SettingKey TASK_LIMIT =
       key("health", "longTask", new SettingType.Duration(), "12h", "when a task counts as stuck");
 
-  public static final SettingKey REHEARSAL_VMID =
-      key(
-          "rehearsal",
-          "firstVmid",
-          new SettingType.Whole(100, 999_000_000),
-          "990000",
-          "the lowest VMID of a copy");
-  public static final SettingKey REHEARSAL_STORAGE =
-      key("rehearsal", "storage", new SettingType.Text(), null, "where the disks of copies go");
-  public static final SettingKey REHEARSAL_SCHEDULE =
-      key(
-          "rehearsal",
-          "schedule",
-          new SettingType.Calendar(),
-          "*-*-* 05:30",
-          "when backups are rehearsed");
-  public static final SettingKey REHEARSAL_SHARE =
-      key(
-          "rehearsal",
-          "sharePercent",
-          new SettingType.Whole(1, 100),
-          "15",
-          "share of guests that the timer rehearses");
-
   public static final SettingKey INSTALL_DIR =
       key(
           "setup",
@@ -207,28 +184,6 @@ public final class SettingKeys {
           new SettingType.AbsolutePath(),
           "/run/pivm/timers.lock",
           "keeps timers from running at the same time");
-  public static final SettingKey SVC_DRIFT =
-      key("setup", "SVC_DRIFT", new SettingType.Unit(), "pivm-drift", "units that check for drift");
-  public static final SettingKey SVC_IAC =
-      key("setup", "SVC_IAC", new SettingType.Unit(), "pivm-guests", "units that apply guests");
-  public static final SettingKey SVC_ISO =
-      key("setup", "SVC_ISO", new SettingType.Unit(), "pivm-images", "units that fetch images");
-  public static final SettingKey SVC_HOST_UP =
-      key("setup", "SVC_HOST_UP", new SettingType.Unit(), "pivm-hosts", "units that update hosts");
-  public static final SettingKey SVC_LXC_UP =
-      key(
-          "setup",
-          "SVC_LXC_UP",
-          new SettingType.Unit(),
-          "pivm-containers",
-          "units that patch containers");
-  public static final SettingKey SVC_REHEARSE =
-      key(
-          "setup",
-          "SVC_REHEARSE",
-          new SettingType.Unit(),
-          "pivm-rehearse",
-          "units that rehearse backups");
 
   public static final SettingKey SCHEDULE =
       key(
@@ -268,128 +223,6 @@ public final class SettingKeys {
           new SettingType.Text(),
           null,
           "realms with the same users on all clusters of this manager");
-
-  public static final SettingKey GIT_URL =
-      key("gitops", "url", new SettingType.Text(), null, "the repository that the cluster follows");
-  public static final SettingKey GIT_BRANCH =
-      key("gitops", "branch", new SettingType.Text(), "main", "its branch");
-  public static final SettingKey GIT_FOLDER =
-      key("gitops", "folder", new SettingType.Text(), null, "where in it the manifests are");
-  public static final SettingKey GIT_INTERVAL =
-      key("gitops", "interval", new SettingType.Duration(), "60s", "how often it is checked");
-  public static final SettingKey GIT_KEY =
-      key("gitops", "key", new SettingType.AbsolutePath(), null, "the ssh key that reads it");
-  public static final SettingKey GIT_HOSTS =
-      key(
-          "gitops",
-          "knownHosts",
-          new SettingType.AbsolutePath(),
-          null,
-          "the git server's host keys");
-  public static final SettingKey GIT_TOKEN =
-      key("gitops", "token", new SettingType.Secret(), null, "where the token for https is kept");
-  public static final SettingKey GIT_SIGNERS =
-      key(
-          "gitops",
-          "signers",
-          new SettingType.AbsolutePath(),
-          null,
-          "ssh keys that must sign commits");
-  public static final SettingKey GIT_KEYRING =
-      key(
-          "gitops",
-          "keyring",
-          new SettingType.AbsolutePath(),
-          null,
-          "GPG keys that must sign commits");
-  public static final SettingKey GIT_CORRECT =
-      key(
-          "gitops",
-          "correct",
-          new SettingType.Text(),
-          "none",
-          "guests that are reset to git automatically: none, all, or names");
-  public static final SettingKey GIT_AFTER =
-      key("gitops", "after", new SettingType.Text(), null, "clusters that get a change first");
-  public static final SettingKey GIT_REST =
-      key(
-          "gitops",
-          "rest",
-          new SettingType.Duration(),
-          "1h",
-          "time before it continues to this one");
-  public static final SettingKey GIT_FORGE =
-      key("gitops", "forge", new SettingType.Text(), null, "the forge's page, if not https://HOST");
-  public static final SettingKey GIT_FORGE_TOKEN =
-      key(
-          "gitops",
-          "forgeToken",
-          new SettingType.Secret(),
-          null,
-          "where the token for proposals is kept");
-  public static final SettingKey GIT_PUSH_KEY =
-      key(
-          "gitops",
-          "pushKey",
-          new SettingType.AbsolutePath(),
-          null,
-          "the ssh key that sends proposals");
-  public static final SettingKey GIT_SECRETS =
-      key("gitops", "secrets", new SettingType.Text(), null, "secrets that its manifests may name");
-
-  public static final SettingKey NOTIFY_MAIL =
-      key("notifications", "mail", new SettingType.Text(), null, "addresses notified by mail");
-  public static final SettingKey NOTIFY_SENDMAIL =
-      key(
-          "notifications",
-          "sendmail",
-          new SettingType.AbsolutePath(),
-          "/usr/sbin/sendmail",
-          "the program that sends mail");
-  public static final SettingKey NOTIFY_SMTP =
-      key(
-          "notifications",
-          "smtp",
-          new SettingType.Text(),
-          null,
-          "the mail server instead: smtp://USER@HOST:587 or smtps://USER@HOST");
-  public static final SettingKey NOTIFY_SMTP_PASSWORD =
-      key(
-          "notifications",
-          "smtpPassword",
-          new SettingType.Secret(),
-          null,
-          "where the password of its user is kept");
-  public static final SettingKey NOTIFY_FROM =
-      key(
-          "notifications",
-          "from",
-          new SettingType.Text(),
-          null,
-          "the sender's address for that server");
-  public static final SettingKey NOTIFY_WEBHOOK =
-      key("notifications", "webhook", new SettingType.Text(), null, "the webhook's address");
-  public static final SettingKey NOTIFY_TOKEN =
-      key(
-          "notifications",
-          "token",
-          new SettingType.Secret(),
-          null,
-          "where the token for it is kept");
-  public static final SettingKey NOTIFY_TEMPLATE =
-      key(
-          "notifications",
-          "template",
-          new SettingType.Text(),
-          null,
-          "the body, with {title}, {text}, {event}, {cluster}, {next}, {link}; or ntfy");
-  public static final SettingKey NOTIFY_EVENTS =
-      key(
-          "notifications",
-          "events",
-          new SettingType.Text(),
-          "approval blocked failed drift backup",
-          "what is notified; done can be added");
 
   public static final SettingKey NETWORK_MANIFEST =
       key(
@@ -449,88 +282,68 @@ public final class SettingKeys {
 
   /** In the order of {@code pivm config}. */
   public static final List<SettingKey> ALL =
-      List.of(
-          ENDPOINT,
-          TOKEN,
-          LOOK_TOKEN,
-          FINGERPRINT,
-          PMXCFS,
-          VIA,
-          FIRST_VMID,
-          RAM_HEADROOM,
-          RAM_BASIS,
-          FOREIGN,
-          REQUIRE_BACKUP,
-          RECENT_BACKUP,
-          FALLBACK_AGE,
-          BACKUP_STORAGE,
-          BLAST_SHARE,
-          BLAST_MINIMUM,
-          MAX_FAILURES,
-          LOCK_WAIT,
-          WINDOW,
-          WINDOW_DURATION,
-          CPU_LIMIT,
-          MEMORY_LIMIT,
-          PROMISED_LIMIT,
-          STORAGE_LIMIT,
-          TASK_LIMIT,
-          REHEARSAL_VMID,
-          REHEARSAL_STORAGE,
-          REHEARSAL_SCHEDULE,
-          REHEARSAL_SHARE,
-          INSTALL_DIR,
-          STATE_DIR,
-          REPO_URL,
-          LOG_FILE,
-          LOCK_FILE,
-          SVC_DRIFT,
-          SVC_IAC,
-          SVC_ISO,
-          SVC_HOST_UP,
-          SVC_LXC_UP,
-          SVC_REHEARSE,
-          SCHEDULE,
-          DRIFT_SCHEDULE,
-          MANIFEST,
-          PARALLEL,
-          DRY_RUN,
-          NETWORK_MANIFEST,
-          NETWORK_SECONDS,
-          IMAGE_MANIFEST,
-          IMAGE_STORAGE,
-          IMAGE_DRY_RUN,
-          LXC_MANIFEST,
-          LXC_LOGS,
-          LXC_DRY_RUN,
-          HOST_MANIFEST,
-          HOST_DRY_RUN,
-          REALMS,
-          GIT_URL,
-          GIT_BRANCH,
-          GIT_FOLDER,
-          GIT_INTERVAL,
-          GIT_KEY,
-          GIT_HOSTS,
-          GIT_TOKEN,
-          GIT_SIGNERS,
-          GIT_KEYRING,
-          GIT_CORRECT,
-          GIT_AFTER,
-          GIT_REST,
-          GIT_FORGE,
-          GIT_FORGE_TOKEN,
-          GIT_PUSH_KEY,
-          GIT_SECRETS,
-          NOTIFY_MAIL,
-          NOTIFY_SENDMAIL,
-          NOTIFY_SMTP,
-          NOTIFY_SMTP_PASSWORD,
-          NOTIFY_FROM,
-          NOTIFY_WEBHOOK,
-          NOTIFY_TOKEN,
-          NOTIFY_TEMPLATE,
-          NOTIFY_EVENTS);
+      Stream.of(
+              List.of(
+                  ENDPOINT,
+                  TOKEN,
+                  LOOK_TOKEN,
+                  FINGERPRINT,
+                  PMXCFS,
+                  VIA,
+                  FIRST_VMID,
+                  RAM_HEADROOM,
+                  RAM_BASIS,
+                  FOREIGN,
+                  REQUIRE_BACKUP,
+                  RECENT_BACKUP,
+                  FALLBACK_AGE,
+                  BACKUP_STORAGE,
+                  BLAST_SHARE,
+                  BLAST_MINIMUM,
+                  MAX_FAILURES,
+                  LOCK_WAIT,
+                  WINDOW,
+                  WINDOW_DURATION,
+                  CPU_LIMIT,
+                  MEMORY_LIMIT,
+                  PROMISED_LIMIT,
+                  STORAGE_LIMIT,
+                  TASK_LIMIT,
+                  RehearsalKeys.VMID,
+                  RehearsalKeys.STORAGE,
+                  RehearsalKeys.SCHEDULE,
+                  RehearsalKeys.SHARE,
+                  INSTALL_DIR,
+                  STATE_DIR,
+                  REPO_URL,
+                  LOG_FILE,
+                  LOCK_FILE,
+                  UnitKeys.DRIFT,
+                  UnitKeys.IAC,
+                  UnitKeys.ISO,
+                  UnitKeys.HOST_UP,
+                  UnitKeys.LXC_UP,
+                  UnitKeys.REHEARSE,
+                  SCHEDULE,
+                  DRIFT_SCHEDULE,
+                  MANIFEST,
+                  PARALLEL,
+                  DRY_RUN,
+                  NETWORK_MANIFEST,
+                  NETWORK_SECONDS,
+                  IMAGE_MANIFEST,
+                  IMAGE_STORAGE,
+                  IMAGE_DRY_RUN,
+                  LXC_MANIFEST,
+                  LXC_LOGS,
+                  LXC_DRY_RUN,
+                  HOST_MANIFEST,
+                  HOST_DRY_RUN,
+                  REALMS),
+              GitKeys.ALL,
+              NotificationKeys.ALL)
+          .flatMap(List::stream)
+          .toList();
 
   /**
    * The sections of {@code variables.json}. Those without settings are accepted if they are empty.

@@ -16,8 +16,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.manifest.SecretReference;
 import pivm.engine.model.plan.CountedNouns;
+import pivm.engine.model.settings.NotificationKeys;
 import pivm.engine.model.settings.SettingKey;
-import pivm.engine.model.settings.SettingKeys;
 import pivm.engine.model.settings.Settings;
 import pivm.engine.store.FileStore;
 import pivm.engine.store.Store;
@@ -72,7 +72,7 @@ public final class NoticeSender {
   public static NoticeSender of(Workspace site, String cluster) {
     Settings settings = site.settings();
     List<NoticeChannel> channels = new ArrayList<>();
-    String mail = settings.text(SettingKeys.NOTIFY_MAIL);
+    String mail = settings.text(NotificationKeys.MAIL);
     if (mail != null) {
       try {
         channels.add(mail(site, List.of(mail.strip().split("[,\\s]+"))));
@@ -80,7 +80,7 @@ public final class NoticeSender {
         site.remark("No mail is sent: " + wrong.getMessage() + ".");
       }
     }
-    String address = settings.text(SettingKeys.NOTIFY_WEBHOOK);
+    String address = settings.text(NotificationKeys.WEBHOOK);
     if (address != null) {
       try {
         channels.add(webhook(site, address));
@@ -91,7 +91,7 @@ public final class NoticeSender {
         site.remark("No webhook is called: notifications.webhook is not an address.");
       }
     }
-    String events = Objects.requireNonNull(settings.text(SettingKeys.NOTIFY_EVENTS));
+    String events = Objects.requireNonNull(settings.text(NotificationKeys.EVENTS));
     String one = site.option(Workspace.CLUSTER);
     return new NoticeSender(
         told(site),
@@ -103,19 +103,19 @@ public final class NoticeSender {
 
   private static NoticeChannel mail(Workspace site, List<String> to) {
     Settings settings = site.settings();
-    String server = settings.text(SettingKeys.NOTIFY_SMTP);
+    String server = settings.text(NotificationKeys.SMTP);
     if (server == null) {
-      return new LocalMail(Objects.requireNonNull(settings.text(SettingKeys.NOTIFY_SENDMAIL)), to);
+      return new LocalMail(Objects.requireNonNull(settings.text(NotificationKeys.SENDMAIL)), to);
     }
     URI place = server.matches("smtps?://\\S+") ? URI.create(server) : null;
     if (place == null || place.getHost() == null) {
       throw new IllegalArgumentException(
           "notifications.smtp must be smtp://SERVER:PORT or smtps://SERVER");
     }
-    String from = settings.text(SettingKeys.NOTIFY_FROM);
+    String from = settings.text(NotificationKeys.FROM);
     return new SmtpMail(
         place,
-        secret(site, SettingKeys.NOTIFY_SMTP_PASSWORD),
+        secret(site, NotificationKeys.SMTP_PASSWORD),
         from == null ? to.getFirst() : from,
         to);
   }
@@ -135,8 +135,8 @@ public final class NoticeSender {
     }
     return new Webhook(
         place,
-        secret(site, SettingKeys.NOTIFY_TOKEN),
-        site.settings().text(SettingKeys.NOTIFY_TEMPLATE));
+        secret(site, NotificationKeys.TOKEN),
+        site.settings().text(NotificationKeys.TEMPLATE));
   }
 
   /** True if notifications of this type go anywhere. */

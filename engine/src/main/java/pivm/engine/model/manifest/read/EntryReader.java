@@ -14,7 +14,6 @@ import pivm.engine.model.manifest.HighAvailability;
 import pivm.engine.model.manifest.NamedBackupJob;
 import pivm.engine.model.manifest.NeededGuests;
 import pivm.engine.model.manifest.Origin;
-import pivm.engine.model.manifest.SecretReference;
 import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.manifest.schema.FieldShape;
 import pivm.engine.model.manifest.schema.KnownKeys;
@@ -23,7 +22,6 @@ import pivm.engine.model.manifest.schema.SchemaField;
 import pivm.engine.model.manifest.schema.SchemaFields;
 import pivm.engine.text.JsonTree;
 import pivm.proxmox.GuestType;
-import pivm.proxmox.config.PercentEscapes;
 
 /** Reads the declaration of one guest. */
 final class EntryReader {
@@ -39,8 +37,8 @@ final class EntryReader {
   private final SettingReader settingReader;
   private final DeclaredSettings settings;
   private final SequencedMap<String, Setting> creation = new TreeMap<>();
+  private final CloudInitReader init;
 
-  private @Nullable Boolean cloudInit;
   private boolean shortDisk;
 
   /**
@@ -63,6 +61,7 @@ final class EntryReader {
     this.doubts = new UnknownKeyFindings(findings, this::isThere);
     this.settings = new DeclaredSettings(layers, findings);
     this.settingReader = new SettingReader(type, keys, findings, doubts);
+    this.init = new CloudInitReader(findings, type, settingReader, settings, creation, this::keep);
   }
 
   /**
@@ -105,7 +104,7 @@ final class EntryReader {
         doubts.all(),
         creation,
         defaultStorage,
-        Boolean.TRUE.equals(cloudInit),
+        init.enabled(),
         power,
         node,
         nodePolicy,
@@ -184,11 +183,11 @@ final class EntryReader {
       case FieldShape.Key _ -> keep(member.name(), member.name(), member);
       case FieldShape.RootDisk _ -> rootDisk(member);
       case FieldShape.Options _ -> options(member);
-      case FieldShape.SshKeys _ -> sshKeys(member.name(), member.value());
-      case FieldShape.Secret _ -> password(member.name(), member.value());
+      case FieldShape.SshKeys _ -> init.sshKeys(member.name(), member.value());
+      case FieldShape.Secret _ -> init.password(member.name(), member.value());
       case FieldShape.Group(SchemaFields group) -> {
         if (group == SchemaFields.CLOUD_INIT) {
-          cloudInit(member.value());
+          init.cloudInit(member.value());
         }
       }
       case FieldShape.Choice _, FieldShape.Whole _, FieldShape.Vmids _, FieldShape.Flag _ -> {}
@@ -247,70 +246,6 @@ final class EntryReader {
     findings.error(
         member.value().start(),
         member.name() + " is " + member.value().what() + "; write an object: {\"KEY\": VALUE}");
-  }
-
-  private void cloudInit(JsonTree value) {
-    if (value instanceof JsonTree.Nothing) {
-      cloudInit = cloudInit == null ? Boolean.FALSE : cloudInit;
-      return;
-    }
-    if (!(value instanceof JsonTree.Obj object)) {
-      findings.error(value.start(), "cloud_init is " + value.what() + "; write an object");
-      return;
-    }
-    var members = check.read(object, SchemaFields.CLOUD_INIT, "cloud_init.");
-    var inner = new FieldReader(findings, SchemaFields.CLOUD_INIT, "cloud_init.");
-    Boolean enabled = inner.flag(members.get("enable"));
-    for (JsonTree.Member member : members.values()) {
-      cloudInitField(member);
-    }
-    cloudInit = enabled == null || enabled;
-  }
-
-  private void cloudInitField(JsonTree.Member member) {
-    SchemaField field = SchemaFields.CLOUD_INIT.find(member.name());
-    String shown = "cloud_init." + member.name();
-    switch (field == null ? new FieldShape.Flag() : field.shape()) {
-      case FieldShape.Key(String key) ->
-          keep(key.endsWith("[n]") ? member.name() : key, shown, member);
-      case FieldShape.SshKeys _ -> sshKeys(shown, member.value());
-      case FieldShape.Secret _ -> password(shown, member.value());
-      default -> {}
-    }
-  }
-
-  private void sshKeys(String shown, JsonTree value) {
-    if (value instanceof JsonTree.Nothing) {
-      settings.put("sshkeys", shown, value, new Setting.Unset());
-      return;
-    }
-    String lines = settingReader.sshKeys(shown, value);
-    if (lines == null) {
-      return;
-    }
-    if (type == GuestType.LXC) {
-      creation.put("ssh-public-keys", Setting.of(lines));
-    } else {
-      settings.put("sshkeys", shown, value, Setting.of(PercentEscapes.url(lines)));
-      cloudInit = cloudInit == null ? Boolean.TRUE : cloudInit;
-    }
-  }
-
-  private void password(String shown, JsonTree value) {
-    if (value instanceof JsonTree.Nothing) {
-      settings.put("cipassword", shown, value, new Setting.Unset());
-      return;
-    }
-    SecretReference reference = settingReader.secret(shown, value);
-    if (reference == null) {
-      return;
-    }
-    if (type == GuestType.LXC) {
-      creation.put("password", new Setting.Secret(reference));
-    } else {
-      settings.put("cipassword", shown, value, new Setting.Secret(reference));
-      cloudInit = cloudInit == null ? Boolean.TRUE : cloudInit;
-    }
   }
 
   private DesiredGuest.Power power() {

@@ -1,0 +1,43 @@
+package pivm.cli.plan;
+
+import java.util.Optional;
+import pivm.engine.ExitCode;
+import pivm.engine.manager.pipeline.PlanningResult;
+import pivm.engine.model.plan.StepStatus;
+import pivm.engine.rails.review.ReviewedPlan;
+import pivm.engine.run.progress.RunResult;
+
+/** Chooses the exit code of a command that applies a plan. */
+final class ApplyExitCodes {
+  /** Returns the exit code for a plan that is only shown. */
+  static Optional<ExitCode> ofPlan(PlanningResult planned) {
+    ReviewedPlan reviewed = planned.reviewed();
+    if (reviewed.onlyLooks() || reviewed.notPermitted()) {
+      return Optional.of(ExitCode.NOT_PERMITTED);
+    }
+    if (reviewed.blocked()) {
+      return Optional.of(ExitCode.BLOCKED);
+    }
+    return reviewed.openConfirmations().isEmpty()
+        ? Optional.empty()
+        : Optional.of(ExitCode.UNCONFIRMED);
+  }
+
+  static ExitCode ofRun(RunResult result) {
+    if (result.succeeded()) {
+      return ExitCode.DONE;
+    }
+    boolean failed = result.count(StepStatus.FAILED) + result.count(StepStatus.UNSETTLED) > 0;
+    return failed ? ExitCode.FAILED : ExitCode.PARTLY_DONE;
+  }
+
+  /**
+   * True if there is nothing more to report: a step can be done although a part of its task failed.
+   */
+  static boolean isFlawless(RunResult result) {
+    return result.succeeded()
+        && result.steps().stream().allMatch(step -> step.warnings().isEmpty());
+  }
+
+  private ApplyExitCodes() {}
+}

@@ -1,0 +1,83 @@
+package pivm.engine.kinds.guest;
+
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.model.inventory.GuestAgent;
+import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.inventory.PowerState;
+import pivm.engine.model.inventory.Snapshot;
+import pivm.engine.model.manifest.GuestSetup;
+import pivm.engine.rails.move.MigrationObstacles;
+import pivm.proxmox.GuestType;
+import pivm.proxmox.config.GuestConfig;
+
+/** Finds the reason why an action is impossible for a guest. */
+final class GuestActionProblems {
+  /** Returns why the action is impossible for this guest; null if no problem is known. */
+  static @Nullable String of(GuestActionPlanner action, ObservedGuest guest, Inventory inventory) {
+    return switch (action) {
+      case GuestActionPlanner.Migrate(String target) -> immobile(guest, target, inventory);
+      case GuestActionPlanner.Start _ when guest.template() ->
+          "it is a template, which can't be started; clone it";
+      case GuestActionPlanner.SetUp _ when !guest.running() ->
+          "its setup runs inside it, so start it first: pivm guest start " + guest.vmid();
+      case GuestActionPlanner.SetUp _ when guest.type() == GuestType.QEMU && !agent(guest) ->
+          "its setup runs through the guest agent, which is disabled; add \"options\": {\"agent\":"
+              + " 1}, and install qemu-guest-agent in it";
+      case GuestActionPlanner.SetUp(GuestSetup setup) when setup.lacksScript() ->
+          "its setup.script " + setup.script() + " can't be read";
+      case GuestActionPlanner.Reboot _ when guest.power() == PowerState.STOPPED ->
+          "it is stopped, so there is nothing to restart: pivm guest start " + guest.vmid();
+      case GuestActionPlanner.Snapshot(String name, _) when Boolean.TRUE.equals(has(guest, name)) ->
+          "it already has a snapshot " + name + "; use another name, or delete that one first";
+      case GuestActionPlanner.DeleteSnapshot(String name)
+          when Boolean.FALSE.equals(has(guest, name)) ->
+          missing(guest, name);
+      case GuestActionPlanner.Rollback(String name) when Boolean.FALSE.equals(has(guest, name)) ->
+          missing(guest, name);
+      default -> null;
+    };
+  }
+
+  private static @Nullable String immobile(
+      ObservedGuest guest, String target, Inventory inventory) {
+    if (inventory.node(target) == null) {
+      return "there is no node "
+          + target
+          + "; the cluster has "
+          + String.join(", ", inventory.nodes().keySet());
+    }
+    GuestConfig config = guest.config();
+    List<MigrationObstacles.Hindrance> found =
+        config == null
+            ? List.of()
+            : MigrationObstacles.hindrances(guest, config, guest.running(), target, inventory);
+    return found.isEmpty()
+        ? null
+        : "it can't be moved to "
+            + target
+            + ": "
+            + String.join(". Also, ", found.stream().map(one -> one.sentence()).toList());
+  }
+
+  private static boolean agent(ObservedGuest guest) {
+    return guest.config() != null && GuestAgent.on(guest.config());
+  }
+
+  private static @Nullable Boolean has(ObservedGuest guest, String name) {
+    List<Snapshot> known = guest.snapshots();
+    return known == null ? null : known.stream().anyMatch(one -> one.name().equals(name));
+  }
+
+  private static String missing(ObservedGuest guest, String name) {
+    List<Snapshot> known = guest.snapshots();
+    String rest =
+        known == null || known.isEmpty()
+            ? "it has none"
+            : "it has " + String.join(", ", known.stream().map(one -> one.name()).toList());
+    return "there is no snapshot " + name + "; " + rest;
+  }
+
+  private GuestActionProblems() {}
+}

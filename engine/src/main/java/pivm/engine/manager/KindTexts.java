@@ -1,0 +1,59 @@
+package pivm.engine.manager;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.function.UnaryOperator;
+import pivm.engine.kinds.ResourceKind;
+import pivm.engine.kinds.ResourceKinds;
+import pivm.engine.model.manifest.Finding;
+import pivm.engine.model.manifest.edit.UpdateEditor;
+import pivm.engine.model.settings.SettingKeys;
+import pivm.engine.workspace.ManifestFile;
+import pivm.engine.workspace.Workspace;
+
+/** Edits the manifests of kinds other than guests, for {@link ManifestTexts}. */
+final class KindTexts {
+  private static final String SETTINGS = "{}\n";
+
+  private final Workspace site;
+  private final EditedTexts texts;
+
+  KindTexts(Workspace site, EditedTexts texts) {
+    this.site = site;
+    this.texts = texts;
+  }
+
+  void image(UnaryOperator<String> edit) throws IOException {
+    edit(ResourceKinds.IMAGES, EditedTexts.EMPTY_LIST, edit);
+  }
+
+  Path folder() {
+    String named = site.settings().text(SettingKeys.MANIFEST);
+    Path place = named == null ? null : site.directory().resolve(named);
+    if (place != null && Files.isDirectory(place)) {
+      return place;
+    }
+    Path tree = site.tree();
+    return tree == null ? site.directory() : tree;
+  }
+
+  void updates(boolean nodes, List<String> fields) throws IOException {
+    edit(
+        nodes ? ResourceKinds.HOST_UPDATES : ResourceKinds.CONTAINER_UPDATES,
+        SETTINGS,
+        text -> UpdateEditor.set(text, nodes, fields));
+  }
+
+  /** Edits the manifest of a kind other than guests. */
+  void edit(ResourceKind<?> kind, String empty, UnaryOperator<String> edit) throws IOException {
+    Path found = ManifestFile.of(site, kind).file();
+    texts.edit(
+        found == null ? folder().resolve(kind.path()) : found,
+        empty,
+        edit,
+        (name, _, after) ->
+            kind.format().read(name, after).findings().stream().filter(Finding::isError).toList());
+  }
+}

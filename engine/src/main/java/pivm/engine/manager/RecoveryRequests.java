@@ -1,0 +1,190 @@
+package pivm.engine.manager;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicReference;
+import pivm.engine.kinds.guest.restore.BackupPlanner;
+import pivm.engine.kinds.guest.restore.CopyPlanner;
+import pivm.engine.kinds.guest.restore.RecreationPlanner;
+import pivm.engine.kinds.guest.restore.RestoreOptions;
+import pivm.engine.kinds.guest.restore.RestorePlanner;
+import pivm.engine.kinds.guest.restore.UndoPlanner;
+import pivm.engine.manager.connection.NewerKeys;
+import pivm.engine.manager.pipeline.Pipeline;
+import pivm.engine.manager.pipeline.PlanRenewal;
+import pivm.engine.manager.pipeline.PlanningResult;
+import pivm.engine.model.inventory.DiskKeeper;
+import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.manifest.DesiredGuest;
+import pivm.engine.model.manifest.Origin;
+import pivm.engine.model.manifest.edit.EntryEdit;
+import pivm.engine.model.plan.Planner;
+import pivm.engine.model.plan.UndoRemainder;
+import pivm.engine.model.settings.SettingKeys;
+import pivm.engine.observe.ObservationRequest;
+import pivm.engine.observe.SavedConfig;
+import pivm.engine.rails.Actor;
+import pivm.engine.run.history.RunChanges;
+import pivm.engine.workspace.GuestManifests;
+import pivm.engine.workspace.Workspace;
+
+/** Plans the requests that save a guest or bring it back: backup, restore, re-creation and undo. */
+final class RecoveryRequests {
+  private final RequestPlanner planner;
+  private final ClusterParts parts;
+  private final DeclaredResources declared;
+  private final Workspace site;
+  private final Pipeline pipeline;
+
+  RecoveryRequests(
+      RequestPlanner planner,
+      ClusterParts parts,
+      DeclaredResources declared,
+      Workspace site,
+      Pipeline pipeline) {
+    this.planner = planner;
+    this.parts = parts;
+    this.declared = declared;
+    this.site = site;
+    this.pipeline = pipeline;
+  }
+
+  PlanningResult recreate(int vmid, EarlierAnswers answers) throws InterruptedException {
+    Inventory seen = parts.around().observer().observe(ObservationRequest.of(new TreeSet<>()));
+    int spare = spare(seen);
+    var named = new TreeSet<>(List.of(vmid, spare));
+    ObservedGuest keeper = DiskKeeper.of(vmid, seen);
+    if (keeper != null) {
+      named.add(keeper.vmid());
+    }
+    DesiredGuest entry = declared.guests().guest(vmid);
+    if (entry != null && entry.origin() instanceof Origin.Clone(int source, _)) {
+      named.add(source);
+    }
+    return planner.directly(
+        named,
+        answers,
+        (inventory, all) ->
+            new RecreationPlanner(vmid, all, inventory, pipeline.options(), spare).plan());
+  }
+
+  /**
+   * Always returns the same VMID while nothing changes, because plans are confirmed by an id that
+   * depends on it.
+   */
+  int spare(Inventory seen) {
+    return spare(seen, 0);
+  }
+
+  private int spare(Inventory seen, int except) {
+    int id = site.settings().whole(SettingKeys.FIRST_VMID);
+    while (id == except
+        || seen.guest(id) != null
+        || declared.guests().guest(id) != null
+        || seen.cluster().claims().containsKey(id)) {
+      id++;
+    }
+    return id;
+  }
+
+  PlanningResult restore(Request.Restore request, EarlierAnswers answers)
+      throws InterruptedException {
+    RestoreOptions options = request.options();
+    RestorePlanner.Saved saved =
+        (backup, type, node) -> SavedConfig.in(parts.around().proxmox(), backup, type, node);
+    var named = new TreeSet<>(List.of(request.vmid()));
+    if (options.as() == null && options.node() == null) {
+      return inPlace(request, named, saved, answers);
+    }
+    // Naming a free VMID has the backups on all nodes listed.
+    Integer given = options.newVmid();
+    int copy =
+        given != null
+            ? given
+            : spare(
+                parts.around().observer().observe(ObservationRequest.of(new TreeSet<>())),
+                request.vmid());
+    named.add(copy);
+    if (options.as() == null) {
+      return inPlace(request, named, saved, answers);
+    }
+    var planning =
+        new CopyPlanner(
+            request.vmid(), copy, options, parts.around().actor() instanceof Actor.Assistant);
+    return planner.directly(
+        named, answers, (inventory, all) -> planning.plan(all, inventory, saved));
+  }
+
+  private PlanningResult inPlace(
+      Request.Restore request,
+      SortedSet<Integer> named,
+      RestorePlanner.Saved saved,
+      EarlierAnswers answers)
+      throws InterruptedException {
+    var planning = new RestorePlanner(request.vmid(), request.options());
+    return planner.directly(
+        named,
+        answers,
+        (inventory, all) -> planning.plan(all, inventory, pipeline.options(), saved));
+  }
+
+  PlanningResult backUp(Request.BackUp request, EarlierAnswers answers)
+      throws InterruptedException {
+    var planning = new BackupPlanner(request.storage(), parts.around().policy());
+    return planner.directly(
+        request.vmids(),
+        answers,
+        (inventory, _) ->
+            Planner.together(
+                request.vmids().stream()
+                    .map(vmid -> planning.plan(RequestPlanner.seen(inventory, vmid), inventory))
+                    .toList()));
+  }
+
+  Proposal undo(Request.Undo request, EarlierAnswers answers) throws InterruptedException {
+    RunChanges changes = new UndoTarget(parts.around().store()).changes(request);
+    var undone = new AtomicReference<UndoPlanner.Back>();
+    PlanningResult planned =
+        planner.directly(
+            new TreeSet<>(changes.guests().keySet()),
+            answers,
+            (inventory, all) -> {
+              var back =
+                  UndoPlanner.plan(
+                      changes.guests().values(),
+                      inventory,
+                      all,
+                      pipeline.options(),
+                      NewerKeys.of(site));
+              undone.set(back);
+              return back.plan();
+            });
+    UndoPlanner.Back back = undone.get();
+    List<UndoRemainder> remains = new ArrayList<>(back.remains());
+    remains.addAll(UndoTarget.remains(changes));
+    return new Proposal(
+        request,
+        planned,
+        List.of(),
+        new TreeMap<>(),
+        null,
+        remains,
+        plainest(back.edits()),
+        PlanRenewal.none());
+  }
+
+  private List<EntryEdit> plainest(List<EntryEdit> edits) {
+    try {
+      return GuestManifests.plainest(site, edits, NewerKeys.of(site));
+    } catch (IOException unreadable) {
+      throw new UncheckedIOException(
+          "a manifest can't be read: " + unreadable.getMessage(), unreadable);
+    }
+  }
+}

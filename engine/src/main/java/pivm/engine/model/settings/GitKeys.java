@@ -1,0 +1,103 @@
+package pivm.engine.model.settings;
+
+import java.util.List;
+
+/** The settings of the git agent. */
+public final class GitKeys {
+  public static final SettingKey URL =
+      new SettingKey(
+          "gitops", "url", new SettingType.Text(), null, "the repository that the cluster follows");
+  public static final SettingKey BRANCH =
+      new SettingKey("gitops", "branch", new SettingType.Text(), "main", "its branch");
+  public static final SettingKey FOLDER =
+      new SettingKey(
+          "gitops", "folder", new SettingType.Text(), null, "where in it the manifests are");
+  public static final SettingKey INTERVAL =
+      new SettingKey(
+          "gitops", "interval", new SettingType.Duration(), "60s", "how often it is checked");
+  public static final SettingKey KEY =
+      new SettingKey(
+          "gitops", "key", new SettingType.AbsolutePath(), null, "the ssh key that reads it");
+  public static final SettingKey HOSTS =
+      new SettingKey(
+          "gitops",
+          "knownHosts",
+          new SettingType.AbsolutePath(),
+          null,
+          "the git server's host keys");
+  public static final SettingKey TOKEN =
+      new SettingKey(
+          "gitops", "token", new SettingType.Secret(), null, "where the token for https is kept");
+  public static final SettingKey SIGNERS =
+      new SettingKey(
+          "gitops",
+          "signers",
+          new SettingType.AbsolutePath(),
+          null,
+          "ssh keys that must sign commits");
+  public static final SettingKey KEYRING =
+      new SettingKey(
+          "gitops",
+          "keyring",
+          new SettingType.AbsolutePath(),
+          null,
+          "GPG keys that must sign commits");
+  public static final SettingKey CORRECT =
+      new SettingKey(
+          "gitops",
+          "correct",
+          new SettingType.Text(),
+          "none",
+          "guests that are reset to git automatically: none, all, or names");
+  public static final SettingKey AFTER =
+      new SettingKey(
+          "gitops", "after", new SettingType.Text(), null, "clusters that get a change first");
+  public static final SettingKey REST =
+      new SettingKey(
+          "gitops",
+          "rest",
+          new SettingType.Duration(),
+          "1h",
+          "time before it continues to this one");
+  public static final SettingKey FORGE =
+      new SettingKey(
+          "gitops", "forge", new SettingType.Text(), null, "the forge's page, if not https://HOST");
+  public static final SettingKey FORGE_TOKEN =
+      new SettingKey(
+          "gitops",
+          "forgeToken",
+          new SettingType.Secret(),
+          null,
+          "where the token for proposals is kept");
+  public static final SettingKey PUSH_KEY =
+      new SettingKey(
+          "gitops",
+          "pushKey",
+          new SettingType.AbsolutePath(),
+          null,
+          "the ssh key that sends proposals");
+  public static final SettingKey SECRETS =
+      new SettingKey(
+          "gitops", "secrets", new SettingType.Text(), null, "secrets that its manifests may name");
+
+  static final List<SettingKey> ALL =
+      List.of(
+          URL,
+          BRANCH,
+          FOLDER,
+          INTERVAL,
+          KEY,
+          HOSTS,
+          TOKEN,
+          SIGNERS,
+          KEYRING,
+          CORRECT,
+          AFTER,
+          REST,
+          FORGE,
+          FORGE_TOKEN,
+          PUSH_KEY,
+          SECRETS);
+
+  private GitKeys() {}
+}

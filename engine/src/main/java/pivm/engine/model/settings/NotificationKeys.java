@@ -1,0 +1,67 @@
+package pivm.engine.model.settings;
+
+import java.util.List;
+
+/** The settings of notifications. */
+public final class NotificationKeys {
+  public static final SettingKey MAIL =
+      new SettingKey(
+          "notifications", "mail", new SettingType.Text(), null, "addresses notified by mail");
+  public static final SettingKey SENDMAIL =
+      new SettingKey(
+          "notifications",
+          "sendmail",
+          new SettingType.AbsolutePath(),
+          "/usr/sbin/sendmail",
+          "the program that sends mail");
+  public static final SettingKey SMTP =
+      new SettingKey(
+          "notifications",
+          "smtp",
+          new SettingType.Text(),
+          null,
+          "the mail server instead: smtp://USER@HOST:587 or smtps://USER@HOST");
+  public static final SettingKey SMTP_PASSWORD =
+      new SettingKey(
+          "notifications",
+          "smtpPassword",
+          new SettingType.Secret(),
+          null,
+          "where the password of its user is kept");
+  public static final SettingKey FROM =
+      new SettingKey(
+          "notifications",
+          "from",
+          new SettingType.Text(),
+          null,
+          "the sender's address for that server");
+  public static final SettingKey WEBHOOK =
+      new SettingKey(
+          "notifications", "webhook", new SettingType.Text(), null, "the webhook's address");
+  public static final SettingKey TOKEN =
+      new SettingKey(
+          "notifications",
+          "token",
+          new SettingType.Secret(),
+          null,
+          "where the token for it is kept");
+  public static final SettingKey TEMPLATE =
+      new SettingKey(
+          "notifications",
+          "template",
+          new SettingType.Text(),
+          null,
+          "the body, with {title}, {text}, {event}, {cluster}, {next}, {link}; or ntfy");
+  public static final SettingKey EVENTS =
+      new SettingKey(
+          "notifications",
+          "events",
+          new SettingType.Text(),
+          "approval blocked failed drift backup",
+          "what is notified; done can be added");
+
+  static final List<SettingKey> ALL =
+      List.of(MAIL, SENDMAIL, SMTP, SMTP_PASSWORD, FROM, WEBHOOK, TOKEN, TEMPLATE, EVENTS);
+
+  private NotificationKeys() {}
+}

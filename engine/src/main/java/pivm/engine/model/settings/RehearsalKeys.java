@@ -1,0 +1,31 @@
+package pivm.engine.model.settings;
+
+/** The settings of rehearsals. */
+public final class RehearsalKeys {
+  public static final SettingKey VMID =
+      new SettingKey(
+          "rehearsal",
+          "firstVmid",
+          new SettingType.Whole(100, 999_000_000),
+          "990000",
+          "the lowest VMID of a copy");
+  public static final SettingKey STORAGE =
+      new SettingKey(
+          "rehearsal", "storage", new SettingType.Text(), null, "where the disks of copies go");
+  public static final SettingKey SCHEDULE =
+      new SettingKey(
+          "rehearsal",
+          "schedule",
+          new SettingType.Calendar(),
+          "*-*-* 05:30",
+          "when backups are rehearsed");
+  public static final SettingKey SHARE =
+      new SettingKey(
+          "rehearsal",
+          "sharePercent",
+          new SettingType.Whole(1, 100),
+          "15",
+          "share of guests that the timer rehearses");
+
+  private RehearsalKeys() {}
+}

@@ -1,0 +1,33 @@
+package pivm.engine.model.settings;
+
+/** The settings that name the systemd units of the timers. */
+public final class UnitKeys {
+  public static final SettingKey DRIFT =
+      new SettingKey(
+          "setup", "SVC_DRIFT", new SettingType.Unit(), "pivm-drift", "units that check for drift");
+  public static final SettingKey IAC =
+      new SettingKey(
+          "setup", "SVC_IAC", new SettingType.Unit(), "pivm-guests", "units that apply guests");
+  public static final SettingKey ISO =
+      new SettingKey(
+          "setup", "SVC_ISO", new SettingType.Unit(), "pivm-images", "units that fetch images");
+  public static final SettingKey HOST_UP =
+      new SettingKey(
+          "setup", "SVC_HOST_UP", new SettingType.Unit(), "pivm-hosts", "units that update hosts");
+  public static final SettingKey LXC_UP =
+      new SettingKey(
+          "setup",
+          "SVC_LXC_UP",
+          new SettingType.Unit(),
+          "pivm-containers",
+          "units that patch containers");
+  public static final SettingKey REHEARSE =
+      new SettingKey(
+          "setup",
+          "SVC_REHEARSE",
+          new SettingType.Unit(),
+          "pivm-rehearse",
+          "units that rehearse backups");
+
+  private UnitKeys() {}
+}
