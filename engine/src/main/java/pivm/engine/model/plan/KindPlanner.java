@@ -10,8 +10,8 @@ import pivm.engine.model.inventory.UnreadPart;
 import pivm.engine.model.manifest.DesiredState;
 
 /**
- * Plans the changes for one kind of declared objects. "Adding a kind" in {@code
- * docs/architecture.md} lists all parts of a kind.
+ * Plans the changes for one kind of declared objects. {@code docs/adding-a-kind.md} lists all parts
+ * of a kind.
  */
 public interface KindPlanner {
 
