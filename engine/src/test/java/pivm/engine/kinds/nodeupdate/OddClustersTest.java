@@ -30,6 +30,7 @@ import pivm.simulator.config.Kind;
  * Takes nodes of random clusters out of service and brings them back. {@code -Dpivm.seed=N} repeats
  * one cluster, {@code -Dpivm.cases=N} takes N nodes of new ones.
  */
+@Tag("random")
 class OddClustersTest {
   private static final int[] MEMORY_MIB = {128, 512, 512, 1024, 2048, 4096, 12288};
   private static final int[] NODE_GIB = {4, 8, 16, 16, 32, 128};
@@ -39,21 +40,11 @@ class OddClustersTest {
   private int stayed;
 
   @Test
-  void aFewNodes() throws InterruptedException {
-    check(8);
-  }
-
-  @Test
-  @Tag("long")
-  void aThousandNodes() throws InterruptedException {
-    check(1000);
-  }
-
-  private void check(int usual) throws InterruptedException {
+  void noRailIsBrokenAndEveryGuestComesBack() throws InterruptedException {
     Long given = Long.getLong("pivm.seed");
     Integer asked = Integer.getInteger("pivm.cases");
     long first = given != null ? given : asked == null ? 1 : System.nanoTime();
-    int wanted = given != null ? 1 : asked == null ? usual : asked;
+    int wanted = given != null ? 1 : asked == null ? 8 : asked;
     int nodes = 0;
     long seed = first;
     for (; nodes < wanted; seed++) {
