@@ -40,6 +40,22 @@ apt_security() {
     awk '$1 == "Inst" && tolower($0) ~ /-security|debian-security/ {print $2}'
 }
 
+# The old lists of a dead source may name newer packages, which can't be downloaded. This links all
+# other lists into a folder, and prints the options that make apt use it.
+apt_without_dead() {
+  rm -rf "$dir/lists"
+  mkdir -p "$dir/lists/partial"
+  eval "$(apt-config shell lists Dir::State::lists/d)"
+  # shellcheck disable=SC2154 # set by apt-config
+  find "$lists" -maxdepth 1 ! -type d ! -name lock -exec ln -s {} "$dir/lists/" \;
+  # shellcheck disable=SC2016 # apt's own variables
+  apt-get indextargets --format '$(SITE) $(RELEASE) $(FILENAME)' |
+    awk 'NR == FNR {sub(/:$/, "", $2); dead[$1 " " $2]; next}
+      {for (name in dead) if (name == $1 " " $2 || index(name, $1 " " $2 "/") == 1) print $3}' "$dir/dead" - |
+    while read -r list; do rm -f "$dir/lists/${list##*/}"; done
+  echo "-o Dir::State::lists=$dir/lists -o Dir::Cache::pkgcache= -o Dir::Cache::srcpkgcache="
+}
+
 apt_upgrade() {
   case $mode in
     dist-upgrade) what=dist-upgrade ;;
@@ -47,8 +63,7 @@ apt_upgrade() {
     *) what='--with-new-pkgs upgrade' ;;
   esac
   [ "$mode" != security ] || [ -s "$dir/security" ] || return 0
-  # The old lists of a dead source may name newer packages, which can't be had.
-  ! partial || what="--fix-missing $what"
+  ! partial || what="$(apt_without_dead) --fix-missing $what"
   # shellcheck disable=SC2086 # several words
   attempt apt-get -q -y -o Dpkg::Options::=--force-confdef -o Dpkg::Options::=--force-confold \
     -o Dpkg::Use-Pty=0 -o "DPkg::Lock::Timeout=$wait" $what
