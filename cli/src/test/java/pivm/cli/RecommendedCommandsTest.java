@@ -27,7 +27,7 @@ class RecommendedCommandsTest {
   private static final Pattern LITERAL = Pattern.compile("\"((?:[^\"\\\\\\n]|\\\\.)*)\"");
 
   /** The rest of a command, up to the end of the sentence. */
-  private static final String REST = "[^.;,)\"`\\n]*";
+  private static final String REST = "[^.;,)&\"`\\n]*";
 
   private static final Pattern PIVM =
       Pattern.compile("(?<![\\w./-])pivm ([a-z][a-z-]*(?: [a-z][a-z-]*)?)(" + REST + ")");
@@ -36,8 +36,8 @@ class RecommendedCommandsTest {
   /** Words after {@code pivm} where it is the program's name in a sentence. */
   private static final Set<String> PROSE = Set.of("alone", "as", "is", "without");
 
-  /** Commands that are mentioned but not implemented yet. */
-  private static final Set<String> COMING = Set.of("guest recreate");
+  /** Commands in comments on pull requests. */
+  private static final Set<String> COMMENTED = Set.of("try");
 
   /**
    * The options of Proxmox's own commands, by their first words. From their command tables
@@ -58,6 +58,7 @@ class RecommendedCommandsTest {
           Map.entry("pct set", Set.of("--memory", "--tags")),
           Map.entry("pct config", Set.of()),
           Map.entry("pct snapshot", Set.of("--description")),
+          Map.entry("pct restore", Set.of()),
           Map.entry("pct unlock", Set.of()),
           Map.entry("pct destroy", Set.of("--purge", "--force")),
           Map.entry("pct enter", Set.of("--keep-env")),
@@ -134,7 +135,7 @@ class RecommendedCommandsTest {
                     .filter(option -> spec.findOption(option) == null)
                     .forEach(option -> wrong.add(file + ": " + found.group() + ": " + option));
               } else if (!PROSE.contains(words.getFirst())
-                  && !COMING.contains(found.group(1))
+                  && !COMMENTED.contains(found.group(1))
                   && !(words.size() == 1 && catalogue.isGroup(words.getFirst()))) {
                 wrong.add(file + ": " + found.group());
               }

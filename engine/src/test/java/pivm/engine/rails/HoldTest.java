@@ -34,6 +34,7 @@ class HoldTest {
           """
           [{"type": "vm", "vmid": 210, "hostname": "web", "template": "local:iso/debian.iso",
             "storage": "local-lvm:8", "memory": 1024, "node": "pve-01", "pool": "shop",
+            "needs": ["db"],
             "ha": {"state": "started", "failback": true, "max_restart": 2, "max_relocate": 1,
                    "rules": ["near"]},
             "setup": {"packages": ["nginx"], "script": "setup/web.sh"},
