@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Objects;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -18,7 +19,6 @@ import pivm.engine.model.plan.Operation;
 import pivm.engine.model.plan.RehearsalOperation;
 import pivm.engine.observe.GuestLocation;
 import pivm.engine.observe.SavedConfig;
-import pivm.engine.rails.GuestDisk;
 import pivm.engine.rails.SpelledNumbers;
 import pivm.engine.report.PrintableText;
 import pivm.engine.run.follow.TaskEnd;
@@ -50,6 +50,7 @@ final class CopyRun {
   private Duration restoring = Duration.ZERO;
   private Duration starting = Duration.ZERO;
   private List<String> lacking = List.of();
+  private @Nullable GuestCopy made;
 
   CopyRun(
       NodeShell shell,
@@ -77,7 +78,7 @@ final class CopyRun {
     if (saved == null) {
       return failed("its backup has no configuration", List.of());
     }
-    var made = new GuestCopy(saved, storage);
+    made = new GuestCopy(saved, storage);
     lacking = made.lacking();
     String lack = room.lackNow(context.observer(), copy.node(), made, member.trial());
     if (lack != null) {
@@ -121,17 +122,17 @@ final class CopyRun {
     }
     goOn("trying " + SpelledNumbers.list(trial.parts()));
     Instant began = context.now();
-    InsideCheck.Said made =
+    InsideCheck.Said change =
         new CopyChange(shell, context, network, copy).make(trial, member.vmid(), config());
     Instant changed = context.now();
-    InsideCheck.Said said = made.state() == HealthDiagnosis.State.WORKS ? start() : made;
+    InsideCheck.Said said = change.state() == HealthDiagnosis.State.WORKS ? start() : change;
     starting = starting.plus(Duration.between(began, context.now()));
     GuestHealth health = member.health();
     String proof =
         (health == null ? "it runs" : health.words())
             + " after "
             + SpelledNumbers.took(Duration.between(changed, context.now()))
-            + (made.reason().isEmpty() ? "" : "; " + made.reason());
+            + (change.reason().isEmpty() ? "" : "; " + change.reason());
     return switch (said.state()) {
       case WORKS -> result(RehearsalResult.Outcome.CAME_BACK, proof, List.of());
       case UNKNOWN -> result(RehearsalResult.Outcome.STARTED, said.reason(), said.output());
@@ -199,9 +200,9 @@ final class CopyRun {
     return config;
   }
 
-  private static SortedSet<String> shared(GuestConfig config) {
+  private SortedSet<String> shared(GuestConfig config) {
     SortedSet<String> keys = GuestCopy.hostKeys(config);
-    GuestDisk.of(config).stream().filter(GuestDisk::isPath).forEach(disk -> keys.add(disk.key()));
+    keys.addAll(Objects.requireNonNull(made, "not restored").sharedDisks(config));
     return keys;
   }
 

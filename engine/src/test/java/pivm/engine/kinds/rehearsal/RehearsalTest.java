@@ -90,6 +90,43 @@ class RehearsalTest {
   }
 
   @Test
+  void aVmStartsWithoutTheNetworkDevicesAndVolumesOfItsOriginal() throws InterruptedException {
+    world.proxmox.call(
+        ApiCall.post("/nodes/pve-01/qemu")
+            .with("vmid", 310)
+            .with("scsi0", "local-lvm:1")
+            .with("efidisk0", "local-lvm:1")
+            .with("net0", "virtio,bridge=vmbr0,tag=20")
+            .with("net1", "e1000")
+            .with("onboot", true));
+    world.cluster.advance(Duration.ofMinutes(1));
+    world.guest(
+        310,
+        vm ->
+            vm.config()
+                .putAll(
+                    Map.of(
+                        "hostpci0", "0000:01:00",
+                        "scsi1", "/dev/sdb",
+                        "hookscript", "local:snippets/a.sh",
+                        "protection", "1")));
+    world.backUp(310);
+    world.cluster.advance(Duration.ofMinutes(5));
+    String before = world.state();
+    List<String> starts = watchStarts();
+
+    RunResult run = world.rehearse(310);
+
+    assertThat(run.succeeded()).as("%s", run).isTrue();
+    assertThat(starts)
+        .singleElement()
+        .asString()
+        .contains("vm-9000-disk", "bridge=pivmr9000a", "bridge=pivmr9000b", "onboot: 0")
+        .doesNotContain("vmbr0", "vm-310-", "/dev/sdb", "hostpci0", "hookscript");
+    assertThat(world.state()).isEqualTo(before);
+  }
+
+  @Test
   void aDamagedBackupFailsWithThoseThatNeedItAndKeepsTheLastProof() throws InterruptedException {
     world.rehearse();
     Instant proven = world.result(201).at();

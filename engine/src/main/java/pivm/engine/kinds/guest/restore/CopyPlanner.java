@@ -56,6 +56,7 @@ public record CopyPlanner(int vmid, int copy, RestoreOptions choices, boolean by
     }
     var made = new GuestCopy(config, choices.storage());
     SortedSet<String> shared = GuestCopy.hostKeys(config);
+    shared.addAll(made.disksLeftOnOriginal());
     String problem = made.problem(found.node(), inventory);
     if (desired.guest(copy) != null || copy == vmid) {
       problem = copy + " belongs to another guest; choose a free VMID, or --as next";

@@ -110,6 +110,32 @@ public record GuestCopy(GuestConfig saved, @Nullable String storage) {
     return keys;
   }
 
+  /**
+   * Returns the disks that a restore leaves on the original's volumes: an EFI disk without OVMF,
+   * which no backup holds, and disks with a space in an option (qemu-server, src/PVE/QemuServer.pm
+   * {@code restore_update_config_line}).
+   */
+  SortedSet<String> disksLeftOnOriginal() {
+    var keys = new TreeSet<String>();
+    for (GuestDisk disk : GuestDisk.of(saved)) {
+      boolean idle = disk.key().equals("efidisk0") && !"ovmf".equals(saved.value("bios"));
+      if (saved.type() == GuestType.QEMU && (idle || disk.value().contains(" "))) {
+        keys.add(disk.key());
+      }
+    }
+    return keys;
+  }
+
+  /** Returns the disks of a restored copy that are paths of the node or volumes of the original. */
+  public SortedSet<String> sharedDisks(GuestConfig restored) {
+    List<String> original = GuestDisk.of(saved).stream().map(GuestDisk::volume).toList();
+    var keys = new TreeSet<String>();
+    GuestDisk.of(restored).stream()
+        .filter(disk -> disk.isPath() || original.contains(disk.volume()))
+        .forEach(disk -> keys.add(disk.key()));
+    return keys;
+  }
+
   /** Returns the bind mounts, devices and disks whose data the backup lacks. */
   public List<String> lacking() {
     return GuestDisk.of(saved).stream()

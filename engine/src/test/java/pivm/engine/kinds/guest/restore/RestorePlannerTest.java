@@ -129,6 +129,19 @@ class RestorePlannerTest {
         .contains("lxc.mount.entry");
   }
 
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "efidisk0: ceph:vm-310-disk-1,size=1M            | efidisk0",
+        "scsi1: ceph:vm-310-disk-1,product=My disk,size=1G | scsi1"
+      })
+  void aCopyLosesTheDisksThatProxmoxLeavesOnTheOriginalsVolumes(String line, String key) {
+    Plan plan = restore(world(backup(VM, 310, 1)), RestoreOptions.LATEST.asCopy(), DISK + line);
+    assertThat(((Operation.Configure) step(plan, "900/detach").operation()).delete())
+        .containsExactly(key);
+  }
+
   @Test
   void withoutABackupItIsSaidWhereToLook() {
     assertThat(refusal(restore(world()))).contains("no backup of it", "--backup");
