@@ -15,6 +15,7 @@ import pivm.engine.ExitCode;
 import pivm.engine.workspace.GuestManifests;
 import pivm.engine.workspace.SafeFile;
 import pivm.simulator.Simulation;
+import pivm.simulator.api.guest.HaApi;
 
 /** Backs up guests on request, and restores them beside the original. */
 class RestoreTest {
@@ -86,6 +87,53 @@ class RestoreTest {
     assertThat(config(900).get("net0"))
         .contains("link_down=1", "ip=10.0.0.7/24")
         .doesNotContain("00:00:07");
+  }
+
+  private void listInJob() {
+    done("guest", "backup", "101", "--yes");
+    var job =
+        new TreeMap<>(
+            Map.of(
+                "id",
+                "nightly",
+                "type",
+                "vzdump",
+                "vmid",
+                "101",
+                "storage",
+                "local",
+                "schedule",
+                "03:00"));
+    simulation.cluster().change(cluster -> cluster.backupJobs().put("nightly", job));
+  }
+
+  private String listed() {
+    return simulation
+        .cluster()
+        .with(cluster -> String.valueOf(cluster.backupJobs().get("nightly")));
+  }
+
+  @Test
+  void aRestoredGuestStaysInItsBackupJob() {
+    listInJob();
+    set(101, "description", "after the backup");
+    String plan = refused("guest", "restore", "101");
+    assertThat(plan).doesNotContain("backup job");
+
+    done("guest", "restore", "101", "--confirm", plan.replaceFirst(".*--confirm (\\w+).*", "$1"));
+
+    assertThat(config(101)).doesNotContainEntry("description", "after the backup");
+    assertThat(listed()).contains("vmid=101");
+  }
+
+  @Test
+  void thePlanSaysThatAGuestInHaLeavesItsBackupJob() {
+    listInJob();
+    simulation
+        .cluster()
+        .change(cluster -> HaApi.add(cluster, "vm:101", Map.of("state", "ignored")));
+    assertThat(refused("guest", "restore", "101"))
+        .contains("no longer back it up", "removed from HA");
   }
 
   @Test

@@ -21,6 +21,7 @@ final class ClusterReading {
   }
 
   Cluster cluster(SortedSet<Integer> existing, AccessRights rights) {
+    VmidClaims claims = claims(existing);
     return new Cluster(
         answers.rows(ClusterQuestion.STATUS).stream()
             .filter(row -> row.text("type", "").equals("cluster"))
@@ -29,14 +30,15 @@ final class ClusterReading {
             .orElse(null),
         answers.object(ClusterQuestion.VERSION).text("version", ""),
         quorate(),
-        claims(existing),
+        claims.found(),
         rules(),
         pools(),
         forbiddenTags(rights),
         answers.get(ClusterQuestion.HA_RESOURCES) != null,
         answers.rows(ClusterQuestion.BACKUPS).stream()
             .map(job -> BackupSelection.of(job::text))
-            .toList());
+            .toList(),
+        claims.withHaOrReplication());
   }
 
   /** A standalone node has no entry of type cluster and needs no quorum. */
@@ -66,20 +68,21 @@ final class ClusterReading {
     return online;
   }
 
-  private SortedMap<Integer, String> claims(SortedSet<Integer> existing) {
+  private VmidClaims claims(SortedSet<Integer> existing) {
     var claims = new VmidClaims(existing);
     for (Json.Obj job : answers.rows(ClusterQuestion.REPLICATION)) {
-      claims.add(job.text("guest"), "replication job " + job.text("id", ""));
+      claims.addHaOrReplication(job.text("guest"), "replication job " + job.text("id", ""));
     }
     for (String service : ha().keySet()) {
-      claims.add(service.substring(service.indexOf(':') + 1), "HA resource " + service);
+      claims.addHaOrReplication(
+          service.substring(service.indexOf(':') + 1), "HA resource " + service);
     }
     for (Json.Obj job : answers.rows(ClusterQuestion.BACKUPS)) {
       for (String vmid : TextSets.of(job.text("vmid"))) {
         claims.add(vmid, "backup job " + job.text("id", ""));
       }
     }
-    return claims.found();
+    return claims;
   }
 
   /** Returns the HA resources by service ID, {@code vm:100} or {@code ct:200}. */

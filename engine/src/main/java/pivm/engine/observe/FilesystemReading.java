@@ -90,11 +90,12 @@ final class FilesystemReading {
   Cluster cluster(SortedSet<Integer> existing) {
     Json.Obj cluster = members.get("cluster").asObject();
     boolean alone = members.has("nodename") && !members.has("cluster");
+    VmidClaims claims = claims(existing);
     return new Cluster(
         cluster.text("name"),
         "",
         alone ? Boolean.TRUE : cluster.has("quorate") ? (Boolean) cluster.flag("quorate") : null,
-        claims(existing),
+        claims.found(),
         rules(),
         pools(),
         false,
@@ -102,23 +103,25 @@ final class FilesystemReading {
         files.sections("jobs.cfg").stream()
             .filter(job -> job.type().equals("vzdump"))
             .map(job -> BackupSelection.of(job::value))
-            .toList());
+            .toList(),
+        claims.withHaOrReplication());
   }
 
-  private SortedMap<Integer, String> claims(SortedSet<Integer> existing) {
+  private VmidClaims claims(SortedSet<Integer> existing) {
     var claims = new VmidClaims(existing);
     for (SectionFile job : files.sections("replication.cfg")) {
-      claims.add(job.id().split("-", 2)[0], "replication job " + job.id());
+      claims.addHaOrReplication(job.id().split("-", 2)[0], "replication job " + job.id());
     }
     for (String service : ha().keySet()) {
-      claims.add(service.substring(service.indexOf(':') + 1), "HA resource " + service);
+      claims.addHaOrReplication(
+          service.substring(service.indexOf(':') + 1), "HA resource " + service);
     }
     for (SectionFile job : files.sections("jobs.cfg")) {
       for (String vmid : TextSets.of(job.value("vmid"))) {
         claims.add(vmid, "backup job " + job.id());
       }
     }
-    return claims.found();
+    return claims;
   }
 
   /** Returns the HA resources by service ID. */

@@ -1,5 +1,7 @@
 package pivm.engine.observe;
 
+import java.util.HashSet;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -9,9 +11,23 @@ import org.jspecify.annotations.Nullable;
 final class VmidClaims {
   private final SortedSet<Integer> existing;
   private final SortedMap<Integer, String> found = new TreeMap<>();
+  private final Set<Integer> withHaOrReplication = new HashSet<>();
 
   VmidClaims(SortedSet<Integer> existing) {
     this.existing = existing;
+  }
+
+  void addHaOrReplication(@Nullable String vmid, String claimant) {
+    Integer id = TextSets.vmid(vmid);
+    if (id != null) {
+      withHaOrReplication.add(id);
+    }
+    add(vmid, claimant);
+  }
+
+  /** Returns the VMIDs of existing guests too. */
+  Set<Integer> withHaOrReplication() {
+    return withHaOrReplication;
   }
 
   void add(@Nullable String vmid, String claimant) {

@@ -28,6 +28,7 @@ import pivm.proxmox.config.GuestConfig;
  * @param lastDown its downtime when PIVM last restarted it; null if it never did
  * @param duty its role for PIVM and its cluster
  * @param rehearsal the last rehearsal of its backups; null if none is recorded
+ * @param jobPlaces the entries of {@code goesToo} that are places in backup jobs
  */
 public record Preflight(
     GuestType type,
@@ -53,7 +54,8 @@ public record Preflight(
     Reading<List<String>> goesToo,
     @Nullable Duration lastDown,
     GuestRole duty,
-    @Nullable RehearsalResult rehearsal) {
+    @Nullable RehearsalResult rehearsal,
+    List<String> jobPlaces) {
 
   /**
    * A disk.
@@ -101,21 +103,37 @@ public record Preflight(
 
   public Preflight {
     disks = List.copyOf(disks);
+    jobPlaces = List.copyOf(jobPlaces);
   }
 
   public Preflight withLastDown(@Nullable Duration known) {
-    return with(known, duty, rehearsal);
+    return with(known, duty, rehearsal, goesToo);
   }
 
   public Preflight with(GuestRole known) {
-    return with(lastDown, known, rehearsal);
+    return with(lastDown, known, rehearsal, goesToo);
   }
 
   public Preflight withRehearsal(RehearsalResult last) {
-    return with(lastDown, duty, last);
+    return with(lastDown, duty, last, goesToo);
   }
 
-  private Preflight with(@Nullable Duration down, GuestRole does, @Nullable RehearsalResult last) {
+  /** Returns the facts for a destruction that leaves the guest in its backup jobs. */
+  public Preflight keepingJobs() {
+    return goesToo instanceof Reading.Known(var all)
+        ? with(
+            lastDown,
+            duty,
+            rehearsal,
+            Reading.of(all.stream().filter(one -> !jobPlaces.contains(one)).toList()))
+        : this;
+  }
+
+  private Preflight with(
+      @Nullable Duration down,
+      GuestRole does,
+      @Nullable RehearsalResult last,
+      Reading<List<String>> going) {
     return new Preflight(
         type,
         vmid,
@@ -137,10 +155,11 @@ public record Preflight(
         protection,
         replication,
         dependents,
-        goesToo,
+        going,
         down,
         does,
-        last);
+        last,
+        jobPlaces);
   }
 
   public String subject() {

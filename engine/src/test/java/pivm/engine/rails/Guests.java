@@ -95,7 +95,8 @@ public final class Guests {
         none,
         null,
         GuestRole.NONE,
-        null);
+        null,
+        List.of());
   }
 
   public static Preflight with(Preflight one, List<String> ports, Preflight.Backup... backups) {
@@ -123,7 +124,8 @@ public final class Guests {
         one.goesToo(),
         one.lastDown(),
         GuestRole.NONE,
-        null);
+        null,
+        List.of());
   }
 
   /** A guest managed by HA. */

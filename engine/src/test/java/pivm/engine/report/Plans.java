@@ -146,7 +146,8 @@ final class Plans {
         Reading.of(List.of()),
         Duration.ofSeconds(41),
         GuestRole.NONE,
-        null);
+        null,
+        List.of());
   }
 
   static FieldChange field(String path, @Nullable String from, @Nullable String to) {

@@ -110,9 +110,7 @@ public record NodeAccess(String node, Path pmxcfs, @Nullable Path folder, Comman
 
       @Override
       public boolean destroyLocked(String where, int vmid) {
-        return done(
-            where,
-            List.of("qm", "destroy", Integer.toString(vmid), "--skiplock", "1", "--purge", "1"));
+        return done(where, List.of("qm", "destroy", Integer.toString(vmid), "--skiplock", "1"));
       }
     };
   }

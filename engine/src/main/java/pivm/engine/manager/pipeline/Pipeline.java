@@ -27,6 +27,7 @@ import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.StartOrder;
 import pivm.engine.model.plan.KindPlanner;
 import pivm.engine.model.plan.NeedsOrdering;
+import pivm.engine.model.plan.Operation;
 import pivm.engine.model.plan.Plan;
 import pivm.engine.model.plan.PlanOptions;
 import pivm.engine.model.plan.Planner;
@@ -360,6 +361,11 @@ public final class Pipeline {
       ObservedGuest guest = inventory.guest(vmid);
       if (guest != null) {
         preflights.put(vmid, around.preflights().of(guest, inventory));
+      }
+    }
+    for (Step step : request.plan().steps()) {
+      if (step.operation() instanceof Operation.Destroy destroy && !destroy.purges()) {
+        preflights.computeIfPresent(destroy.vmid(), (_, known) -> known.keepingJobs());
       }
     }
     RestartTimes.last(new History(around.store()), new TreeSet<>(preflights.keySet()))

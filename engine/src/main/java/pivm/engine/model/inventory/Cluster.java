@@ -2,6 +2,7 @@ package pivm.engine.model.inventory;
 
 import java.util.Collections;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -19,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param forbiddenTags true if datacenter settings prevent the user from setting arbitrary tags
  * @param haSeen true if the HA configuration could be read
  * @param backupJobs the guests that each job selects; empty if the jobs can't be read
+ * @param withHaOrReplication the VMIDs, used or not, that HA or replication refer to
  */
 public record Cluster(
     @Nullable String name,
@@ -29,7 +31,8 @@ public record Cluster(
     SortedSet<String> pools,
     boolean forbiddenTags,
     boolean haSeen,
-    List<BackupSelection> backupJobs) {
+    List<BackupSelection> backupJobs,
+    Set<Integer> withHaOrReplication) {
   /**
    * The start of the name of the resource pool that marks a node as out of service. Every
    * observation reads the pools, so every manager of the cluster sees the mark.
@@ -44,6 +47,7 @@ public record Cluster(
     haRules = Collections.unmodifiableSortedMap(new TreeMap<>(haRules));
     pools = Collections.unmodifiableSortedSet(new TreeSet<>(pools));
     backupJobs = List.copyOf(backupJobs);
+    withHaOrReplication = Set.copyOf(withHaOrReplication);
   }
 
   public Cluster(
@@ -54,7 +58,7 @@ public record Cluster(
       SortedMap<String, HaRule> haRules,
       SortedSet<String> pools,
       boolean forbiddenTags) {
-    this(name, version, quorate, claims, haRules, pools, forbiddenTags, true, List.of());
+    this(name, version, quorate, claims, haRules, pools, forbiddenTags, true, List.of(), Set.of());
   }
 
   public boolean isOutOfService(String node) {
@@ -74,7 +78,27 @@ public record Cluster(
     var more = new TreeSet<>(pools);
     more.add(pool);
     return new Cluster(
-        name, version, quorate, claims, haRules, more, forbiddenTags, haSeen, backupJobs);
+        name,
+        version,
+        quorate,
+        claims,
+        haRules,
+        more,
+        forbiddenTags,
+        haSeen,
+        backupJobs,
+        withHaOrReplication);
+  }
+
+  /** True if it is known that neither HA nor replication refer to a VMID. */
+  public boolean withoutHaAndReplication(int vmid) {
+    return haSeen && !withHaOrReplication.contains(vmid);
+  }
+
+  /** True if a backup job selects a guest by its VMID. */
+  public boolean listedForBackup(int vmid) {
+    return backupJobs.stream()
+        .anyMatch(job -> !job.all() && job.listed().contains(Integer.toString(vmid)));
   }
 
   /** True if a backup job includes a guest now, and none would in another pool. */

@@ -269,8 +269,25 @@ public sealed interface Operation permits Operation.Call, Work {
 
   record ConvertToTemplate(GuestType type, int vmid) implements Call {}
 
-  /** Destroys the guest with its volumes, and removes it from jobs and HA. */
-  record Destroy(GuestType type, int vmid) implements Call {}
+  /**
+   * Destroys the guest with its volumes, and removes it from jobs and HA.
+   *
+   * @param keepJobs true to leave its VMID in backup jobs, which Proxmox refuses for a guest with
+   *     HA or replication; null otherwise, which isn't stored
+   */
+  record Destroy(GuestType type, int vmid, @Nullable Boolean keepJobs) implements Call {
+    public Destroy {
+      keepJobs = Boolean.TRUE.equals(keepJobs) ? Boolean.TRUE : null;
+    }
+
+    public Destroy(GuestType type, int vmid) {
+      this(type, vmid, null);
+    }
+
+    public boolean purges() {
+      return keepJobs == null;
+    }
+  }
 
   /**
    * @param pool null to remove it from the pool {@code from}

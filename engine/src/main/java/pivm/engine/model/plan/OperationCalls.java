@@ -80,8 +80,10 @@ public final class OperationCalls {
           ApiCall.post(guest + "/status/reboot").with("timeout", reboot.timeoutSeconds());
       case Operation.Migrate migrate -> migrate(guest, migrate);
       case Operation.ConvertToTemplate _ -> ApiCall.post(guest + "/template");
-      case Operation.Destroy _ ->
-          ApiCall.delete(guest).with("purge", true).with("destroy-unreferenced-disks", false);
+      case Operation.Destroy destroy ->
+          ApiCall.delete(guest)
+              .with("purge", destroy.purges())
+              .with("destroy-unreferenced-disks", false);
       case Operation.SetPool pool -> pool(pool);
       case Operation.SetHa ha -> ha(ha);
       case Operation.RemoveHa remove ->

@@ -24,6 +24,7 @@ final class DestructionAftermath {
   private final Function<ApiCall, PreflightReader.Answer> ask;
   private final ObservedGuest guest;
   private PreflightReader.@Nullable Answer jobs;
+  private List<String> jobPlaces = List.of();
 
   DestructionAftermath(Function<ApiCall, PreflightReader.Answer> ask, ObservedGuest guest) {
     this.ask = ask;
@@ -139,6 +140,7 @@ final class DestructionAftermath {
                     .contains(Integer.toString(guest.vmid()))
                 ? "its place in the backup job " + job.text("id", "")
                 : "");
+    jobPlaces = List.copyOf(all);
     note(
         all,
         refused,
@@ -186,6 +188,11 @@ final class DestructionAftermath {
     }
     all.addAll(refused);
     return Reading.of(List.copyOf(all));
+  }
+
+  /** Returns the places in backup jobs that {@link #goesToo} has found. */
+  List<String> jobPlaces() {
+    return jobPlaces;
   }
 
   private static void note(

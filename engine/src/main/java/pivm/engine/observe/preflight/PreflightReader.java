@@ -91,7 +91,8 @@ public final class PreflightReader {
         aftermath.goesToo(inventory),
         null,
         duties.of(guest, inventory, reported),
-        null);
+        null,
+        aftermath.jobPlaces());
   }
 
   /**

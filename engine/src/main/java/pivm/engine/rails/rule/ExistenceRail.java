@@ -3,12 +3,16 @@ package pivm.engine.rails.rule;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.AccessRights;
+import pivm.engine.model.inventory.Cluster;
 import pivm.engine.model.inventory.Storage;
+import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.model.plan.Operation;
 import pivm.engine.model.plan.Step;
@@ -19,6 +23,7 @@ import pivm.engine.rails.Rail;
 import pivm.engine.rails.RailRule;
 import pivm.engine.rails.SpelledNumbers;
 import pivm.engine.rails.Verdict;
+import pivm.engine.rails.backup.BackupName;
 import pivm.proxmox.GuestType;
 
 /** Rail 1: a step can't create a guest that exists, or change one that doesn't. */
@@ -95,7 +100,7 @@ public final class ExistenceRail implements RailRule {
               + step.vmid());
     }
     String claim = before.inventory().cluster().claims().get(step.vmid());
-    if (claim != null) {
+    if (claim != null && !returnsToItsJobs(step, before.inventory().cluster())) {
       return blocked(
           step,
           step.vmid() + " is not free: " + claim + " names it; remove that or choose another id");
@@ -115,6 +120,17 @@ public final class ExistenceRail implements RailRule {
       }
     }
     return storages(step, node, before);
+  }
+
+  /** A guest that is restored from its own backup is the one that backup jobs mean. */
+  private static boolean returnsToItsJobs(Step step, Cluster cluster) {
+    if (!(step.operation() instanceof Operation.Create create) || !create.restores()) {
+      return false;
+    }
+    Map<String, String> values = Setting.values(create.parameters());
+    String backup = values.getOrDefault("archive", values.getOrDefault("ostemplate", ""));
+    return Objects.equals(BackupName.owner(backup), step.vmid())
+        && cluster.withoutHaAndReplication(step.vmid());
   }
 
   private static Verdict storages(Step step, String node, ProjectedCluster before) {

@@ -190,9 +190,9 @@ public final class TaskLeftovers {
       if (guest.lock() != null && !unlocker.unlock(guest.node(), guest.type(), guest.vmid())) {
         return List.of(byHand(guest));
       }
+      // Without a purge, since backup jobs may wait for a guest whose restore was cut off.
       ApiCall destroy =
           ApiCall.delete(CurrentGuestReader.path(guest.type(), guest.node(), guest.vmid()))
-              .with("purge", true)
               .with("destroy-unreferenced-disks", false);
       Upid task = Upid.parse(proxmox.call(destroy).asText());
       TaskEnd end = task == null ? null : tasks.follow(task, _ -> {});

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -263,7 +264,16 @@ public final class PlanningWorld {
   public Inventory inventory() {
     var cluster =
         new Cluster(
-            "test", "9.2.11", true, new TreeMap<>(), haRules, pools, false, haSeen, List.of());
+            "test",
+            "9.2.11",
+            true,
+            new TreeMap<>(),
+            haRules,
+            pools,
+            false,
+            haSeen,
+            List.of(),
+            Set.of());
     return new Inventory(cluster, nodes, guests, storages, rights, unknown);
   }
 

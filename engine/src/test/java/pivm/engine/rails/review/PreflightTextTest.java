@@ -45,7 +45,8 @@ class PreflightTextTest {
         none,
         null,
         GuestRole.NONE,
-        null);
+        null,
+        List.of());
   }
 
   @ParameterizedTest

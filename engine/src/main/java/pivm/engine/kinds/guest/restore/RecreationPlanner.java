@@ -317,7 +317,7 @@ public final class RecreationPlanner {
     return new Operation.Create(create.type(), create.vmid(), parameters);
   }
 
-  private static Change change(
+  private Change change(
       DesiredGuest entry,
       List<Change> made,
       @Nullable ObservedGuest old,
@@ -332,6 +332,9 @@ public final class RecreationPlanner {
     }
     List<String> notes = new ArrayList<>();
     kept.forEach((key, disk) -> notes.add(key + " (" + disk.volume() + ") is kept with its data"));
+    if (old != null && inventory.cluster().listedForBackup(old.vmid())) {
+      notes.add(RestorePlanner.LEAVES_JOBS);
+    }
     Set<String> shown = Set.copyOf(kept.keySet());
     made.forEach(change ->
         change.fields().stream()

@@ -3,6 +3,7 @@ package pivm.engine.kinds.guest.restore;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -41,6 +42,8 @@ import pivm.proxmox.config.GuestConfig;
 public record RestorePlanner(int vmid, RestoreOptions choices) {
 
   static final String LIVE = "live-restore";
+  static final String LEAVES_JOBS =
+      "the backup jobs that list its VMID no longer back it up; add it to them again";
   static final String RUNS_AT_ONCE =
       "it runs while its data arrive; if the restore fails, what it wrote meanwhile is lost";
 
@@ -79,8 +82,11 @@ public record RestorePlanner(int vmid, RestoreOptions choices) {
     }
     var chain = new StepChain(vmid, old == null ? found.node() : old.node());
     List<FieldChange> fields = new ArrayList<>();
+    boolean keepJobs =
+        Objects.equals(BackupName.owner(backedUp), vmid)
+            && inventory.cluster().withoutHaAndReplication(vmid);
     if (problem == null && old != null) {
-      problem = replace(old, chain, fields, inventory, options);
+      problem = replace(old, keepJobs, chain, fields, inventory, options);
     }
     if (problem != null) {
       return refused(problem, desired, inventory);
@@ -105,6 +111,13 @@ public record RestorePlanner(int vmid, RestoreOptions choices) {
         memory,
         Set.of());
     fields.add(new FieldChange("backup", null, backedUp, ChangeEffect.NONE, ""));
+    List<String> notes = new ArrayList<>(List.of("from " + backedUp, disks.note()));
+    if (old != null && !keepJobs) {
+      notes.addAll(purged(old, inventory));
+    }
+    notes.add(
+        (choices.isLive() ? RUNS_AT_ONCE : "it is left stopped")
+            + "; the next plan compares it with its manifest");
     var change =
         new Change(
             ObjectKind.GUESTS,
@@ -114,14 +127,22 @@ public record RestorePlanner(int vmid, RestoreOptions choices) {
             old == null ? ChangeAction.CREATE : ChangeAction.DESTROY,
             "asked",
             fields,
-            List.of(
-                "from " + backedUp,
-                disks.note(),
-                (choices.isLive() ? RUNS_AT_ONCE : "it is left stopped")
-                    + "; the next plan compares it with its manifest"));
+            notes);
     var basis = new TreeMap<Integer, PlanBasis>(Map.of(vmid, GuestBasis.of(vmid, old)));
     return Planner.assemble(
         List.of(change), chain.steps(), List.of(), inventory.unknown(), basis, List.of(backedUp));
+  }
+
+  /** Returns notes on what ends when a guest is destroyed with a purge and made again. */
+  private static List<String> purged(ObservedGuest old, Inventory inventory) {
+    List<String> notes = new ArrayList<>();
+    if (inventory.cluster().listedForBackup(old.vmid())) {
+      notes.add(LEAVES_JOBS);
+    }
+    if (inventory.cluster().withHaOrReplication().contains(old.vmid())) {
+      notes.add("it is removed from HA and replication");
+    }
+    return notes;
   }
 
   /** Returns the guest's type; null if it neither exists nor is declared. */
@@ -236,6 +257,7 @@ public record RestorePlanner(int vmid, RestoreOptions choices) {
    */
   private @Nullable String replace(
       ObservedGuest old,
+      boolean keepJobs,
       StepChain chain,
       List<FieldChange> fields,
       Inventory inventory,
@@ -256,7 +278,7 @@ public record RestorePlanner(int vmid, RestoreOptions choices) {
       var shutdown = new Operation.Shutdown(old.type(), vmid, options.shutdownTimeoutSeconds());
       chain.add("shutdown", shutdown, ChangeEffect.LIVE, -old.maxMemory(), new TreeSet<>());
     }
-    chain.add("destroy", new Operation.Destroy(old.type(), vmid), ChangeEffect.NONE);
+    chain.add("destroy", new Operation.Destroy(old.type(), vmid, keepJobs), ChangeEffect.NONE);
     fields.addAll(GuestRemoval.disks(old));
     return null;
   }
