@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -17,6 +18,8 @@ import pivm.engine.ExitCode;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.simulator.Simulation;
 import pivm.simulator.api.guest.HaApi;
+import pivm.simulator.fault.Fault;
+import pivm.simulator.fault.Faults;
 import pivm.simulator.state.Cluster;
 import pivm.simulator.state.Guest;
 import pivm.simulator.state.Task;
@@ -130,6 +133,28 @@ class ClusterPowerTest {
     assertThat(pivm.run("cluster", "start", "--yes").err()).contains("nothing to do");
     assertThat(pivm.run("cluster", "shutdown", "--dry-run").out())
         .contains("measured for 4 of 4 guests");
+  }
+
+  @Test
+  void theStartWaitsForANodeThatIsOnlineButDoesNotAnswerYet() {
+    List<Integer> before = running();
+    pivm.run("cluster", "shutdown", "--unattended");
+    powerReturns("pve-1", "pve-2", "pve-3");
+    Faults faults = Faults.in(simulation.cluster());
+    // The client repeats a read by itself.
+    for (int attempt = 1; attempt <= 4; attempt++) {
+      var left = new AtomicInteger(attempt);
+      faults.once(
+          request ->
+              request.path().matches("/nodes/pve-2/.*/status/current")
+                  && left.decrementAndGet() == 0,
+          new Fault.Answer(595, "Connection refused"));
+    }
+
+    InProcess.Result up = pivm.run("cluster", "start", "--yes");
+
+    assertThat(up.toString()).contains("Waiting for pve-2 to answer.");
+    assertThat(running()).isEqualTo(before);
   }
 
   @Test

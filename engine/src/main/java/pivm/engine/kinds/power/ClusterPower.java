@@ -2,6 +2,7 @@ package pivm.engine.kinds.power;
 
 import java.util.List;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -10,12 +11,15 @@ import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.plan.Plan;
+import pivm.engine.observe.GuestLocation;
 import pivm.engine.observe.ObservationRequest;
 import pivm.engine.observe.Observer;
 import pivm.engine.rails.SpelledNumbers;
 import pivm.engine.run.work.OperationWorker;
 import pivm.engine.store.Store;
+import pivm.proxmox.ApiCall;
 import pivm.proxmox.Proxmox;
+import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.command.NodeShell;
 
 /**
@@ -97,6 +101,26 @@ public record ClusterPower(
     if (!missing.isEmpty()) {
       return SpelledNumbers.list(missing);
     }
-    return Boolean.FALSE.equals(inventory.cluster().quorate()) ? "quorum" : null;
+    if (Boolean.FALSE.equals(inventory.cluster().quorate())) {
+      return "quorum";
+    }
+    var oneOnEach = new TreeMap<String, ObservedGuest>();
+    PowerPlan.recorded(record, inventory).forEach(guest -> oneOnEach.put(guest.node(), guest));
+    oneOnEach.values().removeIf(this::nodeAnswers);
+    return oneOnEach.isEmpty() ? null : SpelledNumbers.list(oneOnEach.keySet()) + " to answer";
+  }
+
+  /** A booting node is online in the cluster some time before its API is up. */
+  private boolean nodeAnswers(ObservedGuest guest) {
+    String path = new GuestLocation(guest.type(), guest.vmid(), guest.node()).path();
+    try {
+      proxmox.call(ApiCall.get(path + "/status/current"));
+      return true;
+    } catch (ProxmoxException failed) {
+      if (failed.concernsAllCalls()) {
+        throw failed;
+      }
+      return !(failed instanceof ProxmoxException.NodeUnreachable);
+    }
   }
 }
