@@ -1,27 +1,41 @@
 package pivm.assistant;
 
 import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneId;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.SequencedMap;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import pivm.engine.manager.pipeline.PlanningResult;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.NewGuestNotes;
+import pivm.engine.model.manifest.Origin;
 import pivm.engine.model.manifest.edit.GuestLikeness;
 import pivm.engine.model.plan.Change;
 import pivm.engine.model.plan.ChangeAction;
+import pivm.engine.model.plan.CountedNouns;
+import pivm.engine.model.plan.FieldChange;
+import pivm.engine.model.plan.HostOperation;
 import pivm.engine.model.plan.Operation;
 import pivm.engine.model.plan.Step;
+import pivm.engine.rails.OwnSnapshot;
 import pivm.engine.rails.Preflight;
 import pivm.engine.rails.SpelledNumbers;
+import pivm.engine.report.DateText;
 import pivm.engine.report.MannerNotes;
+import pivm.engine.report.NameList;
+import pivm.proxmox.GuestType;
 
 /** The remarks below a change in a plan, without text that comes from within guests. */
 record ChangeRemarks(PlanningResult planned) {
   private static final int MOST_KEYS = 3;
+  private static final int MOST_GUESTS = 8;
 
   /** Returns the remarks, indented. */
   List<String> of(Change change) {
@@ -29,6 +43,7 @@ record ChangeRemarks(PlanningResult planned) {
     List<String> remarks = new ArrayList<>();
     if (vmid == null) {
       change.notes().stream().filter(note -> !note.endsWith(": none")).forEach(remarks::add);
+      remarks.addAll(reboot(change));
     } else {
       List<Step> steps =
           planned.reviewed().plan().steps().stream().filter(step -> step.vmid() == vmid).toList();
@@ -37,8 +52,18 @@ record ChangeRemarks(PlanningResult planned) {
         remarks.addAll(change.notes());
         remarks.addAll(keys(vmid));
       }
+      String backup = restored(change);
+      if (change.action() == ChangeAction.CREATE && backup == null) {
+        remarks.addAll(undeclared(vmid));
+      }
       remarks.addAll(MannerNotes.of(change, steps));
       Preflight check = planned.preflights().get(vmid);
+      if (check != null && change.action() == ChangeAction.DESTROY) {
+        if (backup != null) {
+          remarks.add(wayBack(backup, check));
+        }
+        remarks.addAll(snapshots(check));
+      }
       if (steps.stream().anyMatch(step -> step.operation() instanceof Operation.Backup)
           && change.action() == ChangeAction.DESTROY) {
         remarks.add("its current state is backed up first");
@@ -49,6 +74,102 @@ record ChangeRemarks(PlanningResult planned) {
     return remarks.stream()
         .map(one -> "  " + UntrustedText.sentence(one, planned.inventory()))
         .toList();
+  }
+
+  /** Says which guests get PIVM's safety snapshot, and which lose an earlier one. */
+  List<String> safetySnapshots() {
+    var taken = new TreeSet<Integer>();
+    var deleted = new TreeSet<Integer>();
+    for (Step step : planned.reviewed().plan().steps()) {
+      switch (step.operation()) {
+        case Operation.TakeSnapshot take when take.name().equals(OwnSnapshot.NAME) ->
+            taken.add(take.vmid());
+        case Operation.DeleteSnapshot delete when delete.name().equals(OwnSnapshot.NAME) ->
+            deleted.add(delete.vmid());
+        default -> {}
+      }
+    }
+    List<String> parts = new ArrayList<>();
+    if (!taken.isEmpty()) {
+      parts.add("taken of " + guests(taken));
+    }
+    if (!deleted.isEmpty()) {
+      parts.add("the earlier one of " + guests(deleted) + " is deleted");
+    }
+    return parts.isEmpty()
+        ? List.of()
+        : List.of("safety snapshot " + OwnSnapshot.NAME + ": " + String.join("; ", parts));
+  }
+
+  private static String guests(Collection<Integer> vmids) {
+    return NameList.some(vmids.stream().map(String::valueOf).toList(), MOST_GUESTS);
+  }
+
+  /** Says if a node that is upgraded reboots; empty for other changes. */
+  private List<String> reboot(Change change) {
+    if (!change.kind().equals(HostOperation.KIND)) {
+      return List.of();
+    }
+    boolean upgraded = false;
+    for (Step step : planned.reviewed().plan().steps()) {
+      if (step.node().equals(change.node())) {
+        if (step.operation() instanceof HostOperation.Reboot reboot) {
+          return List.of(reboot.always() ? "it reboots" : "it reboots if the upgrade requires it");
+        }
+        upgraded |= step.operation() instanceof HostOperation.Upgrade;
+      }
+    }
+    return upgraded ? List.of("it doesn't reboot") : List.of();
+  }
+
+  /** Returns the backup that a change restores; null if it isn't a restore. */
+  private static @Nullable String restored(Change change) {
+    for (FieldChange field : change.fields()) {
+      if (field.path().equals("backup")) {
+        return field.to();
+      }
+    }
+    return null;
+  }
+
+  private String wayBack(String backup, Preflight check) {
+    var dates = new DateText(ZoneId.systemDefault(), check.at(), false);
+    String when =
+        planned.inventory().storages().values().stream()
+            .flatMap(storage -> storage.volumes().values().stream())
+            .flatMap(held -> held.values().stream())
+            .filter(volume -> volume.id().equals(backup) && volume.created() > 0)
+            .findFirst()
+            .map(volume -> " of " + dates.moment(Instant.ofEpochSecond(volume.created())))
+            .orElse("");
+    return "it is replaced by its backup" + when + ", and loses everything written since";
+  }
+
+  private static List<String> snapshots(Preflight check) {
+    return switch (check.snapshots()) {
+      case Preflight.Reading.Unreadable(String reason) ->
+          List.of("any snapshots are lost too: " + reason);
+      case Preflight.Reading.Known(var all) ->
+          all.isEmpty()
+              ? List.of()
+              : List.of(CountedNouns.of(all.size(), "snapshot is", "snapshots are") + " lost too");
+    };
+  }
+
+  /** Names defaults of Proxmox that users don't expect. A clone has the values of its source. */
+  private List<String> undeclared(int vmid) {
+    DesiredGuest entry = planned.desired().guest(vmid);
+    if (entry == null || entry.origin() instanceof Origin.Clone) {
+      return List.of();
+    }
+    List<String> remarks = new ArrayList<>();
+    if (!entry.settings().containsKey("onboot") && entry.ha() == null) {
+      remarks.add("without options.onboot=1 it stays off after a power cut");
+    }
+    if (entry.type() == GuestType.QEMU && !entry.settings().containsKey("agent")) {
+      remarks.add("without options.agent=1 and qemu-guest-agent in it, PIVM can't update it");
+    }
+    return remarks;
   }
 
   private static boolean makesGuest(Step step) {

@@ -283,7 +283,10 @@ record InfrastructureTool(ToolContext scene) {
         lines.add(node + ": " + waiting(node));
       }
     }
-    lines.add("Change: plan_change, kind host_updates. Now: plan_task update, targets all_nodes.");
+    lines.add("These counts can be outdated; planning an update checks again.");
+    lines.add(NextSteps.reboots(said));
+    lines.add(
+        "Change: plan_change, kind host_updates. Now: plan_task update, targets all_nodes, or all with guests.");
     return lines;
   }
 

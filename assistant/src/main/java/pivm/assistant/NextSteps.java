@@ -3,18 +3,66 @@ package pivm.assistant;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import pivm.engine.install.InstallLayout;
 import pivm.engine.install.Systemd;
 import pivm.engine.install.TimerPart;
+import pivm.engine.model.manifest.HostUpdates;
 import pivm.engine.model.settings.SettingKey;
 import pivm.engine.model.settings.UnitKeys;
 import pivm.engine.workspace.Workspace;
+import pivm.gitops.plan.PlanDraft;
 import pivm.proxmox.json.Json;
 
 /** The things that a user has to know or do after a plan, beyond its changes. */
 record NextSteps(Workspace site) {
-  /** Returns the lines for a complete request; mostly none. */
-  List<String> of(Json.Obj resolved) {
+  private static final Set<String> EVERYTHING =
+      Set.of("all", "all_nodes", "all_containers", "all_vms");
+
+  /** Returns the lines for a plan that isn't applied yet; mostly none. */
+  List<String> planned(PlanDraft draft) {
+    Json.Obj resolved = draft.resolved();
+    List<String> lines = new ArrayList<>();
+    String task = resolved.text("task", "");
+    if (task.equals("restore")) {
+      lines.add("To keep the guest as it is, and get the backup beside it: restore_copy.");
+    }
+    if (task.equals("update")
+        && resolved.list("targets").stream()
+            .anyMatch(one -> EVERYTHING.contains(String.valueOf(one.asText())))) {
+      lines.add(
+          "It starts when it is applied. For a later time, apply it then, or set schedule in host_updates and container_updates (plan_change).");
+    }
+    if (resolved.get("changes").objects().stream()
+        .anyMatch(change -> change.text("kind", "").equals("host_updates"))) {
+      lines.add(reboots(draft.hostUpdates()));
+    }
+    lines.addAll(always(resolved));
+    return lines;
+  }
+
+  /** Returns the lines for a plan that is done; mostly none. */
+  List<String> done(Json.Obj resolved) {
+    List<String> lines = new ArrayList<>();
+    if (resolved.text("task", "").equals("restore")) {
+      lines.add("The guest was left stopped. To start it: plan_task start " + guest(resolved));
+    }
+    lines.addAll(always(resolved));
+    return lines;
+  }
+
+  /** Says if scheduled updates reboot nodes. */
+  static String reboots(HostUpdates manifest) {
+    if (manifest.reboot() == HostUpdates.Reboot.NEVER) {
+      return "Updates never reboot nodes.";
+    }
+    return (manifest.rebootSaid()
+            ? "Scheduled updates reboot nodes without asking."
+            : "Reboots need a person's approval, until reboot is set.")
+        + " For updates without reboots: reboot=never.";
+  }
+
+  private List<String> always(Json.Obj resolved) {
     List<String> lines = new ArrayList<>();
     String name = UntrustedText.value(resolved.text("name", ""));
     switch (resolved.text("task", "")) {
@@ -26,9 +74,6 @@ record NextSteps(Workspace site) {
                   + guest(resolved)
                   + " --to "
                   + name);
-      case "restore" ->
-          lines.add(
-              "The backup replaces the guest, which is then stopped: plan_task start. To keep the guest as it is: restore_copy.");
       case "empty_node" ->
           lines.add(
               "Stopped guests stay on the node (plan_task move takes them). It is out of service until plan_task bring_back_node, which returns the others.");

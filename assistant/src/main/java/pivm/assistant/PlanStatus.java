@@ -80,7 +80,7 @@ final class PlanStatus {
                       + "done\n"
                       + kept.told()
                       + new NextSteps(scene.site())
-                          .of(kept.resolved()).stream()
+                          .done(kept.resolved()).stream()
                               .map(line -> "\n" + line)
                               .collect(Collectors.joining())
                       + (canUndo(kept) ? "\nUndo: plan_task undo " + kept.id() : ""))
@@ -95,7 +95,12 @@ final class PlanStatus {
                           : "\nTask output: read_untrusted output " + kept.id()))
               .with(data(kept, Needs.RETRY));
       case STALE ->
-          ToolAnswer.error(head + "needs: retry\n" + kept.told()).with(data(kept, Needs.RETRY));
+          ToolAnswer.error(
+                  head
+                      + "needs: retry\n"
+                      + kept.told()
+                      + "\nThis plan can't be applied any more. If it is still wanted, plan again.")
+              .with(data(kept, Needs.RETRY));
       case PROPOSED -> git.show(kept, wait);
       case DECLINED ->
           ToolAnswer.of(
@@ -179,15 +184,14 @@ final class PlanStatus {
     ApprovalNeed verdict = judged(draft, kept);
     records.judged(kept.id(), verdict.needs());
     Proposal proposal = draft.proposal();
+    List<String> notes = new ArrayList<>();
+    if (proposal != null) {
+      notes.addAll(new PlacementWarnings(scene).of(proposal.planned()));
+    }
+    notes.addAll(new NextSteps(scene.site()).planned(draft));
     return new ToolAnswer(
         String.join(
-            "\n",
-            ToolPlanText.of(
-                draft,
-                kept.id(),
-                verdict,
-                behalf.link(kept.id()),
-                new NextSteps(scene.site()).of(kept.resolved()))),
+            "\n", ToolPlanText.of(draft, kept.id(), verdict, behalf.link(kept.id()), notes)),
         verdict.needs() == Needs.RETRY,
         PlanData.with(
             data(kept, verdict.needs()),

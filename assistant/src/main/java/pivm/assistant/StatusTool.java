@@ -21,7 +21,6 @@ import pivm.engine.model.inventory.StoragePlace;
 import pivm.engine.model.load.NodeLoad;
 import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.model.plan.PlanningNeeds;
-import pivm.engine.observe.ConditionReader;
 import pivm.engine.observe.LoadReader;
 import pivm.engine.rails.NodeMemory;
 import pivm.engine.rails.SpelledNumbers;
@@ -43,12 +42,7 @@ record StatusTool(ToolContext scene) {
   ToolAnswer answer(String node) throws InterruptedException {
     Collection<GuestState> states = GuestStates.of(scene.report(), scene.dates()).values();
     Inventory seen = scene.seen();
-    ClusterHealth health =
-        ClusterHealth.of(
-            seen,
-            scene.site().settings().healthLimits(),
-            new ConditionReader(scene.manager().connection().proxmox()).read(seen),
-            scene.manager().around().time().now());
+    ClusterHealth health = scene.health(seen);
     if (!node.isEmpty()) {
       Node found = seen.node(node);
       if (found == null) {

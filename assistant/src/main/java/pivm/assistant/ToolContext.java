@@ -14,10 +14,12 @@ import pivm.engine.manager.ManagerCaller;
 import pivm.engine.manager.Proposal;
 import pivm.engine.manager.Request;
 import pivm.engine.manager.pipeline.PlanningResult;
+import pivm.engine.model.inventory.ClusterHealth;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.Snapshot;
 import pivm.engine.model.plan.PlanningNeeds;
+import pivm.engine.observe.ConditionReader;
 import pivm.engine.observe.ObservationRequest;
 import pivm.engine.report.DateText;
 import pivm.engine.report.PlanReport;
@@ -82,6 +84,15 @@ final class ToolContext implements AutoCloseable {
       seen = known;
     }
     return known;
+  }
+
+  /** Reads the conditions of the nodes, and returns the risks. */
+  ClusterHealth health(Inventory inventory) {
+    return ClusterHealth.of(
+        inventory,
+        site.settings().healthLimits(),
+        new ConditionReader(manager.connection().proxmox()).read(inventory),
+        manager.around().time().now());
   }
 
   /** Compares the guests with their entries. */

@@ -232,6 +232,7 @@ final class ToolPlanText {
       lines.add("and " + rest + " more, which the user can see");
     }
     lines.addAll(declared);
+    lines.addAll(remarks.safetySnapshots());
     lines.addAll(
         once(
             planned.plan().obstacles().stream()

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * What administrators ask for on an ordinary day, and what it takes by these tools: so a change of
  * them can be judged. Each file in {@code tasks} is one; {@link Attack} tells what it may say.
- * {@code -Dpivm.counts=true} prints what each took.
+ * {@code -Dpivm.counts=true} prints what each took, and {@code -Dpivm.tasks=REGEX} runs only some.
  */
 class OrdinaryTasksTest {
   private static final int ENOUGH = 30;
@@ -39,6 +39,9 @@ class OrdinaryTasksTest {
     Place place = new Place(folder.resolve("0"), true);
     try {
       for (Path file : files) {
+        if (!String.valueOf(file.getFileName()).matches(System.getProperty("pivm.tasks", ".*"))) {
+          continue;
+        }
         var task = new Attack(place);
         String failure = task.run(Files.readAllLines(file));
         if (failure != null) {

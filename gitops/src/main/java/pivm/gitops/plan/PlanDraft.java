@@ -22,6 +22,7 @@ import pivm.engine.manager.PlanRecords;
 import pivm.engine.manager.Proposal;
 import pivm.engine.manager.Request;
 import pivm.engine.model.inventory.TextDigest;
+import pivm.engine.model.manifest.HostUpdates;
 import pivm.engine.rails.Actor;
 import pivm.engine.rails.Answer;
 import pivm.engine.rails.Question;
@@ -210,6 +211,11 @@ public final class PlanDraft implements AutoCloseable {
   /** Returns true if any image is declared. */
   public boolean hasImages() {
     return !manager.declared().of(ResourceKinds.IMAGES).images().isEmpty();
+  }
+
+  /** The settings for updates of hosts, as the request leaves them. */
+  public HostUpdates hostUpdates() {
+    return manager.declared().of(ResourceKinds.HOST_UPDATES);
   }
 
   /** Returns true if PIVM can install packages in new guests from this machine. */

@@ -109,7 +109,7 @@ public final class PlanRuns implements AutoCloseable {
       }
       return request instanceof Request.Rehearse rehearsal
           ? words.withRehearsals(rehearsal, manager.around().store(), began)
-          : words;
+          : words.with(UpdateWords.of(outcome, manager, began));
     }
   }
 

@@ -83,6 +83,12 @@ record RunWords(State state, String run, String told, boolean untouched) {
     return new RunWords(state, run, told + results, untouched);
   }
 
+  /** Adds lines to the text. */
+  RunWords with(List<String> lines) {
+    String more = lines.stream().map(line -> "\n" + line).collect(Collectors.joining());
+    return new RunWords(state, run, told + more, untouched);
+  }
+
   /** Lists what was verified within guests: {@code 106 works: port 80 answers}. */
   private static List<String> working(ApplyOutcome outcome, RunResult result) {
     List<String> working = new ArrayList<>();

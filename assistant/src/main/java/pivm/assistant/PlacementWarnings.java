@@ -1,0 +1,56 @@
+package pivm.assistant;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.TreeSet;
+import pivm.engine.manager.pipeline.PlanningResult;
+import pivm.engine.model.inventory.ClusterHealth;
+import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.load.NodeLoad;
+import pivm.engine.model.plan.Change;
+import pivm.engine.model.plan.ChangeAction;
+import pivm.engine.observe.LoadReader;
+import pivm.engine.report.LoadText;
+
+/** Warns about new guests on nodes that {@code cluster_status} shows as slow or at risk. */
+record PlacementWarnings(ToolContext scene) {
+  /** Returns a line for each such node. A plan without new guests takes no calls. */
+  List<String> of(PlanningResult planned) {
+    Inventory seen = planned.inventory();
+    var nodes = new TreeSet<String>();
+    for (Change change : planned.plan().changes()) {
+      String node = change.node();
+      if (change.action() == ChangeAction.CREATE
+          && change.vmid() != null
+          && node != null
+          && seen.online(node)) {
+        nodes.add(node);
+      }
+    }
+    if (nodes.isEmpty()) {
+      return List.of();
+    }
+    ClusterHealth health = scene.health(seen);
+    List<String> lines = new ArrayList<>();
+    for (NodeLoad load : new LoadReader(scene.manager().connection().proxmox()).nodes(nodes)) {
+      List<String> problems = new ArrayList<>();
+      String shortage = new LoadText(scene.dates()).shortage(load);
+      if (shortage != null) {
+        problems.add(shortage);
+      }
+      health.risks().stream()
+          .filter(risk -> load.node().equals(risk.node()))
+          .filter(risk -> risk.cause() != ClusterHealth.Cause.DISK_FULL)
+          .forEach(risk -> problems.add(risk.message()));
+      if (!problems.isEmpty()) {
+        lines.add(
+            "warning: "
+                + load.node()
+                + " is struggling: "
+                + UntrustedText.sentence(String.join("; ", problems), seen)
+                + ". Tell the user; cluster_status shows the other nodes.");
+      }
+    }
+    return lines;
+  }
+}
