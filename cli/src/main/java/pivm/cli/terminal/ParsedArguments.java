@@ -14,6 +14,7 @@ import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.model.settings.SettingType;
 import pivm.engine.report.DateText;
+import pivm.engine.report.PrintableText;
 import pivm.engine.workspace.Workspace;
 import pivm.proxmox.command.NodeCommand;
 
@@ -190,7 +191,7 @@ public final class ParsedArguments {
     return new PivmException(
         ExitCode.WRONG_USAGE,
         List.of(
-            "pivm " + command + ": " + sentence + (sentence.endsWith("?") ? "" : "."),
+            "pivm " + command + ": " + PrintableText.ended(sentence),
             "Usage: pivm " + command + " --help"),
         cause);
   }

@@ -54,7 +54,7 @@ final class ManifestEdits {
       throw new PivmException(
           ExitCode.PARTLY_DONE,
           List.of(
-              "The guests are changed, but a manifest can't be: "
+              "The guests were changed, but a manifest can't be written: "
                   + SafeFile.why(unwritable)
                   + ". The next apply would redo what was undone.",
               "Once that is fixed, run the same command again to change the manifest."),

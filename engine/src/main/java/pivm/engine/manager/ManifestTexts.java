@@ -41,6 +41,7 @@ import pivm.engine.model.manifest.read.NeedsCheck;
 import pivm.engine.model.manifest.read.ReadManifest;
 import pivm.engine.model.manifest.schema.KnownKeys;
 import pivm.engine.observe.ObservationRequest;
+import pivm.engine.report.PrintableText;
 import pivm.engine.workspace.FileEdits;
 import pivm.engine.workspace.GuestManifests;
 import pivm.engine.workspace.ManifestEditLock;
@@ -126,8 +127,7 @@ public final class ManifestTexts {
             "After this change, "
                 + error.subject()
                 + " would be wrong: "
-                + error.message()
-                + (error.message().endsWith("?") ? "" : "."),
+                + PrintableText.ended(error.message()),
             "");
       }
     }

@@ -68,4 +68,9 @@ public final class PrintableText {
   }
 
   private PrintableText() {}
+
+  /** Adds a full stop to a sentence, unless it is a question. */
+  public static String ended(String sentence) {
+    return sentence.endsWith("?") ? sentence : sentence + ".";
+  }
 }

@@ -55,7 +55,12 @@ final class InterfacesStructure {
         String other = users.putIfAbsent(member, one.name());
         if (other != null && !other.equals(one.name())) {
           problems.add(
-              member + " is used by " + other + " and by " + one.name() + "; it can serve one");
+              member
+                  + " is used by "
+                  + other
+                  + " and by "
+                  + one.name()
+                  + "; it can only belong to one");
         }
       }
     }

@@ -25,6 +25,11 @@ public record HaResource(
     return state.equals(STARTED);
   }
 
+  /** Returns true if HA keeps the guest stopped, but still moves it away from a failed node. */
+  public boolean keepsStopped() {
+    return state.equals("stopped");
+  }
+
   /** Returns true if HA leaves the guest alone. */
   public boolean ignores() {
     return state.equals("ignored");

@@ -162,7 +162,7 @@ final class OutagePrediction {
   /** HA also recovers stopped guests, which count for the choice of the following ones. */
   private boolean isMovedStopped(ObservedGuest guest) {
     HaResource resource = guest.ha();
-    return resource != null && resource.state().equals("stopped") && !hasFailed(guest);
+    return resource != null && resource.keepsStopped() && !hasFailed(guest);
   }
 
   private List<GuestOutcome> recover(List<ObservedGuest> recovered, HaPlacement placement) {

@@ -61,8 +61,8 @@ public record GuestCopy(GuestConfig saved, @Nullable String storage) {
   /**
    * Returns the parameters of the restore. Every card is named whole and {@code unique} is not
    * used: with it, a container gets the cards of its backup, whatever is given (pve-container,
-   * src/PVE/LXC/Create.pm {@code sanitize_and_merge_config}). Naming a container's disks leaves out
-   * its bind mounts.
+   * src/PVE/LXC/Create.pm {@code sanitize_and_merge_config}). If a container's disks are named,
+   * Proxmox doesn't restore its bind mounts.
    *
    * @param card changes each network card
    */
