@@ -233,8 +233,14 @@ class ApprovalPageTest {
     String own = link(tool("plan_task", "{'task': 'start', 'targets': ['102']}"));
     String both = link(tool("plan_task", "{'task': 'snapshot', 'targets': ['102', '104']}"));
     String page = login(own, "mara@pve", "mara");
-    assertThat(page).contains("start 102", "ct102").doesNotContain("104", "ct100");
-    assertThat(get(both)).contains("you may not see all").doesNotContain("104", "ct102");
+    assertThat(page)
+        .contains("start 102", "ct102")
+        .doesNotContainPattern("(?<![0-9a-f])104(?![0-9a-f])")
+        .doesNotContain("ct100");
+    assertThat(get(both))
+        .contains("you may not see all")
+        .doesNotContainPattern("(?<![0-9a-f])104(?![0-9a-f])")
+        .doesNotContain("ct102");
     assertThat(get(server.root() + "/"))
         .contains(own.replaceFirst(".*/", ""))
         .doesNotContain(both.replaceFirst(".*/", ""));

@@ -215,7 +215,8 @@ class AssistantCommandsTest {
       assertThat(person("").run("history", option, "assistant").out())
           .contains("gemini-cli", "102");
     }
-    assertThat(person("").run("history", "--by", "root").out()).doesNotContain("102");
+    assertThat(person("").run("history", "--by", "root").out())
+        .doesNotContainPattern(Numbers.alone(102));
     assertThat(person("").run("assistant", "log", "--client", "gemini-cli", "--json").out())
         .contains("plan_task", "\\\"targets\\\":", "apply_plan", "done");
     assertThat(person("").run("assistant", "log", "--client", "x").out())

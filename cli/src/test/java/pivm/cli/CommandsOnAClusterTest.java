@@ -203,7 +203,7 @@ class CommandsOnAClusterTest {
     InProcess.Result removed = here().run("guest", "remove", "210", "--confirm", id.group(1));
     assertThat(removed.exit()).as(removed.toString()).isEqualTo(ExitCode.DONE);
     assertThat(Files.readString(folder.resolve(GuestManifests.FOLDER).resolve(GuestManifests.FILE)))
-        .doesNotContain("210");
+        .doesNotContainPattern(Numbers.alone(210));
     assertThat(here().run("apply", "--yes", "--confirm", id.group(1)).exit())
         .isEqualTo(ExitCode.UNCONFIRMED);
   }

@@ -339,7 +339,7 @@ class GitopsTest extends FollowedScene {
   void anErrorThatIsOnlySeenLaterDoesNotHoldUpWhatMendsIt() throws Exception {
     commit("First", memory(100, 640));
     follow();
-    assertThat(pivm().run("gitops", "status").out()).doesNotContain("1970");
+    assertThat(pivm().run("gitops", "status").out()).doesNotContain("1970-", "Jan 1970");
     look(ExitCode.DONE);
     String first = git.head();
     try (var files = Files.walk(folder.resolve("state/gitops"))) {

@@ -222,7 +222,8 @@ class GuestsInGitTest extends GitScene {
     assertThat(memory(100)).isEqualTo("512");
     assertThat(undone.out()).contains("Proposed as branch");
     merge(undone);
-    assertThat(run(ExitCode.DONE, "gitops", "run", "--once").out()).doesNotContain("640");
+    assertThat(run(ExitCode.DONE, "gitops", "run", "--once").out())
+        .doesNotContainPattern(Numbers.alone(640));
     assertThat(memory(100)).isEqualTo("512");
   }
 

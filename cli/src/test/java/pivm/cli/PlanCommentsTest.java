@@ -129,7 +129,9 @@ class PlanCommentsTest {
     git.commit("Merged meanwhile");
     merged();
     look();
-    assertThat(comment(1)).contains(git.head().substring(0, 7)).doesNotContain("102");
+    assertThat(comment(1))
+        .contains(git.head().substring(0, 7))
+        .doesNotContainPattern(Numbers.alone(102));
     assertThat(gitea.comments).hasSize(1);
   }
 
@@ -209,14 +211,18 @@ class PlanCommentsTest {
     String head = push("theirs", "768", "640");
     gitea.pull("stranger", "stranger/infra", head, "A machine for me");
     look();
-    assertThat(comment(1)).contains("pivm plan " + head + "`").doesNotContain("768");
+    assertThat(comment(1))
+        .contains("pivm plan " + head + "`")
+        .doesNotContainPattern(Numbers.alone(768));
     say("stranger", "pivm plan " + head);
     look();
-    assertThat(comment(1)).doesNotContain("768");
+    assertThat(comment(1)).doesNotContainPattern(Numbers.alone(768));
     assertThat(gitea.statuses).isEmpty();
     say("reviewer", "pivm plan " + head.substring(0, 10));
     look();
-    assertThat(comment(1)).as("another commit may begin alike").doesNotContain("768");
+    assertThat(comment(1))
+        .as("another commit may begin alike")
+        .doesNotContainPattern(Numbers.alone(768));
     say("reviewer", "pivm plan " + head);
     look();
     assertThat(comment(1)).contains("640 → 768 MiB", "No approval needed");
@@ -224,7 +230,9 @@ class PlanCommentsTest {
     String other = push("theirs", "4096", "640");
     gitea.git().run("update-ref", "refs/pull/1/head", other);
     look();
-    assertThat(comment(1)).contains("pivm plan " + other + "`").doesNotContain("4096");
+    assertThat(comment(1))
+        .contains("pivm plan " + other + "`")
+        .doesNotContainPattern(Numbers.alone(4096));
   }
 
   @Test

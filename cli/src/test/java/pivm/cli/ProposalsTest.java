@@ -53,7 +53,8 @@ class ProposalsTest extends GitScene {
     assertThat(git.run("show", branch + ":" + MANIFEST)).isEqualTo(TWO.replaceFirst("640", "768"));
     assertThat(git.run("log", "-1", "--format=%an%n%B", branch))
         .startsWith("PIVM\nct100: memory=768\n\nRequested-by: ");
-    assertThat(run(ExitCode.DONE, "gitops", "run", "--once").out()).doesNotContain("768");
+    assertThat(run(ExitCode.DONE, "gitops", "run", "--once").out())
+        .doesNotContainPattern(Numbers.alone(768));
 
     git.run("merge", "-q", branch);
     assertThat(run(ExitCode.DONE, "gitops", "run", "--once").out())

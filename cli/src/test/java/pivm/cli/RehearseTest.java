@@ -80,7 +80,7 @@ class RehearseTest {
                 .config()
                 .putAll(Map.of("hostname", "ct100", "tags", "pivm-copy-104;pivm-rehearsal")));
     assertThat(done("plan", "ct100", "--json") + done("plan", "--json")).doesNotContain("lxc 104");
-    assertThat(pivm.run("backups").out()).contains("102").doesNotContain("104");
+    assertThat(pivm.run("backups").out()).contains("102").doesNotContainPattern(Numbers.alone(104));
     assertThat(pivm.run("update", "containers", "--dry-run").out())
         .contains("lxc 100")
         .doesNotContain("lxc 104");

@@ -131,7 +131,7 @@ class TokenThatOnlyLooksTest {
     InProcess.Result planned = run("gitops", "run", "--once");
     assertThat(planned.out())
         .contains("proxmox.lookToken sees less", "PVEAuditor")
-        .doesNotContain("100");
+        .doesNotContainPattern(Numbers.alone(100));
   }
 
   @Test
