@@ -1,5 +1,6 @@
 package pivm.simulator.records;
 
+import java.time.Duration;
 import java.util.Map;
 import pivm.simulator.SimulatedCluster;
 import pivm.simulator.json.Doc;
@@ -86,6 +87,7 @@ final class Expectations {
       case "start after pending changes" -> unlock(cluster, 110);
       case "GET /nodes/pve-01/hosts" -> leaveTraces(cluster);
       case "start locked CT" -> lock(cluster, 202);
+      case "start a long task" -> awaitStatistics(cluster);
       case "backup CT" -> unlock(cluster, 202);
       case "other node: pveproxy stopped" ->
           cluster.change(c -> c.node("pve-b").unreachable("Connection refused"));
@@ -130,5 +132,12 @@ final class Expectations {
         guest.config().remove("lock");
       }
     });
+  }
+
+  /** Waits for an update of the statistics. On the recorded node, none fell into the next calls. */
+  private static void awaitStatistics(SimulatedCluster cluster) {
+    long[] millis = {0};
+    cluster.change(all -> millis[0] = all.time().millis());
+    cluster.advance(Duration.ofMillis(10_000 - millis[0] % 10_000));
   }
 }
