@@ -6,11 +6,14 @@ import java.time.LocalDate;
 import java.time.ZoneId;
 import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.SequencedMap;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.manager.PlanRecords;
 import pivm.engine.model.plan.CountedNouns;
@@ -33,6 +36,14 @@ record ChangesTool(ToolContext scene) {
   private static final int DIGITS = 4;
   private static final int MOST_RUNS = 10;
 
+  /** A run that did the same to more objects than this gets one line for all of them. */
+  private static final int MOST_ALIKE = 2;
+
+  private static final int MOST_NAMED = 4;
+
+  /** The same change by one run, such as the snapshots before an update. */
+  private record Alike(String run, String what) {}
+
   ToolAnswer answer(String since, String find, String cursor) throws InterruptedException {
     Instant from = moment(since.isEmpty() ? "24h" : since);
     if (from == null) {
@@ -46,6 +57,16 @@ record ChangesTool(ToolContext scene) {
     var runs = new TaskRuns(new History(scene.store()), from);
     Map<String, String> approvers = new PlanRecords(scene.store()).approvers();
     SequencedMap<String, Run> listed = new LinkedHashMap<>();
+    Map<Alike, List<String>> alike = new HashMap<>();
+    for (ActivityEntry deed : find.isEmpty() ? all.deeds() : List.<ActivityEntry>of()) {
+      Run run = runs.of(deed);
+      if (run != null && !deed.failed() && !deed.about().isEmpty()) {
+        alike
+            .computeIfAbsent(new Alike(run.id(), deed.what()), _ -> new ArrayList<>())
+            .add(deed.about());
+      }
+    }
+    Set<Alike> joined = new HashSet<>();
     List<String> lines = new ArrayList<>();
     List<Json> changes = new ArrayList<>();
     for (ActivityEntry deed : all.deeds()) {
@@ -53,7 +74,16 @@ record ChangesTool(ToolContext scene) {
       String by = run == null ? UntrustedText.value(deed.by()) : by(run, approvers);
       String line = line(deed, by);
       if (find.isEmpty() || line.toLowerCase(Locale.ROOT).contains(find.toLowerCase(Locale.ROOT))) {
-        lines.add(line);
+        var key = new Alike(run == null || deed.failed() ? "" : run.id(), deed.what());
+        List<String> objects = alike.getOrDefault(key, List.of());
+        if (objects.size() <= MOST_ALIKE) {
+          lines.add(line);
+        } else if (joined.add(key)) {
+          String some = NameList.some(objects, MOST_NAMED);
+          lines.add(
+              line(
+                  new ActivityEntry(deed.at(), deed.by(), some + ":", deed.what(), false, ""), by));
+        }
         if (run != null) {
           listed.putIfAbsent(run.id(), run);
         }
@@ -67,7 +97,7 @@ record ChangesTool(ToolContext scene) {
       }
     }
     lines.addFirst(
-        CountedNouns.of(lines.size(), "change") + " since " + scene.dates().moment(from));
+        CountedNouns.of(changes.size(), "change") + " since " + scene.dates().moment(from));
     List<String> undoable =
         listed.values().stream()
             .filter(run -> RunChanges.of(run).canBeUndone())
@@ -76,7 +106,12 @@ record ChangesTool(ToolContext scene) {
     if (!undoable.isEmpty()) {
       lines.add("Can be undone (plan_task undo): run " + NameList.some(undoable, MOST_RUNS));
     }
-    all.gaps().forEach(gap -> lines.add("Not known: " + UntrustedText.sentence(gap, scene.seen())));
+    // On the first page, so that the list doesn't look complete.
+    lines.addAll(
+        1,
+        all.gaps().stream()
+            .map(gap -> "Not known: " + UntrustedText.sentence(gap, scene.seen()))
+            .toList());
     return ToolAnswer.of(AnswerPages.of(lines, cursor))
         .with(Json.object().put("changes", Json.array(changes)).build());
   }

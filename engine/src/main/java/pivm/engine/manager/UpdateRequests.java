@@ -9,13 +9,16 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.containerupdate.ContainerPatching;
 import pivm.engine.kinds.containerupdate.PatchScope;
+import pivm.engine.kinds.guest.GuestChoice;
 import pivm.engine.kinds.nodeupdate.HostUpdate;
 import pivm.engine.manager.pipeline.Pipeline;
 import pivm.engine.manager.pipeline.PipelineContext;
 import pivm.engine.manager.pipeline.PlanRenewal;
 import pivm.engine.manager.pipeline.PlanningResult;
 import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.manifest.ContainerUpdates;
 import pivm.engine.model.manifest.DesiredState;
+import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.model.plan.Plan;
 import pivm.engine.observe.preflight.AgentShell;
 import pivm.engine.rails.Actor;
@@ -61,10 +64,25 @@ record UpdateRequests(
     return new Proposal(
         request,
         proposal.planned(),
-        List.of(),
+        unselectedVms(proposal.planned().inventory()),
         proposal.leftOut(),
         nodes == null ? null : nodes.packages(),
         renewal);
+  }
+
+  /** Returns a note if VMs run that the update of everything leaves out; otherwise nothing. */
+  private List<String> unselectedVms(Inventory seen) {
+    ContainerUpdates settings = declared.of(ResourceKinds.CONTAINER_UPDATES);
+    long left =
+        seen.guests().values().stream()
+            .filter(guest -> guest.type() == GuestType.QEMU && guest.running())
+            .filter(guest -> !GuestChoice.any(settings.vms(), guest))
+            .count();
+    return left == 0
+        ? List.of()
+        : List.of(
+            CountedNouns.of(left, "running VM isn't", "running VMs aren't")
+                + " updated; to include VMs, list them under vms in the settings of container updates");
   }
 
   private boolean byTimer() {
