@@ -212,7 +212,7 @@ public final class Report {
         peak = Math.max(peak, run.peak());
       }
       row(
-          "the same for 10,000 guests, relative to ten times the duration for 1,000",
+          "plan for 10,000 guests in its own process, relative to ten times the duration for 1,000",
           String.format(
               Locale.ROOT,
               "%.2f × (%s)",
