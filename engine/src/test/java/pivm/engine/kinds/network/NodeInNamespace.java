@@ -41,7 +41,7 @@ final class NodeInNamespace implements AutoCloseable {
           esac ;;
         restart)
           seconds=$(sed -n 's/^OnActiveSec=\\(.*\\)s$/\\1/p' "$u/$1")
-          setsid sh -c "sleep $seconds; sh \\$PIVM_ROOT/var/lib/pivm/network-back/back.sh run" \\
+          setsid sh -c "sleep $seconds && sh \\$PIVM_ROOT/var/lib/pivm/network-back/back.sh run" \\
             >>"$PIVM_ROOT/timer.log" 2>&1 </dev/null &
           echo $! >"$PIVM_ROOT/run/timer" ;;
       esac
@@ -158,8 +158,10 @@ final class NodeInNamespace implements AutoCloseable {
     if (Files.exists(pid)) {
       ProcessHandle.of(Long.parseLong(Files.readString(pid).trim()))
           .ifPresent(timer -> {
-            timer.descendants().forEach(ProcessHandle::destroyForcibly);
+            // The timer would fire if its sleep ended first.
+            List<ProcessHandle> children = timer.descendants().toList();
             timer.destroyForcibly();
+            children.forEach(ProcessHandle::destroyForcibly);
           });
     }
   }
