@@ -33,6 +33,8 @@
     <project.build.outputTimestamp>2026-01-17T00:00:00Z</project.build.outputTimestamp>
     <!-- What takes minutes each; test.sh can run it. -->
     <excludedGroups>long</excludedGroups>
+    <!-- Only long tests repay the optimizing compiler (4); the others need a fifth less processor time without it. -->
+    <test.jitLevel>1</test.jitLevel>
 
     <jackson.version>3.2.4</jackson.version>
     <httpcore.version>5.4.3</httpcore.version>
@@ -183,8 +185,7 @@
         <configuration>
           <!-- Tests that wait for a real timer or process leave the other processor to the rest. -->
           <forkCount>2</forkCount>
-          <!-- Few tests run long enough to repay the optimizing compiler: a fifth less processor time without it. -->
-          <argLine>-Xmx1g -XX:+UseSerialGC -Xshare:auto -XX:TieredStopAtLevel=1</argLine>
+          <argLine>-Xmx1g -XX:+UseSerialGC -Xshare:auto -XX:TieredStopAtLevel=${test.jitLevel}</argLine>
           <trimStackTrace>true</trimStackTrace>
           <redirectTestOutputToFile>false</redirectTestOutputToFile>
         </configuration>

@@ -20,6 +20,8 @@
 # keeps history, the second changes the rails and the comparison of guests, each class in ten places
 # or as many as are named. The first takes a few minutes, the second half an hour and more.
 #
+# With PIVM_TEST_RERUNS=1, a test that fails runs once more. If it passes then, it is listed as flaky.
+#
 # It prints how far it is, and what failed. Everything else is in target/test.log.
 set -eu
 cd -- "$(dirname -- "${BASH_SOURCE[0]}")"
@@ -28,7 +30,7 @@ case ${1-} in
   "") goals=(verify) ;;
   --e2e) goals=(verify -pl engine -am -Dspotless.check.skip '-Dtest=pivm.e2e.*Test,pivm.contract.*Test'
     -Dsurefire.failIfNoSpecifiedTests=false) ;;
-  --long) goals=(verify -Dspotless.check.skip -DexcludedGroups= -Dgroups=long) ;;
+  --long) goals=(verify -Dspotless.check.skip -DexcludedGroups= -Dgroups=long -Dtest.jitLevel=4) ;;
   --user) goals=(verify -Dquick -Dgroups=user) ;;
   --random) goals=(verify -Dspotless.check.skip -Dgroups=random "-Dpivm.cases=${2:-100}") ;;
   --clients) goals=(verify -pl assistant -am -Dspotless.check.skip '-Dtest=GeminiCliTest,ClaudeCodeTest,ConformanceTest'
@@ -90,7 +92,8 @@ export JAVA_HOME
 log=target/test.log
 : >"$log"
 # One module's failure doesn't keep the next one's from being seen.
-mvn -B -ntp -Dmaven.test.failure.ignore "${goals[@]}" >"$log" 2>&1 &
+mvn -B -ntp -Dmaven.test.failure.ignore -D{surefire,failsafe}.rerunFailingTestsCount="${PIVM_TEST_RERUNS:-0}" \
+  "${goals[@]}" >"$log" 2>&1 &
 maven=$!
 # Prints a line for each module as it begins, and every test class that fails.
 tail -n +1 -f --pid="$maven" "$log" | while IFS= read -r line; do
@@ -103,10 +106,11 @@ code=0
 wait "$maven" || code=$?
 
 # Each run of tests ends with its sum; those of single classes name the class.
-sum=$(sed -nE 's/.*Tests run: ([0-9]+), Failures: ([0-9]+), Errors: ([0-9]+), Skipped: ([0-9]+)$/\1 \2 \3 \4/p' "$log" |
+sum=$(sed -nE 's/.*Tests run: ([0-9]+), Failures: ([0-9]+), Errors: ([0-9]+), Skipped: ([0-9]+)(, Flakes: [0-9]+)?$/\1 \2 \3 \4/p' "$log" |
   awk '{ run += $1; failed += $2 + $3; skipped += $4 } END { print run - failed - skipped, failed + 0, skipped + 0 }')
 read -r passed failed skipped <<<"$sum"
 ((failed == 0)) || code=1
+sed -nE '/^\[WARNING\] Flakes:/,/Tests run:/s/^\[WARNING\] (pivm\..*)/Flaky, please fix: \1/p' "$log"
 if [[ ${1-} == --user ]] && ((code == 0)); then
   mapfile -t marked < <(grep -rl --include='*.java' '^@Tag("user")' -- */src/test)
   ((${#marked[@]} > 0)) || marked=("any class with the tag")
