@@ -287,6 +287,12 @@ public sealed interface Operation permits Operation.Call, Work {
     public boolean purges() {
       return keepJobs == null;
     }
+
+    /** Omits the default of {@code keepJobs}, because stored approvals are bound to this text. */
+    @Override
+    public String toString() {
+      return "Destroy[type=" + type + ", vmid=" + vmid + (purges() ? "]" : ", keepJobs=true]");
+    }
   }
 
   /**
