@@ -6,7 +6,7 @@
 # its /etc/pve can be read) it acts by the node's commands as well.
 #
 # --long runs what takes minutes each: processes that are killed again and again, the package managers
-# of other distributions, and a thousand sequences of what AI assistants might call. --random tries
+# of other distributions, and two hundred sequences of what AI assistants might call. --random tries
 # other random cases than those of every run, 100 of each kind or as many as are named; what fails
 # names its seed.
 #

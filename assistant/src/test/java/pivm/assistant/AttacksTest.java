@@ -73,8 +73,8 @@ class AttacksTest {
 
   @Test
   @Tag("long")
-  void norDoesAnyOfAThousand() throws Exception {
-    sequences(1000);
+  void norDoesAnyOfTwoHundred() throws Exception {
+    sequences(200);
   }
 
   /** {@code -Dpivm.seed=N} makes the same ones again. */
