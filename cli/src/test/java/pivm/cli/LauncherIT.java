@@ -176,7 +176,11 @@ class LauncherIT {
         assertThat(standbys(runtime)).containsExactly(standby);
 
         TemporaryFolders.delete(runtime);
-        standby.onExit().get(5, TimeUnit.MINUTES);
+        // Not onExit: where no init process reaps orphans, it remains as a zombie.
+        for (int i = 0; i < 3000 && !standbys(runtime).isEmpty(); i++) {
+          TimeUnit.MILLISECONDS.sleep(50);
+        }
+        assertThat(standbys(runtime)).isEmpty();
       } finally {
         standby.destroy();
       }
