@@ -3,7 +3,6 @@ package pivm.cli.plan;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
-import java.util.SortedSet;
 import pivm.cli.terminal.Actors;
 import pivm.cli.terminal.Command;
 import pivm.cli.terminal.CommandCall;
@@ -19,7 +18,6 @@ import pivm.engine.manager.Proposal;
 import pivm.engine.rails.Actor;
 import pivm.engine.rails.Answer;
 import pivm.engine.rails.Question;
-import pivm.engine.rails.StandingConsent;
 import pivm.engine.rails.review.Rails;
 import pivm.engine.report.PrintableText;
 import pivm.engine.report.TextTable;
@@ -137,6 +135,7 @@ public final class ApproveCommand implements Command {
     try (ClusterManager manager = call.manager()) {
       List<Question> found =
           manager.consents().answers().stream()
+              .filter(one -> !one.isStanding())
               .map(Answer::question)
               .filter(one -> one.id().equals(id))
               .toList();
@@ -174,11 +173,11 @@ public final class ApproveCommand implements Command {
     if (proposal.planned().plan().steps().isEmpty()) {
       return ExitCode.DONE;
     }
-    SortedSet<StandingConsent> standing = Rails.consents(proposal.planned().request());
+    List<Question> standing = Rails.consents(proposal.planned().request());
     if (!standing.isEmpty() && !call.output().json()) {
       call.output().line("\nThis also approves, until these entries change:");
-      standing.forEach(
-          one -> call.output().line("  " + one.subject() + ": " + PrintableText.text(one.words())));
+      standing.forEach(one ->
+          call.output().line("  " + one.subject() + ": " + PrintableText.text(one.question())));
     }
     var prompt = new Prompt(call);
     List<Answer> answers = prompt.approve(proposal.planned(), !standing.isEmpty());

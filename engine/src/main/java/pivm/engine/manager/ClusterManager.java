@@ -128,7 +128,7 @@ public final class ClusterManager implements AutoCloseable {
    * @throws pivm.proxmox.ProxmoxException if the cluster can't be reached or refuses the login
    */
   public Proposal plan(Request request, List<String> answers) throws InterruptedException {
-    return plan(request, () -> new EarlierAnswers(consents(), answers, false))
+    return plan(request, () -> new PlanApprovals(around(), site, answers, false))
         .remarking(openRestarts());
   }
 
@@ -142,11 +142,10 @@ public final class ClusterManager implements AutoCloseable {
    */
   public Proposal plan(Request.Reconcile request, EarlierObservation earlier)
       throws InterruptedException {
-    return plan(request, () -> new EarlierAnswers(consents(), List.of(), false), earlier)
-        .remarking(openRestarts());
+    return plan(request, this::approvals, earlier).remarking(openRestarts());
   }
 
-  private Proposal plan(Request request, Supplier<EarlierAnswers> answers)
+  private Proposal plan(Request request, Supplier<PlanApprovals> answers)
       throws InterruptedException {
     return plan(request, answers, null);
   }
@@ -156,7 +155,7 @@ public final class ClusterManager implements AutoCloseable {
    * responded.
    */
   private Proposal plan(
-      Request request, Supplier<EarlierAnswers> answers, @Nullable EarlierObservation earlier)
+      Request request, Supplier<PlanApprovals> answers, @Nullable EarlierObservation earlier)
       throws InterruptedException {
     if (request instanceof Request.Reconcile reconcile && !reconcile.alone()) {
       // Reads the manifests and the cluster in parallel, since both take about as long.

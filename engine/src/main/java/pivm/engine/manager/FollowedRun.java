@@ -39,7 +39,7 @@ record FollowedRun(PlanApplier application, ApplyClient face, @Nullable String c
     }
   }
 
-  RunResult run(Proposal agreed, EarlierAnswers answers) throws InterruptedException {
+  RunResult run(Proposal agreed, PlanApprovals answers) throws InterruptedException {
     var stop = new StopSignal();
     face.begins(agreed);
     try (ApplyClient.Following following = face.follow(stop)) {

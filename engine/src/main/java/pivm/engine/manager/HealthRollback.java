@@ -185,7 +185,7 @@ final class HealthRollback {
       throws InterruptedException {
     var vmids = new TreeSet<Integer>();
     ill.forEach(guest -> vmids.add(guest.vmid()));
-    var answers = new EarlierAnswers(new AnswerStore(around.store()), List.of(), false);
+    var answers = new PlanApprovals(around, site);
     Proposal back = planner.plan(new Request.Undo(run, vmids), answers);
     Proposal approved = approved(back);
     for (UndoRemainder one : back.remains()) {

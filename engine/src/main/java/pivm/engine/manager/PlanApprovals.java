@@ -6,10 +6,15 @@ import java.util.Collection;
 import java.util.List;
 import java.util.SortedSet;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.ExitCode;
+import pivm.engine.PivmException;
 import pivm.engine.manager.approval.AnswerStore;
 import pivm.engine.manager.approval.DeclaredStore;
+import pivm.engine.manager.pipeline.Pipeline;
 import pivm.engine.manager.pipeline.PipelineContext;
 import pivm.engine.manager.pipeline.PlanningResult;
+import pivm.engine.model.inventory.AccessRights;
+import pivm.engine.observe.UserPermissions;
 import pivm.engine.rails.Actor;
 import pivm.engine.rails.Answer;
 import pivm.engine.rails.Question;
@@ -17,11 +22,37 @@ import pivm.engine.rails.review.Rails;
 import pivm.engine.workspace.Workspace;
 
 /**
- * Keeps plans with their questions, and records people's answers for the next run.
- *
- * @param site the workspace that the plans are made in
+ * Handles the answers to plans for every face: keeps the questions, records approvals and declines,
+ * passes them to the review, and uses them up when the run starts.
  */
-public record PlanApprovals(PipelineContext around, Workspace site) {
+public final class PlanApprovals {
+  private final PipelineContext around;
+  private final Workspace site;
+  private final AnswerStore store;
+  private final List<String> ids;
+  private final boolean backup;
+  private boolean used;
+
+  /** The approvals as they were when last read. */
+  private List<Answer> read = List.of();
+
+  PlanApprovals(PipelineContext around, Workspace site) {
+    this(around, site, List.of(), false);
+  }
+
+  /**
+   * @param site the workspace that the plans are made in
+   * @param ids of questions that are answered by this call
+   * @param backup true to back up everything that is destroyed, even if it was approved without a
+   *     backup
+   */
+  PlanApprovals(PipelineContext around, Workspace site, List<String> ids, boolean backup) {
+    this.around = around;
+    this.site = site;
+    this.store = new AnswerStore(around.store());
+    this.ids = List.copyOf(ids);
+    this.backup = backup;
+  }
 
   /**
    * Keeps a plan with its questions, so that it can be approved and answered by id.
@@ -38,7 +69,7 @@ public record PlanApprovals(PipelineContext around, Workspace site) {
         .keep(PlanRecord.of(proposal, site, around.actor().label(), now), now);
     List<Question> open = planned.reviewed().openConfirmations();
     if (!open.isEmpty()) {
-      answers().asked(open, now);
+      store.asked(open, now);
     }
   }
 
@@ -53,7 +84,16 @@ public record PlanApprovals(PipelineContext around, Workspace site) {
   public void approve(Proposal shown, List<Answer> answers) {
     PlanningResult planned = shown.planned();
     approve(questions(planned), answers, around.time().now());
-    answers().agree(Rails.consents(planned.request()), around.actor().label(), around.time().now());
+    Instant now = around.time().now();
+    List<Answer> known = store.answers();
+    List<Answer> standing =
+        Rails.consents(planned.request()).stream()
+            .filter(one -> known.stream().noneMatch(old -> old.answers(one)))
+            .map(one -> Answer.standing(one, around.actor(), now))
+            .toList();
+    if (!standing.isEmpty()) {
+      store.answer(standing, now);
+    }
   }
 
   /**
@@ -78,7 +118,7 @@ public record PlanApprovals(PipelineContext around, Workspace site) {
               .withBackup(own.stream().anyMatch(Answer::backup));
       approvals.add(own.stream().anyMatch(Answer::inWindow) ? approval.forWindow() : approval);
     }
-    answers().answer(approvals, at);
+    store.answer(approvals, at);
   }
 
   /**
@@ -129,13 +169,13 @@ public record PlanApprovals(PipelineContext around, Workspace site) {
     Instant now = around.time().now();
     List<Answer> declines =
         questions.stream().map(one -> Answer.decline(one, around.actor(), now)).toList();
-    answers().answer(declines, now);
+    store.answer(declines, now);
     return declines;
   }
 
   /** Deletes approvals and declines, so that the questions are asked again. */
   public void withdraw(Collection<Question> questions) {
-    answers().withdraw(questions);
+    store.withdraw(questions);
   }
 
   /** Returns the questions that a person can answer, now or for the next maintenance window. */
@@ -145,7 +185,104 @@ public record PlanApprovals(PipelineContext around, Workspace site) {
     return questions;
   }
 
-  private AnswerStore answers() {
-    return new AnswerStore(around.store());
+  /**
+   * Returns the answers and holds that a plan is judged with.
+   *
+   * @param named guests that the request itself names
+   */
+  Pipeline.Consents with(SortedSet<Integer> named) {
+    var given = new ArrayList<Answer>();
+    // The ids don't apply to the plan that verifies the result.
+    for (String id : used ? List.<String>of() : ids) {
+      Question asked = store.find(id);
+      if (asked == null) {
+        throw unknown(id);
+      }
+      given.add(Answer.byId(asked).withBackup(backup));
+    }
+    return new Pipeline.Consents(given, approvals(), store.holds(), named);
+  }
+
+  /** Returns the approvals, including standing ones, as they count for this call. */
+  List<Answer> approvals() {
+    read = store.answers().stream().filter(one -> !one.isDecline()).toList();
+    return backup ? read.stream().map(one -> one.withBackup(true)).toList() : read;
+  }
+
+  /**
+   * Approvals are only used up right before the run. Waiting for it can take hours, in which users
+   * may change their minds.
+   */
+  void use(PlanningResult planned) {
+    List<Answer> now = store.approvals();
+    for (Question answered : planned.reviewed().usedAnswers()) {
+      if (read.stream()
+          .anyMatch(one ->
+              one.isApproval() && one.question().sameQuestion(answered) && !now.contains(one))) {
+        throw new PivmException(
+            ExitCode.UNCONFIRMED,
+            List.of(
+                "The approval to "
+                    + answered.question()
+                    + " has just been withdrawn, changed or used.",
+                "Nothing was changed; run it again."),
+            null);
+      }
+    }
+    for (String id : ids) {
+      if (store.use(id) == null) {
+        throw unknown(id);
+      }
+    }
+    used = true;
+    store.forget(planned.reviewed().usedAnswers());
+  }
+
+  private static PivmException unknown(String id) {
+    return new PivmException(
+        ExitCode.UNCONFIRMED,
+        List.of(
+            "There is no open confirmation " + id + ": ids are good once, for 15 minutes.",
+            "Run the command without --confirm to be asked again."),
+        null);
+  }
+
+  /**
+   * Withdraws approvals of users who have lost their permissions in Proxmox. Days may pass between
+   * an approval and the run.
+   *
+   * @return true if any were withdrawn, which changes the plan
+   */
+  boolean withdrawUnauthorized(PlanningResult planned) {
+    var lost = new ArrayList<Question>();
+    List<Question> answered = planned.reviewed().usedAnswers();
+    for (Answer approval : planned.request().approvals()) {
+      // Users with a shell on this machine need no Proxmox account.
+      boolean account = approval.by().contains("@");
+      if (account && answered.stream().anyMatch(approval.question()::sameQuestion)) {
+        String against = against(planned, approval);
+        if (!against.isEmpty()) {
+          lost.add(approval.question());
+          site.remark(
+              "No longer approved: "
+                  + approval.question().question()
+                  + ". "
+                  + approval.by()
+                  + " had approved it. "
+                  + against);
+        }
+      }
+    }
+    store.forget(lost);
+    return !lost.isEmpty();
+  }
+
+  private String against(PlanningResult planned, Answer approval) {
+    AccessRights rights =
+        UserPermissions.rights(around.proxmox(), approval.by(), around.time().now());
+    return rights == null
+        ? "That account can't log in any more, or PIVM may not ask: grant Sys.Audit on /access."
+        : PermissionCheck.of(planned.request(), rights)
+            .against("They", PermissionCheck.steps(planned.plan(), approval.question()));
   }
 }

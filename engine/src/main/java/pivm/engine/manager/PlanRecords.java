@@ -3,6 +3,7 @@ package pivm.engine.manager;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -12,6 +13,9 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.manager.PlanRecord.State;
 import pivm.engine.rails.Actor;
+import pivm.engine.rails.Verdict;
+import pivm.engine.run.history.JournalRecord;
+import pivm.engine.run.history.Run;
 import pivm.engine.store.Store;
 import pivm.proxmox.json.Json;
 
@@ -179,6 +183,27 @@ public record PlanRecords(Store store) {
         .filter(one -> one.approved() && !one.run().isEmpty())
         .forEach(one -> approvers.put(one.run(), one.person()));
     return approvers;
+  }
+
+  /**
+   * Returns who approved an assistant's plan, or answered a question of its run.
+   *
+   * @param vmid limits the questions to those about this guest; 0 for all
+   */
+  public List<String> approvers(Run run, int vmid) {
+    var people = new LinkedHashSet<String>();
+    String approver = approvers().get(run.id());
+    if (approver != null) {
+      people.add(approver);
+    }
+    JournalRecord.RunStarted start = run.started();
+    for (Verdict verdict : start == null ? List.<Verdict>of() : start.verdicts()) {
+      boolean about = vmid == 0 || verdict.step() == null || verdict.step().startsWith(vmid + "/");
+      if (about && verdict.approver() != null) {
+        people.add(verdict.approver());
+      }
+    }
+    return List.copyOf(people);
   }
 
   /** Withdraws an approval; the plan waits for a person again. */

@@ -55,7 +55,7 @@ final class RecoveryRequests {
     this.pipeline = pipeline;
   }
 
-  PlanningResult recreate(int vmid, EarlierAnswers answers) throws InterruptedException {
+  PlanningResult recreate(int vmid, PlanApprovals answers) throws InterruptedException {
     Inventory seen = parts.around().observer().observe(ObservationRequest.of(new TreeSet<>()));
     int spare = spare(seen);
     var named = new TreeSet<>(List.of(vmid, spare));
@@ -93,7 +93,7 @@ final class RecoveryRequests {
     return id;
   }
 
-  PlanningResult restore(Request.Restore request, EarlierAnswers answers)
+  PlanningResult restore(Request.Restore request, PlanApprovals answers)
       throws InterruptedException {
     RestoreOptions options = request.options();
     RestorePlanner.Saved saved =
@@ -125,7 +125,7 @@ final class RecoveryRequests {
       Request.Restore request,
       SortedSet<Integer> named,
       RestorePlanner.Saved saved,
-      EarlierAnswers answers)
+      PlanApprovals answers)
       throws InterruptedException {
     var planning = new RestorePlanner(request.vmid(), request.options());
     return planner.directly(
@@ -134,8 +134,7 @@ final class RecoveryRequests {
         (inventory, all) -> planning.plan(all, inventory, pipeline.options(), saved));
   }
 
-  PlanningResult backUp(Request.BackUp request, EarlierAnswers answers)
-      throws InterruptedException {
+  PlanningResult backUp(Request.BackUp request, PlanApprovals answers) throws InterruptedException {
     var planning = new BackupPlanner(request.storage(), parts.around().policy());
     return planner.directly(
         request.vmids(),
@@ -147,7 +146,7 @@ final class RecoveryRequests {
                     .toList()));
   }
 
-  Proposal undo(Request.Undo request, EarlierAnswers answers) throws InterruptedException {
+  Proposal undo(Request.Undo request, PlanApprovals answers) throws InterruptedException {
     RunChanges changes = new UndoTarget(parts.around().store()).changes(request);
     var undone = new AtomicReference<UndoPlanner.Back>();
     PlanningResult planned =

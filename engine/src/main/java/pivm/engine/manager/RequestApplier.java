@@ -28,19 +28,19 @@ record RequestApplier(
 
   /** Plans a request with the answers that are valid at that time. */
   interface Planning {
-    Proposal plan(Request request, Supplier<EarlierAnswers> answers) throws InterruptedException;
+    Proposal plan(Request request, Supplier<PlanApprovals> answers) throws InterruptedException;
   }
 
   ApplyOutcome apply(Request request, List<String> ids, ApplyClient face)
       throws InterruptedException {
-    var answers = new EarlierAnswers(answerStore(), ids, face.backsUpFirst());
+    var answers = new PlanApprovals(parts.around(), site, ids, face.backsUpFirst());
     try (FollowedRun run = begin(request, face)) {
       settled(run);
       Proposal proposal = planning.plan(request, () -> answers);
-      if (new ApproverCheck(parts.around(), site).withdraw(proposal.planned())) {
+      if (answers.withdrawUnauthorized(proposal.planned())) {
         proposal = planning.plan(request, () -> answers);
       }
-      new PlanApprovals(parts.around(), site).keep(proposal);
+      answers.keep(proposal);
       if (!(face.decide(proposal) instanceof PlanDecision.Run decision)) {
         return new ApplyOutcome(proposal, null, null);
       }
@@ -111,10 +111,9 @@ record RequestApplier(
   }
 
   /** Applies the decision to the plan. */
-  private Proposal answered(Proposal proposal, PlanDecision.Run decision, EarlierAnswers answers) {
+  private Proposal answered(Proposal proposal, PlanDecision.Run decision, PlanApprovals answers) {
     if (!decision.forWindow().isEmpty()) {
-      new PlanApprovals(parts.around(), site)
-          .approve(decision.forWindow(), decision.answers(), proposal.planned().request().now());
+      answers.approve(decision.forWindow(), decision.answers(), proposal.planned().request().now());
     }
     Proposal chosen = proposal.without(decision.leftOut());
     return decision.given().isEmpty() && decision.forWindow().isEmpty()
@@ -124,7 +123,7 @@ record RequestApplier(
 
   /** Plans again to find what is left, and remembers the entries as they are now. */
   private @Nullable PlanningResult left(
-      PlanApplier application, Proposal applied, EarlierAnswers answers)
+      PlanApplier application, Proposal applied, PlanApprovals answers)
       throws InterruptedException {
     if (!applied.request().lasts()) {
       return null;
@@ -140,8 +139,8 @@ record RequestApplier(
         around.withLimits(parts.limits(request, declared)), face, GitSource.commitOf(site));
   }
 
-  private EarlierAnswers unanswered() {
-    return new EarlierAnswers(answerStore(), List.of(), false);
+  private PlanApprovals unanswered() {
+    return new PlanApprovals(parts.around(), site);
   }
 
   HealthRollback rollback() {

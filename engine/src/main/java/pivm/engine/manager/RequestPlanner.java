@@ -56,7 +56,7 @@ final class RequestPlanner {
     return proposal.with(pipeline.again(proposal.planned(), given, approvals));
   }
 
-  Proposal plan(Request request, EarlierAnswers answers) throws InterruptedException {
+  Proposal plan(Request request, PlanApprovals answers) throws InterruptedException {
     return switch (request) {
       case Request.Reconcile reconcile -> {
         try (BackgroundObservation look =
@@ -96,7 +96,7 @@ final class RequestPlanner {
    *
    * @param look an observation that has started already
    */
-  Proposal reconcile(Request.Reconcile request, EarlierAnswers answers, BackgroundObservation look)
+  Proposal reconcile(Request.Reconcile request, PlanApprovals answers, BackgroundObservation look)
       throws InterruptedException {
     List<KindObserver> kinds = new ArrayList<>();
     for (PlannedKind kind : parts.kinds(request.resources())) {
@@ -123,7 +123,7 @@ final class RequestPlanner {
     return Proposal.of(request, planned);
   }
 
-  private Proposal act(Request.Act request, EarlierAnswers answers) throws InterruptedException {
+  private Proposal act(Request.Act request, PlanApprovals answers) throws InterruptedException {
     SortedSet<Integer> vmids = request.vmids();
     var settled = new ArrayList<String>();
     PlanningResult planned =
@@ -169,13 +169,13 @@ final class RequestPlanner {
 
   PlanningResult directly(
       SortedSet<Integer> named,
-      EarlierAnswers answers,
+      PlanApprovals answers,
       BiFunction<Inventory, DesiredState, Plan> make)
       throws InterruptedException {
     return pipeline.planDirectly(declared.guests(), named, make, answers.with(named));
   }
 
-  private PlanningResult changeOnce(Request.ChangeOnce request, EarlierAnswers answers)
+  private PlanningResult changeOnce(Request.ChangeOnce request, PlanApprovals answers)
       throws InterruptedException {
     SortedSet<Integer> named = new TreeSet<>(List.of(request.vmid()));
     return pipeline.planOnce(
@@ -195,12 +195,12 @@ final class RequestPlanner {
     return new RecoveryRequests(this, parts, declared, site, pipeline);
   }
 
-  private UpdateRequests updates(EarlierAnswers answers) {
+  private UpdateRequests updates(PlanApprovals answers) {
     return new UpdateRequests(parts, declared, site, pipeline, answers);
   }
 
   /** An error in a manifest must not keep a cluster running in a power cut, or down after it. */
-  private Proposal power(Request request, EarlierAnswers answers, Function<DesiredState, Plan> make)
+  private Proposal power(Request request, PlanApprovals answers, Function<DesiredState, Plan> make)
       throws InterruptedException {
     DesiredState entries = NO_GUESTS;
     try {
@@ -216,14 +216,14 @@ final class RequestPlanner {
             NO_GUESTS, new TreeSet<>(), (_, _) -> plan, answers.with(new TreeSet<>())));
   }
 
-  private Proposal maintenance(Request.Maintenance request, EarlierAnswers answers)
+  private Proposal maintenance(Request.Maintenance request, PlanApprovals answers)
       throws InterruptedException {
     MaintenanceForecast forecast = new MaintenanceRequests(parts, declared).forecast(request);
     return Proposal.of(request, directly(new TreeSet<>(), answers, (_, _) -> forecast.plan()))
         .remarking(forecast.sentences());
   }
 
-  private PlanningResult revert(Request.RevertNetwork request, EarlierAnswers answers)
+  private PlanningResult revert(Request.RevertNetwork request, PlanApprovals answers)
       throws InterruptedException {
     return pipeline.planDirectly(
         NO_GUESTS,

@@ -31,7 +31,7 @@ record UpdateRequests(
     DeclaredResources declared,
     Workspace site,
     Pipeline pipeline,
-    EarlierAnswers answers) {
+    PlanApprovals answers) {
 
   Proposal guests(Request request, GuestType type, SortedSet<Integer> named)
       throws InterruptedException {

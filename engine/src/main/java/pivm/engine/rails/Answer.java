@@ -29,6 +29,8 @@ public record Answer(Question question, When when, String by, Instant at, boolea
     NEXT_RUN,
     /** The next run during a maintenance window. */
     WINDOW,
+    /** Every run, until the manifest entry changes: see {@link Question#standing}. */
+    STANDING,
     /** Declined. */
     NEVER
   }
@@ -60,6 +62,16 @@ public record Answer(Question question, When when, String by, Instant at, boolea
    */
   public static Answer approval(Question question, Actor actor, Instant at) {
     return new Answer(question, When.NEXT_RUN, person(question, actor, "approve"), at, false);
+  }
+
+  /**
+   * Approves a permanent permission in a manifest.
+   *
+   * @throws IllegalArgumentException if the actor is not a person
+   */
+  public static Answer standing(Question permission, Actor actor, Instant at) {
+    person(permission, actor, "approve");
+    return new Answer(permission, When.STANDING, actor.label(), at, false);
   }
 
   /**
@@ -98,6 +110,10 @@ public record Answer(Question question, When when, String by, Instant at, boolea
     return when == When.NEXT_RUN || when == When.WINDOW;
   }
 
+  public boolean isStanding() {
+    return when == When.STANDING;
+  }
+
   public boolean isDecline() {
     return when == When.NEVER;
   }
@@ -110,5 +126,33 @@ public record Answer(Question question, When when, String by, Instant at, boolea
   /** True if it answers the given question, with the same losses. */
   public boolean answers(Question asked) {
     return question.sameQuestion(asked) && question.content().equals(asked.content());
+  }
+
+  /**
+   * Explains why this answer doesn't count for the same question as it is asked now. An approval in
+   * advance may be a week old, so it only ends if more would be lost; an answer for the current run
+   * ends with any change of the guest.
+   *
+   * @return empty if it counts
+   */
+  public String whyInvalid(Question asked, Instant now) {
+    if (isApproval() && !isValid(now)) {
+      return "it is older than " + VALID.toDays() + " days";
+    }
+    Duration age = Duration.between(question.issued(), now);
+    if (!isApproval() && (age.isNegative() || age.compareTo(Question.VALID) > 0)) {
+      return "it is older than " + Question.VALID.toMinutes() + " minutes";
+    }
+    if (!question.content().equals(asked.content())) {
+      return isApproval()
+          ? "something else would be done now"
+          : "the plan has changed since it was shown";
+    }
+    QuestionBinding before = question.binding();
+    QuestionBinding current = asked.binding();
+    if (before == null || current == null) {
+      return before == null && current == null ? "" : "it is about something else";
+    }
+    return String.join(", ", isApproval() ? before.lostSince(current) : before.changed(current));
   }
 }

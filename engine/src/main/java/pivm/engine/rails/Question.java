@@ -41,6 +41,10 @@ public record Question(
   /** The answer that approves a question if no data is lost. */
   public static final String YES = "yes";
 
+  /** The end of a message about a permission in a manifest that isn't approved yet. */
+  public static final String ONLY_BY_PERSON =
+      ", which applies to assistants once a person has approved this entry";
+
   /** The type of loss. */
   public enum Loss {
     /** Data that only a backup can restore. The user has to type the guest's name. */
@@ -68,6 +72,19 @@ public record Question(
         TextDigest.of(
             String.join("\n", planId, question, "" + steps, "" + binding, content, "" + now), 6);
     return new Question(id.substring(0, 8), subject, question, steps, binding, content, now, loss);
+  }
+
+  /**
+   * Creates the question about a permanent permission in a manifest, such as {@code restart:
+   * allowed}. An assistant may have written it itself, so it only applies to assistants after a
+   * user has approved it.
+   *
+   * @param words the permission as part of a sentence; stored answers contain them
+   * @param entry hash of the whole entry; if that changes, a new approval is needed
+   */
+  public static Question standing(String subject, String words, String entry) {
+    return new Question(
+        "", subject, words, new TreeSet<>(), null, entry, Instant.EPOCH, Loss.SERVICE);
   }
 
   /**

@@ -29,7 +29,7 @@ import pivm.engine.rails.review.Rails;
  * @param preflights by VMID, for the targets of destructive steps ({@link Rails#targets}); if one
  *     is missing, the step needs a user's approval
  * @param given answers for this run
- * @param approvals approvals in advance, by {@code pivm approve} or on the page
+ * @param approvals approvals in advance and standing ones, by {@code pivm approve} or on the page
  * @param holds by VMID
  * @param named undeclared guests that the command names itself
  * @param reset guests that a user wants to reset to their entries, including manual starts and
@@ -38,7 +38,6 @@ import pivm.engine.rails.review.Rails;
  *     if unknown
  * @param owner the privileges of the token's user; null if it isn't a token, or if unknown
  * @param shells nodes with a root shell
- * @param agreed permanent permissions in manifests that a user has approved
  * @param former by VMID, the history of guests that the plan creates
  * @param backupTimes by VMID, the duration of a guest's last backup, if known
  */
@@ -59,7 +58,6 @@ public record ReviewRequest(
     @Nullable String identity,
     @Nullable AccessRights owner,
     SortedSet<String> shells,
-    SortedSet<StandingConsent> agreed,
     SortedMap<Integer, FormerGuestRecord> former,
     SortedMap<Integer, Duration> backupTimes) {
 
@@ -71,7 +69,6 @@ public record ReviewRequest(
     named = Collections.unmodifiableSortedSet(new TreeSet<>(named));
     reset = Collections.unmodifiableSortedSet(new TreeSet<>(reset));
     shells = Collections.unmodifiableSortedSet(new TreeSet<>(shells));
-    agreed = Collections.unmodifiableSortedSet(new TreeSet<>(agreed));
     former = Collections.unmodifiableSortedMap(new TreeMap<>(former));
     backupTimes = Collections.unmodifiableSortedMap(new TreeMap<>(backupTimes));
   }
@@ -100,7 +97,6 @@ public record ReviewRequest(
         new TreeSet<>(),
         null,
         null,
-        new TreeSet<>(),
         new TreeSet<>(),
         new TreeMap<>(),
         new TreeMap<>());
@@ -153,16 +149,13 @@ public record ReviewRequest(
     return with(draft -> draft.shells = nodes);
   }
 
-  public ReviewRequest withAgreed(SortedSet<StandingConsent> consents) {
-    return with(draft -> draft.agreed = consents);
-  }
-
   /**
    * True if a permanent permission in a manifest is valid for this actor. An assistant may have
    * written it itself, so a user has to approve it first.
    */
-  public boolean counts(StandingConsent consent) {
-    return !(actor instanceof Actor.Assistant) || agreed.contains(consent);
+  public boolean counts(Question consent) {
+    return !(actor instanceof Actor.Assistant)
+        || approvals.stream().anyMatch(one -> one.isStanding() && one.answers(consent));
   }
 
   public ReviewRequest withFormer(SortedMap<Integer, FormerGuestRecord> known) {
@@ -264,7 +257,6 @@ public record ReviewRequest(
     private @Nullable String identity;
     private @Nullable AccessRights owner;
     private SortedSet<String> shells;
-    private SortedSet<StandingConsent> agreed;
     private SortedMap<Integer, FormerGuestRecord> former;
     private SortedMap<Integer, Duration> backupTimes;
 
@@ -285,7 +277,6 @@ public record ReviewRequest(
       identity = from.identity;
       owner = from.owner;
       shells = from.shells;
-      agreed = from.agreed;
       former = from.former;
       backupTimes = from.backupTimes;
     }
@@ -308,7 +299,6 @@ public record ReviewRequest(
           identity,
           owner,
           shells,
-          agreed,
           former,
           backupTimes);
     }

@@ -9,12 +9,20 @@ import org.jspecify.annotations.Nullable;
  * @param step the id of the step; null for the whole plan, or a change without steps
  * @param finding a sentence with the relevant figures
  * @param remedy the solution, as the end of the sentence; may be empty
+ * @param detail the facts in the finding, for reports that arrange them differently; null if none
+ * @param approver the user who answered the question about the step; null if there is none
  */
 public record Verdict(
-    Rail rail, @Nullable String step, Result result, String finding, String remedy) {
+    Rail rail,
+    @Nullable String step,
+    Result result,
+    String finding,
+    String remedy,
+    @Nullable VerdictDetail detail,
+    @Nullable String approver) {
 
   public Verdict(Rail rail, @Nullable String step, Result result, String message) {
-    this(rail, step, result, message, "");
+    this(rail, step, result, message, "", null, null);
   }
 
   /** The results from good to bad. An approval is valid as long as no result gets worse. */
@@ -39,6 +47,32 @@ public record Verdict(
 
   public static Verdict blocked(Rail rail, @Nullable String step, String message) {
     return new Verdict(rail, step, Result.BLOCKED, message);
+  }
+
+  public Verdict with(VerdictDetail facts) {
+    return new Verdict(rail, step, result, finding, remedy, facts, approver);
+  }
+
+  /**
+   * Allows a step that needed approval.
+   *
+   * @param how the form of the answer, as part of a sentence
+   * @param approver null if the answer was an id, which anyone may have passed on
+   */
+  public Verdict answered(String how, @Nullable String approver) {
+    return new Verdict(rail, step, Result.ALLOWED, message() + "; " + how, "", detail, approver);
+  }
+
+  /** Adds the reason why an earlier answer doesn't count. */
+  public Verdict stillOpen(String why) {
+    return new Verdict(
+        rail,
+        step,
+        result,
+        message() + "; " + why,
+        "",
+        detail instanceof VerdictDetail.Disruption asked ? asked.and(why) : detail,
+        null);
   }
 
   /** Returns the finding with its solution. */

@@ -7,8 +7,8 @@ import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import pivm.engine.model.plan.CountedNouns;
-import pivm.engine.rails.Rail;
 import pivm.engine.rails.Verdict;
+import pivm.engine.rails.VerdictDetail;
 import pivm.engine.report.PlanGroup.Category;
 
 /**
@@ -20,7 +20,6 @@ public final class PlanComment {
   private static final int WIDTH = 100;
   private static final int MOST_LINES = 300;
   private static final int MOST_NAMES = 20;
-  private static final Pattern FREE = Pattern.compile("(\\S+) \\d+ % free after .*");
   private static final Pattern FENCES = Pattern.compile("`{3,}");
 
   /**
@@ -81,9 +80,8 @@ public final class PlanComment {
   private static void memory(PlanReport report, List<String> lines) {
     Map<String, String> nodes = new TreeMap<>();
     for (Verdict verdict : report.verdicts()) {
-      Matcher free = FREE.matcher(verdict.message());
-      if (verdict.rail() == Rail.RAM && !verdict.isBlocked() && free.matches()) {
-        nodes.put(free.group(1), verdict.message());
+      if (verdict.detail() instanceof VerdictDetail.Headroom(String node)) {
+        nodes.put(node, verdict.message());
       }
     }
     if (!nodes.isEmpty()) {

@@ -32,16 +32,13 @@ import pivm.engine.rails.Preflight;
 import pivm.engine.rails.Question;
 import pivm.engine.rails.Rail;
 import pivm.engine.rails.Verdict;
+import pivm.engine.rails.VerdictDetail;
 import pivm.engine.report.PlanGroup.Category;
 import pivm.engine.report.PlanReport.Standing;
 import pivm.engine.report.PlanReport.StepLine;
 
 /** Groups a plan's changes by the decision they need. */
 final class PlanLines {
-  private static final Pattern PROTECTION =
-      Pattern.compile("without protection|is backed up to \\S+ before \\(");
-  private static final Pattern OLDER = Pattern.compile("; then [^;]*? is removed");
-
   private final PlanReport report;
   private final DateText dates;
   private final Map<String, List<Verdict>> hindrances = new HashMap<>();
@@ -66,9 +63,9 @@ final class PlanLines {
         approved.add(step);
       }
       if (step != null
-          && verdict.rail() == Rail.SNAPSHOT
-          && PROTECTION.matcher(verdict.message()).find()) {
-        protection.put(step, sentence(brief(verdict.message(), step)));
+          && verdict.detail() instanceof VerdictDetail.Protection means
+          && !means.note().isEmpty()) {
+        protection.put(step, sentence(means.note()));
       }
     }
     report.confirmations().stream()
@@ -265,7 +262,7 @@ final class PlanLines {
 
   private List<String> lost(Change change, ChangeImpact happening, List<StepLine> steps) {
     Preflight check = report.preflights().get(vmid(change));
-    List<String> notes = new ArrayList<>(RailRemarks.of(change, steps, report, check != null));
+    List<String> notes = new ArrayList<>(RailRemarks.of(steps, report, check != null));
     if (steps.stream().noneMatch(step -> asked.contains(step.id()))) {
       before(steps, Standing.ASKS).ifPresent(name -> notes.add("Only after " + name + "."));
     }
@@ -323,15 +320,6 @@ final class PlanLines {
           PlanWords.listed(later) + (later.size() == 1 ? " waits" : " wait") + " for a restart.");
     }
     return notes;
-  }
-
-  /**
-   * Shortens a message: the line already contains the guest's name, and the steps show which older
-   * backup is removed.
-   */
-  private static String brief(String message, String step) {
-    String guest = step.substring(0, step.indexOf('/'));
-    return OLDER.matcher(message).replaceAll("").replace("; " + guest + " is ", "; it is ");
   }
 
   /**

@@ -107,7 +107,8 @@ class WorkRailsTest {
     ReviewRequest request = world.request().withShells(new TreeSet<>(Set.of("pve-01")));
     var agreed = Rails.consents(request);
     assertThat(agreed).hasSize(1);
-    assertThat(Rails.review(request.withAgreed(agreed)).openConfirmations()).isEmpty();
+    assertThat(Rails.review(request.withApprovals(World.standing(agreed))).openConfirmations())
+        .isEmpty();
 
     World changed =
         world(
@@ -119,7 +120,7 @@ class WorkRailsTest {
                     changed
                         .request()
                         .withShells(new TreeSet<>(Set.of("pve-01")))
-                        .withAgreed(agreed))
+                        .withApprovals(World.standing(agreed)))
                 .openConfirmations())
         .hasSize(1);
   }
@@ -260,7 +261,7 @@ class WorkRailsTest {
 
   private static boolean stillAgreed(World then, World now) {
     ReviewRequest request = now.request().withShells(new TreeSet<>(Set.of("pve-01")));
-    return Rails.review(request.withAgreed(Rails.consents(then.request())))
+    return Rails.review(request.withApprovals(World.standing(Rails.consents(then.request()))))
         .openConfirmations()
         .isEmpty();
   }

@@ -472,4 +472,11 @@ public final class World {
   public static List<String> ids(List<Step> steps) {
     return steps.stream().map(Step::id).toList();
   }
+
+  /** Returns a person's approvals of permanent permissions in manifests. */
+  public static List<Answer> standing(List<Question> permissions) {
+    return permissions.stream()
+        .map(one -> Answer.standing(one, new Actor.Human("anna"), Instant.EPOCH))
+        .toList();
+  }
 }

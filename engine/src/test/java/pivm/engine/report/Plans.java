@@ -25,6 +25,7 @@ import pivm.engine.rails.Preflight.Reading;
 import pivm.engine.rails.Question;
 import pivm.engine.rails.Rail;
 import pivm.engine.rails.Verdict;
+import pivm.engine.rails.VerdictDetail;
 import pivm.engine.report.PlanReport.Standing;
 import pivm.engine.report.PlanReport.StepLine;
 import pivm.proxmox.GuestType;
@@ -215,7 +216,9 @@ final class Plans {
 
   private void asks(String subject, String what, String remark) {
     String message = what + " " + subject + (remark.isEmpty() ? "" : " (" + remark + ")");
-    verdicts.add(new Verdict(Rail.DESTRUCTIVE, last(), Verdict.Result.CONFIRM, message));
+    var detail =
+        new VerdictDetail.Disruption(List.of(), remark.isEmpty() ? List.of() : List.of(remark));
+    verdicts.add(Verdict.confirm(Rail.DESTRUCTIVE, last(), message).with(detail));
     questions.add(
         new Question(
             "ab12cd3" + questions.size(),

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.manager.ClusterManager;
-import pivm.engine.manager.RunApprovers;
+import pivm.engine.manager.PlanRecords;
 import pivm.engine.model.inventory.HaResource;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
@@ -204,7 +204,7 @@ public final class ReasonFinder {
         change.run().id(),
         change.at(),
         start == null ? "an unknown user" : Actor.parse(start.actor()).displayName(),
-        RunApprovers.of(manager.around().store(), change.run(), guest.vmid()),
+        new PlanRecords(manager.around().store()).approvers(change.run(), guest.vmid()),
         change.whole().isEmpty() ? "set" : change.whole(),
         set == null ? null : set.from(),
         set == null ? null : set.to());

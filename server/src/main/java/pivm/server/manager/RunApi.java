@@ -1,7 +1,7 @@
 package pivm.server.manager;
 
 import java.util.List;
-import pivm.engine.manager.RunApprovers;
+import pivm.engine.manager.PlanRecords;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.rails.Actor;
 import pivm.engine.run.history.JournalRecord;
@@ -67,7 +67,7 @@ record RunApi(
         commit == null
             ? null
             : index.commits().line(commit, new PlanFilter(view.planned(), rights)),
-        RunApprovers.of(view.store(), run, 0),
+        new PlanRecords(view.store()).approvers(run, 0),
         PastRuns.mayUndo(run, rights));
   }
 

@@ -1,20 +1,23 @@
 package pivm.engine.manager.approval;
 
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Objects;
 import java.util.SortedMap;
-import java.util.SortedSet;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.rails.Answer;
+import pivm.engine.rails.BootTime;
 import pivm.engine.rails.Hold;
 import pivm.engine.rails.Question;
-import pivm.engine.rails.StandingConsent;
+import pivm.engine.store.RecordCodec;
+import pivm.engine.store.RecordCodec.Spelling;
 import pivm.engine.store.Store;
+import pivm.proxmox.GuestType;
 import pivm.proxmox.json.Json;
 
 /** Stores questions, approvals, declines and holds. */
@@ -30,9 +33,32 @@ public final class AnswerStore {
   /** If there are more, the oldest are deleted; most of them are about old commits. */
   private static final int MOST_DECLINES = 200;
 
+  private static final RecordCodec CODEC =
+      RecordCodec.COMMON
+          .withFlat(Question.Loss.class, BootTime.class, Answer.When.class, Hold.Cause.class)
+          .with(
+              new Spelling<>(String.class, Json::of, json -> Objects.toString(json.asText(), "")),
+              Spelling.word(GuestType.class, GuestType::name),
+              new Spelling<>(Question.Loss.class, AnswerStore::form, AnswerStore::loss),
+              new Spelling<>(BootTime.class, AnswerStore::form, AnswerStore::booted),
+              new Spelling<>(
+                  Answer.When.class,
+                  when -> Json.object().put("inWindow", when == Answer.When.WINDOW).build(),
+                  json ->
+                      json.asObject().flag("inWindow") ? Answer.When.WINDOW : Answer.When.NEXT_RUN),
+              new Spelling<>(
+                  Hold.Cause.class,
+                  cause -> Json.object().put("cause", cause.name()).build(),
+                  json ->
+                      Hold.Cause.stored(
+                          json.asObject().text("cause"), json.asObject().text("reason", ""))));
+
   private final Store store;
 
   private record Entry(String kind, Json.Obj form) {}
+
+  /** The stored form of a standing approval. */
+  private record Standing(String subject, String words, String entry, String by, Instant at) {}
 
   public AnswerStore(Store store) {
     this.store = store;
@@ -43,7 +69,7 @@ public final class AnswerStore {
     change(entries -> {
       var kept = new ArrayList<>(entries);
       kept.removeIf(one -> one.kind().equals(CONFIRMATION) && stale(confirmation(one), now));
-      questions.forEach(one -> kept.add(new Entry(CONFIRMATION, AnswerForm.write(one))));
+      questions.forEach(one -> kept.add(new Entry(CONFIRMATION, CODEC.write(one))));
       return kept;
     });
   }
@@ -53,7 +79,7 @@ public final class AnswerStore {
   }
 
   private static Question confirmation(Entry entry) {
-    return AnswerForm.question(entry.form());
+    return CODEC.read(Question.class, entry.form());
   }
 
   /** Finds a question by its id, which stays valid; null if not found. */
@@ -89,8 +115,8 @@ public final class AnswerStore {
   }
 
   /**
-   * Keeps approvals and declines. Each replaces earlier answers to the same question; expired
-   * approvals are deleted.
+   * Keeps approvals and declines, also standing ones. Each replaces earlier answers to the same
+   * question; expired approvals are deleted.
    */
   public void answer(Collection<Answer> answers, Instant now) {
     change(entries -> {
@@ -98,7 +124,7 @@ public final class AnswerStore {
       kept.removeIf(one -> one.kind().equals(APPROVAL) && !answer(one).isValid(now));
       for (Answer answer : answers) {
         kept.removeIf(one -> isAbout(one, answer.question()));
-        kept.add(new Entry(answer.isDecline() ? DECLINE : APPROVAL, AnswerForm.write(answer)));
+        kept.add(entry(answer));
       }
       long most = kept.stream().filter(one -> one.kind().equals(DECLINE)).count() - MOST_DECLINES;
       for (var each = kept.iterator(); most > 0 && each.hasNext(); ) {
@@ -112,18 +138,37 @@ public final class AnswerStore {
   }
 
   private static boolean isAnswer(Entry entry) {
-    return entry.kind().equals(APPROVAL) || entry.kind().equals(DECLINE);
+    return List.of(APPROVAL, DECLINE, STANDING).contains(entry.kind());
   }
 
   private static Answer answer(Entry entry) {
-    return AnswerForm.answer(entry.form(), entry.kind().equals(DECLINE));
+    if (entry.kind().equals(STANDING)) {
+      Standing one = CODEC.read(Standing.class, entry.form());
+      Question permission = Question.standing(one.subject(), one.words(), one.entry());
+      return new Answer(permission, Answer.When.STANDING, one.by(), one.at(), false);
+    }
+    Answer one = CODEC.read(Answer.class, entry.form());
+    return entry.kind().equals(DECLINE)
+        ? new Answer(one.question(), Answer.When.NEVER, one.by(), one.at(), false)
+        : one;
+  }
+
+  private static Entry entry(Answer answer) {
+    Question asked = answer.question();
+    return answer.isStanding()
+        ? new Entry(
+            STANDING,
+            CODEC.write(
+                new Standing(
+                    asked.subject(), asked.question(), asked.content(), answer.by(), answer.at())))
+        : new Entry(answer.isDecline() ? DECLINE : APPROVAL, CODEC.write(answer));
   }
 
   private static boolean isAbout(Entry entry, Question question) {
     return isAnswer(entry) && answer(entry).question().sameQuestion(question);
   }
 
-  /** Returns the approvals that were not used yet, and the declines. */
+  /** Returns the approvals that were not used yet, the standing ones, and the declines. */
   public List<Answer> answers() {
     return read().stream().filter(AnswerStore::isAnswer).map(AnswerStore::answer).toList();
   }
@@ -157,46 +202,11 @@ public final class AnswerStore {
         && questions.stream().anyMatch(question -> isAbout(entry, question));
   }
 
-  /**
-   * Stores a user's approval of permanent permissions in manifests. Each is valid until the entry
-   * changes.
-   */
-  public void agree(SortedSet<StandingConsent> consents, String by, Instant now) {
-    if (!agreed().containsAll(consents)) {
-      change(entries -> {
-        var kept = new ArrayList<>(entries);
-        consents.forEach(one -> {
-          kept.removeIf(old -> isAbout(old, one));
-          kept.add(new Entry(STANDING, AnswerForm.write(one, by, now)));
-        });
-        return kept;
-      });
-    }
-  }
-
-  /** Also matches consents of an earlier version of the entry, which are replaced. */
-  private static boolean isAbout(Entry entry, StandingConsent consent) {
-    return entry.kind().equals(STANDING)
-        && consent.subject().equals(entry.form().text("subject"))
-        && consent.words().equals(entry.form().text("words"));
-  }
-
-  /** Returns the standing consents of manifests that a person has approved. */
-  public SortedSet<StandingConsent> agreed() {
-    var agreed = new TreeSet<StandingConsent>();
-    for (Entry entry : read()) {
-      if (entry.kind().equals(STANDING)) {
-        agreed.add(AnswerForm.standing(entry.form()));
-      }
-    }
-    return agreed;
-  }
-
   public SortedMap<Integer, Hold> holds() {
     var holds = new TreeMap<Integer, Hold>();
     for (Entry entry : read()) {
       if (entry.kind().equals(HOLD)) {
-        Hold hold = AnswerForm.hold(entry.form());
+        Hold hold = CODEC.read(Hold.class, entry.form());
         holds.put(hold.vmid(), hold);
       }
     }
@@ -208,7 +218,7 @@ public final class AnswerStore {
     change(entries -> {
       var kept = new ArrayList<>(entries);
       kept.removeIf(one -> isHold(one, hold.vmid()));
-      kept.add(new Entry(HOLD, AnswerForm.write(hold)));
+      kept.add(new Entry(HOLD, CODEC.write(hold)));
       return kept;
     });
   }
@@ -253,5 +263,31 @@ public final class AnswerStore {
     return document.objects().stream()
         .map(line -> new Entry(line.text("kind", ""), line.get("value").asObject()))
         .toList();
+  }
+
+  private static Json form(Question.Loss loss) {
+    return Json.object()
+        .put("restart", loss == Question.Loss.RESTART)
+        .put("data", loss == Question.Loss.DATA)
+        .build();
+  }
+
+  private static Question.Loss loss(Json question) {
+    return question.asObject().flag("data")
+        ? Question.Loss.DATA
+        : question.asObject().flag("restart") ? Question.Loss.RESTART : Question.Loss.SERVICE;
+  }
+
+  private static Json form(BootTime booted) {
+    return Json.object()
+        .put("booted", booted.at().toString())
+        .put("uptime", booted.uptime().toSeconds())
+        .build();
+  }
+
+  private static @Nullable BootTime booted(Json binding) {
+    String at = binding.asObject().text("booted");
+    Duration uptime = Duration.ofSeconds(binding.asObject().integer("uptime", 0));
+    return at == null ? null : new BootTime(Instant.parse(at), uptime);
   }
 }

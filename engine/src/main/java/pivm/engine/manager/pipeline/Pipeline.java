@@ -40,7 +40,6 @@ import pivm.engine.rails.Answer;
 import pivm.engine.rails.Hold;
 import pivm.engine.rails.Preflight;
 import pivm.engine.rails.ReviewRequest;
-import pivm.engine.rails.StandingConsent;
 import pivm.engine.rails.review.Rails;
 import pivm.engine.rails.review.ReviewedPlan;
 import pivm.engine.run.history.History;
@@ -63,24 +62,21 @@ public final class Pipeline {
    *
    * @param given answers for this run
    * @param approvals answers given in advance
-   * @param agreed permanent permissions in manifests that a user has approved
    * @param named guests that the command names itself
    * @param reset guests that a user wants to reset to their entries
    */
   public record Consents(
       List<Answer> given,
       List<Answer> approvals,
-      SortedSet<StandingConsent> agreed,
       SortedMap<Integer, Hold> holds,
       SortedSet<Integer> named,
       SortedSet<Integer> reset) {
     public Consents(
         List<Answer> given,
         List<Answer> approvals,
-        SortedSet<StandingConsent> agreed,
         SortedMap<Integer, Hold> holds,
         SortedSet<Integer> named) {
-      this(given, approvals, agreed, holds, named, new TreeSet<>());
+      this(given, approvals, holds, named, new TreeSet<>());
     }
 
     public static Consents none() {
@@ -89,12 +85,12 @@ public final class Pipeline {
 
     /** No answers, for a command that names guests. */
     public static Consents about(SortedSet<Integer> named) {
-      return new Consents(List.of(), List.of(), new TreeSet<>(), new TreeMap<>(), named);
+      return new Consents(List.of(), List.of(), new TreeMap<>(), named);
     }
 
     /** Adds guests that return to the state in their entries. */
     public Consents resetting(SortedSet<Integer> guests) {
-      return new Consents(given, approvals, agreed, holds, named, guests);
+      return new Consents(given, approvals, holds, named, guests);
     }
   }
 
@@ -344,7 +340,6 @@ public final class Pipeline {
             plan, inventory, desired, around.policy(), around.actor(), around.time().now())
         .withGiven(words.given())
         .withApprovals(words.approvals())
-        .withAgreed(words.agreed())
         .withHolds(words.holds())
         .withNamed(words.named())
         .withReset(words.reset())

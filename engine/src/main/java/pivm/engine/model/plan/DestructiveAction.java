@@ -4,8 +4,12 @@ package pivm.engine.model.plan;
  * An action that destroys or interrupts something.
  *
  * @param words the action, to be followed by the object's name: {@code destroy}
+ * @param obvious true if the object's line in a plan says as much as the words
  */
-public record DestructiveAction(Kind kind, String words) {
+public record DestructiveAction(Kind kind, String words, boolean obvious) {
+  public DestructiveAction(Kind kind, String words) {
+    this(kind, words, false);
+  }
 
   /** The kinds of destructive actions. Some can be permanently approved in a manifest. */
   public enum Kind {

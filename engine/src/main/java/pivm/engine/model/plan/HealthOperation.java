@@ -34,7 +34,7 @@ public record HealthOperation(GuestType type, int vmid, GuestHealth health) impl
             ? List.of()
             : List.of(
                 new DestructiveAction(
-                    DestructiveAction.Kind.RUN_SCRIPT, "run '" + command + "' in")),
+                    DestructiveAction.Kind.RUN_SCRIPT, "run '" + command + "' in", true)),
         null,
         Set.of());
   }

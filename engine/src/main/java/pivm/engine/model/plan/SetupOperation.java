@@ -61,7 +61,8 @@ public record SetupOperation(
         script == null
             ? List.of()
             : List.of(
-                new DestructiveAction(DestructiveAction.Kind.RUN_SCRIPT, "run " + script + " in")),
+                new DestructiveAction(
+                    DestructiveAction.Kind.RUN_SCRIPT, "run " + script + " in", true)),
         new UndoRemainder(type.manifestName() + " " + vmid, "what its setup did stays", ""),
         again ? Set.of(WorkDescription.Trait.CHANGES_GUEST) : Set.of());
   }

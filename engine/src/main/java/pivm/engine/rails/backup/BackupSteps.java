@@ -15,9 +15,11 @@ import pivm.engine.model.plan.WorkDescription.Trait;
 import pivm.engine.rails.Actor;
 import pivm.engine.rails.GuestDisk;
 import pivm.engine.rails.Hold;
+import pivm.engine.rails.Question;
 import pivm.engine.rails.ReviewRequest;
 import pivm.engine.rails.SpelledNumbers;
-import pivm.engine.rails.StandingConsent;
+import pivm.engine.rails.VerdictDetail.Means;
+import pivm.engine.rails.VerdictDetail.Protection;
 
 /** Adds a backup before changes that a snapshot can't protect, or blocks them. */
 final class BackupSteps {
@@ -61,7 +63,8 @@ final class BackupSteps {
                 + " old, protects "
                 + vmid
                 + ", since nothing has changed"
-                + removalNote(recent.older()));
+                + removalNote(recent.older()),
+            new Protection(Means.RECENT_BACKUP, ""));
       }
       case FallbackBackup.Make make -> {
         SortedSet<String> room = make.crowded() ? releaseOlder(make, first) : first.after();
@@ -71,12 +74,8 @@ final class BackupSteps {
         var done = new TreeSet<>(serves());
         done.add(backup.id());
         removeOlder(make.older(), done, first);
-        made.allowed(
-            first,
-            why
-                + "; "
-                + vmid
-                + " is backed up to "
+        String how =
+            " is backed up to "
                 + make.operation().storage()
                 + " before ("
                 + make.operation().mode()
@@ -88,9 +87,12 @@ final class BackupSteps {
                 + SpelledNumbers.size(make.available())
                 + " free"
                 + lastDuration()
-                + ")"
-                + removalNote(make.older())
-                + edit.hint());
+                + ")";
+        made.allowed(
+            first,
+            why + "; " + vmid + how + removalNote(make.older()) + edit.hint(),
+            // The plan's line names the guest, and its steps show which older backup is removed.
+            new Protection(Means.NEW_BACKUP, why + "; it" + how + edit.hint()));
       }
       case FallbackBackup.None none -> unprotected(why, none.reason());
     }
@@ -157,15 +159,16 @@ final class BackupSteps {
               + why
               + ", and "
               + reason;
-      StandingConsent consent =
-          new StandingConsent(
+      Question consent =
+          Question.standing(
               request.subject(vmid),
               "its manifest says snapshot: unavailable-accepted",
               entry == null ? TextDigest.of(first.operation().toString(), 6) : Hold.entry(entry));
       if (made.rests(first, consent, "change without a snapshot or backup", request)) {
-        made.allowed(first, said);
+        made.allowed(first, said, new Protection(Means.NONE, said));
       } else {
-        made.confirm(first, said + StandingConsent.ONLY_BY_PERSON);
+        String asked = said + Question.ONLY_BY_PERSON;
+        made.confirm(first, asked, new Protection(Means.NONE, asked));
       }
       return;
     }

@@ -11,9 +11,9 @@ import pivm.engine.model.plan.Operation;
 import pivm.engine.model.plan.Step;
 import pivm.engine.rails.Hold;
 import pivm.engine.rails.OwnSnapshot;
+import pivm.engine.rails.Question;
 import pivm.engine.rails.ReviewRequest;
 import pivm.engine.rails.SpelledNumbers;
-import pivm.engine.rails.StandingConsent;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.config.GuestConfig;
 import pivm.proxmox.config.PropertyString;
@@ -75,14 +75,13 @@ public final class GuestProtection {
     if (guest == null || entry == null || command == null || steps.isEmpty()) {
       return;
     }
-    StandingConsent consent =
-        new StandingConsent(
+    Question consent =
+        Question.standing(
             request.subject(vmid),
             "its manifest says health.command: " + command,
             Hold.entry(entry));
     if (!made.rests(steps.getFirst(), consent, "run '" + command + "' in", request)) {
-      made.confirm(
-          steps.getFirst(), "'" + command + "' runs in " + vmid + StandingConsent.ONLY_BY_PERSON);
+      made.confirm(steps.getFirst(), "'" + command + "' runs in " + vmid + Question.ONLY_BY_PERSON);
     }
   }
 

@@ -10,10 +10,11 @@ import java.util.TreeSet;
 import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.Operation;
 import pivm.engine.model.plan.Step;
+import pivm.engine.rails.Question;
 import pivm.engine.rails.Rail;
 import pivm.engine.rails.ReviewRequest;
-import pivm.engine.rails.StandingConsent;
 import pivm.engine.rails.Verdict;
+import pivm.engine.rails.VerdictDetail;
 
 /** The steps that protect a guest, and the messages of the snapshot rail. */
 public final class GuestSafeguards {
@@ -37,7 +38,7 @@ public final class GuestSafeguards {
    * @param action the permitted action, as text before the guest's name
    * @param counts true if no user has to approve the step
    */
-  public record Reliance(String step, StandingConsent consent, String action, boolean counts) {}
+  public record Reliance(String step, Question consent, String action, boolean counts) {}
 
   private final int vmid;
   private final List<Verdict> verdicts = new ArrayList<>();
@@ -111,6 +112,11 @@ public final class GuestSafeguards {
     verdicts.add(Verdict.allowed(Rail.SNAPSHOT, step.id(), message));
   }
 
+  /** Allows a change without a snapshot. */
+  void allowed(Step step, String message, VerdictDetail.Protection instead) {
+    verdicts.add(Verdict.allowed(Rail.SNAPSHOT, step.id(), message).with(instead));
+  }
+
   /**
    * Records that a step depends on a standing approval in a manifest.
    *
@@ -118,7 +124,7 @@ public final class GuestSafeguards {
    * @return true if the approval is valid for the current user or program; otherwise a user must
    *     approve the step
    */
-  boolean rests(Step step, StandingConsent consent, String action, ReviewRequest request) {
+  boolean rests(Step step, Question consent, String action, ReviewRequest request) {
     boolean counts = request.counts(consent);
     reliances.add(new Reliance(step.id(), consent, action, counts));
     return counts;
@@ -130,9 +136,14 @@ public final class GuestSafeguards {
    *
    * @return true if the approval is valid
    */
-  boolean mayRest(Step step, StandingConsent consent, String action, ReviewRequest request) {
+  boolean mayRest(Step step, Question consent, String action, ReviewRequest request) {
     reliances.add(new Reliance(step.id(), consent, action, true));
     return request.counts(consent);
+  }
+
+  /** Asks for approval of a change without a snapshot. */
+  void confirm(Step step, String message, VerdictDetail.Protection instead) {
+    verdicts.add(Verdict.confirm(Rail.SNAPSHOT, step.id(), message).with(instead));
   }
 
   void confirm(Step step, String message) {

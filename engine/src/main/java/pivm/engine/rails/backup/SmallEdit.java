@@ -8,8 +8,10 @@ import pivm.engine.model.plan.Operation;
 import pivm.engine.model.plan.Step;
 import pivm.engine.rails.GuestDisk;
 import pivm.engine.rails.Hold;
+import pivm.engine.rails.Question;
 import pivm.engine.rails.ReviewRequest;
-import pivm.engine.rails.StandingConsent;
+import pivm.engine.rails.VerdictDetail.Means;
+import pivm.engine.rails.VerdictDetail.Protection;
 
 /**
  * Changes that don't affect a guest's disks, such as memory and tags. The journal contains the
@@ -53,8 +55,8 @@ final class SmallEdit {
       return false;
     }
     Step first = changes.getFirst();
-    StandingConsent consent =
-        new StandingConsent(
+    Question consent =
+        Question.standing(
             request.subject(vmid), "its manifest says snapshot: disks-only", Hold.entry(entry));
     if (!made.mayRest(first, consent, "change without a backup", request)) {
       return false;
@@ -65,7 +67,8 @@ final class SmallEdit {
             + "; "
             + vmid
             + " is changed without a backup, as its manifest says (snapshot: disks-only): no disk"
-            + " is touched, and pivm undo sets the old values back");
+            + " is touched, and pivm undo sets the old values back",
+        new Protection(Means.NONE, ""));
     return true;
   }
 
@@ -75,7 +78,7 @@ final class SmallEdit {
       return "";
     }
     return isAccepted()
-        ? ". Its manifest says snapshot: disks-only" + StandingConsent.ONLY_BY_PERSON
+        ? ". Its manifest says snapshot: disks-only" + Question.ONLY_BY_PERSON
         : ". With \"snapshot\": \"disks-only\" in its entry this change needs none";
   }
 }

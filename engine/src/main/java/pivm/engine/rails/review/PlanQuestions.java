@@ -9,10 +9,14 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.plan.DestructiveAction;
 import pivm.engine.model.plan.Plan;
 import pivm.engine.model.plan.Step;
+import pivm.engine.rails.Actor;
+import pivm.engine.rails.Answer;
+import pivm.engine.rails.Preflight;
 import pivm.engine.rails.ProjectedCluster;
 import pivm.engine.rails.Question;
 import pivm.engine.rails.QuestionBinding;
@@ -74,7 +78,6 @@ final class PlanQuestions {
 
   /** Asks about the destructive steps of each guest. */
   void askGuests(SortedMap<Integer, List<Asked>> asked) {
-    var consent = new AnswerCheck(request);
     asked.forEach((vmid, all) -> {
       ObservedGuest guest = request.inventory().guest(vmid);
       QuestionBinding binding =
@@ -100,7 +103,7 @@ final class PlanQuestions {
               DestructiveActions.loss(
                   all.stream().flatMap(one -> one.actions().stream()).toList()));
       single.put(vmid, question);
-      ask(consent, question, Rail.DESTRUCTIVE);
+      ask(question, Rail.DESTRUCTIVE);
     });
   }
 
@@ -114,7 +117,6 @@ final class PlanQuestions {
         words.add(DestructiveRail.words(one.actions()) + " " + subject);
       });
       ask(
-          new AnswerCheck(request),
           Question.ask(
               subject,
               String.join(", then ", words),
@@ -148,7 +150,6 @@ final class PlanQuestions {
     }
     SortedSet<String> reach = BlastRadiusRail.reach(start, chosen);
     ask(
-        new AnswerCheck(request),
         Question.ask(
             "plan " + plan.id(),
             question,
@@ -162,12 +163,11 @@ final class PlanQuestions {
   }
 
   private Set<Integer> chosen(ProjectedCluster start) {
-    var consent = new AnswerCheck(request);
     var chosen = new HashSet<Integer>();
     for (int vmid : BlastRadiusRail.disturbed(start)) {
       boolean own = single.containsKey(vmid);
       Question question = single.computeIfAbsent(vmid, _ -> change(vmid, start));
-      if (consent.isChosen(question)) {
+      if (isChosen(question)) {
         chosen.add(vmid);
         if (!own) {
           answered.add(question);
@@ -197,12 +197,16 @@ final class PlanQuestions {
   }
 
   /** Checks if a question is answered, and updates the verdicts that it is about. */
-  private void ask(AnswerCheck consent, Question question, Rail rail) {
-    AnswerCheck.Finding answer = consent.to(question);
-    if (answer.by() == null) {
-      open.add(question);
-    } else {
-      answered.add(question);
+  private void ask(Question question, Rail rail) {
+    List<Answer> answers = answersTo(question).toList();
+    Answer valid =
+        answers.stream()
+            .filter(one -> whyInvalid(one, question).isEmpty())
+            .findFirst()
+            .orElse(null);
+    (valid == null ? open : answered).add(question);
+    if (answers.isEmpty()) {
+      return;
     }
     verdicts.replaceAll(verdict -> {
       boolean about =
@@ -212,14 +216,71 @@ final class PlanQuestions {
       if (!about) {
         return verdict;
       }
-      if (answer.by() != null) {
-        return Verdict.allowed(
-            verdict.rail(), verdict.step(), verdict.message() + "; " + answer.by());
-      }
-      return answer.why().isEmpty()
-          ? verdict
-          : Verdict.confirm(
-              verdict.rail(), verdict.step(), verdict.message() + "; " + answer.why());
+      return valid == null
+          ? verdict.stillOpen(whyInvalid(answers.getLast(), question))
+          : allowed(verdict, valid);
     });
+  }
+
+  private Verdict allowed(Verdict verdict, Answer answer) {
+    if (answer.isApproval()) {
+      return verdict.answered("approved by " + answer.by(), answer.by());
+    }
+    return answer.when() == Answer.When.NOW && request.actor() instanceof Actor.Human person
+        ? verdict.answered("confirmed by " + person.label(), person.user())
+        : verdict.answered("confirmed by id " + answer.question().id(), null);
+  }
+
+  /** Returns the approvals of a question, followed by the answers for this run. */
+  private Stream<Answer> answersTo(Question asked) {
+    return Stream.concat(
+            request.approvals().stream().filter(Answer::isApproval),
+            request.given().stream()
+                .filter(
+                    one -> one.when() == Answer.When.NOW || one.when() == Answer.When.NOW_BY_ID))
+        .filter(one -> one.question().sameQuestion(asked));
+  }
+
+  /** True if a user has approved exactly this, or postponed its restart. */
+  private boolean isChosen(Question asked) {
+    boolean later =
+        request.actor() instanceof Actor.Human
+            && request.given().stream()
+                .anyMatch(given ->
+                    given.when() == Answer.When.LATER
+                        && given.question().subject().equals(asked.subject()));
+    // An id approves everything that the same call has printed, so it isn't a choice.
+    return later
+        || answersTo(asked)
+            .filter(one -> one.when() != Answer.When.NOW_BY_ID)
+            .anyMatch(one -> whyInvalid(one, asked).isEmpty());
+  }
+
+  /** Explains why an answer doesn't count; empty if it does. */
+  private String whyInvalid(Answer answer, Question asked) {
+    String invalid = answer.whyInvalid(asked, request.now());
+    if (answer.isApproval()) {
+      return invalid.isEmpty()
+          ? ""
+          : "the approval by " + answer.by() + " no longer holds: " + invalid;
+    }
+    if (!invalid.isEmpty()) {
+      return "confirmation " + answer.question().id() + " no longer holds: " + invalid;
+    }
+    return switch (request.actor()) {
+      case Actor.Human _ -> "";
+      case Actor.Timer timer ->
+          timerMayUse(answer) ? "" : "the timer " + timer.unit() + " can't approve for a person";
+      case Actor.Commit commit -> "commit " + commit.id() + " can't approve for a person";
+      case Actor.Assistant assistant -> assistant.client() + " can't confirm: only a person can";
+    };
+  }
+
+  /** A timer may use an id, but not if the user could not see the loss. */
+  private boolean timerMayUse(Answer given) {
+    QuestionBinding binding = given.question().binding();
+    Preflight preflight = binding == null ? null : request.preflights().get(binding.vmid());
+    boolean shown = binding == null || (preflight != null && preflight.complete());
+    return given.when() == Answer.When.NOW_BY_ID && shown;
   }
 }

@@ -25,6 +25,8 @@ import pivm.engine.rails.Rail;
 import pivm.engine.rails.ReviewRequest;
 import pivm.engine.rails.SpelledNumbers;
 import pivm.engine.rails.Verdict;
+import pivm.engine.rails.VerdictDetail;
+import pivm.engine.rails.VerdictDetail.Means;
 import pivm.engine.rails.review.RailCheck.State;
 import pivm.engine.rails.rule.BlastRadiusRail;
 
@@ -225,21 +227,20 @@ public final class RailChecks {
 
   /** New guests are summarized by their free VMIDs. */
   private void existence() {
-    Map<String, Set<String>> free = new LinkedHashMap<>();
+    Map<VerdictDetail.NewVmid, Set<String>> free = new LinkedHashMap<>();
     for (Verdict verdict : of(Rail.EXISTENCE, Verdict.Result.ALLOWED)) {
       Step step = step(verdict.step());
-      if (step != null && guests.test(step.vmid())) {
-        String vmid = Integer.toString(step.vmid());
-        free.computeIfAbsent(
-                verdict.message().replaceFirst("^" + vmid + " is ", ""), _ -> new LinkedHashSet<>())
-            .add(vmid);
+      if (step != null
+          && guests.test(step.vmid())
+          && verdict.detail() instanceof VerdictDetail.NewVmid found) {
+        free.computeIfAbsent(found, _ -> new LinkedHashSet<>()).add(Integer.toString(step.vmid()));
       }
     }
-    free.forEach((what, vmids) ->
+    free.forEach((found, vmids) ->
         add(
             Rail.EXISTENCE,
-            !what.contains("not checked on") && !what.contains("left over"),
-            some(vmids) + (vmids.size() == 1 ? " is " : " are ") + what));
+            found.unused(),
+            some(vmids) + (vmids.size() == 1 ? " is " : " are ") + found.state()));
     if (free.isEmpty() && !told(Rail.EXISTENCE)) {
       add(
           Rail.EXISTENCE,
@@ -322,8 +323,8 @@ public final class RailChecks {
       }
     }
     destroyed.removeAll(backups);
-    long without = allowed("is changed without");
-    long recent = allowed(" old, protects ");
+    long without = allowed(Means.NONE);
+    long recent = allowed(Means.RECENT_BACKUP);
     List<String> said = new ArrayList<>();
     if (!snapshots.isEmpty()) {
       said.add(
@@ -352,10 +353,11 @@ public final class RailChecks {
     }
   }
 
-  /** Counts the verdicts of the snapshot rail that contain these words. */
-  private long allowed(String words) {
+  /** Counts the changes that are allowed with this substitute for a snapshot. */
+  private long allowed(Means means) {
     return of(Rail.SNAPSHOT, Verdict.Result.ALLOWED).stream()
-        .filter(one -> one.message().contains(words))
+        .filter(one ->
+            one.detail() instanceof VerdictDetail.Protection instead && instead.means() == means)
         .count();
   }
 

@@ -1,6 +1,8 @@
 package pivm.engine.rails.review;
 
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -11,9 +13,9 @@ import pivm.engine.rails.AddressUse;
 import pivm.engine.rails.FreshReadings;
 import pivm.engine.rails.Preflight;
 import pivm.engine.rails.ProjectedCluster;
+import pivm.engine.rails.Question;
 import pivm.engine.rails.RailRule;
 import pivm.engine.rails.ReviewRequest;
-import pivm.engine.rails.StandingConsent;
 import pivm.engine.rails.Verdict;
 import pivm.engine.rails.rule.AddressRail;
 import pivm.engine.rails.rule.DestructiveActions;
@@ -74,20 +76,22 @@ public final class Rails {
   }
 
   /** Returns the permanent permissions in manifests that a plan relies on. */
-  public static SortedSet<StandingConsent> consents(ReviewRequest request) {
+  public static List<Question> consents(ReviewRequest request) {
     ProtectedPlan guarded = ProtectedPlan.of(request);
-    var consents = new TreeSet<StandingConsent>();
+    var consents = new LinkedHashSet<Question>();
     guarded.reliances().forEach(one -> consents.add(one.consent()));
     Plan plan = guarded.plan();
     var situation = new ProjectedCluster(request.withPlan(plan));
     for (Step step : plan.steps()) {
-      StandingConsent consent = DestructiveRail.standing(step, situation);
+      Question consent = DestructiveRail.standing(step, situation);
       if (consent != null) {
         consents.add(consent);
       }
       situation.apply(step);
     }
-    return consents;
+    return consents.stream()
+        .sorted(Comparator.comparing(Question::subject).thenComparing(Question::question))
+        .toList();
   }
 
   /**

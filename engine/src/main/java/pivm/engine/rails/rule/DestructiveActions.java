@@ -56,18 +56,18 @@ public final class DestructiveActions {
     ProjectedGuest guest = before.guest(step.vmid());
     boolean running = guest == null || guest.running();
     return switch (step.operation()) {
-      case Operation.Destroy _ -> one(Kind.DESTROY, "destroy with its disks");
+      case Operation.Destroy _ -> obvious(Kind.DESTROY, "destroy with its disks", "");
       case Operation.Stop _ -> running ? one(Kind.STOP, "power off immediately") : List.of();
       case Operation.Shutdown _ ->
           !running
               ? List.of()
               : before.startsAgain(step)
-                  ? one(Kind.RESTART, "restart" + forced(step.operation(), before))
-                  : one(Kind.SHUTDOWN, "shut down" + forced(step.operation(), before));
+                  ? obvious(Kind.RESTART, "restart", forced(step.operation(), before))
+                  : obvious(Kind.SHUTDOWN, "shut down", forced(step.operation(), before));
       case Operation.Reboot _ ->
-          running ? one(Kind.RESTART, "restart" + forced(step.operation(), before)) : List.of();
+          running ? obvious(Kind.RESTART, "restart", forced(step.operation(), before)) : List.of();
       case Operation.Rollback rollback ->
-          one(Kind.ROLLBACK, "roll back to " + rollback.name() + taken(rollback, before));
+          obvious(Kind.ROLLBACK, "roll back to " + rollback.name() + taken(rollback, before), "");
       case Operation.DeleteSnapshot delete ->
           snapshotIsOurs(delete, before)
               ? List.of()
@@ -143,6 +143,15 @@ public final class DestructiveActions {
     return guest != null && before.inventory().cluster().losesBackupJob(guest, move.pool())
         ? one(Kind.LEAVE_BACKUP_JOB, "take out of its only backup job")
         : List.of();
+  }
+
+  /**
+   * Returns an action that the guest's line in a plan shows.
+   *
+   * @param condition an addition that the line doesn't show; may be empty
+   */
+  private static List<DestructiveAction> obvious(Kind kind, String words, String condition) {
+    return List.of(new DestructiveAction(kind, words + condition, condition.isEmpty()));
   }
 
   private static List<DestructiveAction> one(Kind kind, String words) {

@@ -21,12 +21,13 @@ import pivm.engine.rails.Hold;
 import pivm.engine.rails.Preflight;
 import pivm.engine.rails.ProjectedCluster;
 import pivm.engine.rails.ProjectedGuest;
+import pivm.engine.rails.Question;
 import pivm.engine.rails.Rail;
 import pivm.engine.rails.RailRule;
 import pivm.engine.rails.ReviewRequest;
 import pivm.engine.rails.SpelledNumbers;
-import pivm.engine.rails.StandingConsent;
 import pivm.engine.rails.Verdict;
+import pivm.engine.rails.VerdictDetail;
 import pivm.engine.rails.backup.KnownBackups;
 import pivm.engine.rails.move.DependentGuests;
 import pivm.engine.rails.review.Rails;
@@ -55,20 +56,37 @@ public final class DestructiveRail implements RailRule {
     if (hindrance != null) {
       return List.of(Verdict.blocked(Rail.DESTRUCTIVE, step.id(), hindrance));
     }
-    StandingConsent consent = standing(step, actions, before);
-    String what = words(actions) + " " + before.subject(step) + remarks(step, before);
-    if (consent == null) {
-      return List.of(Verdict.confirm(Rail.DESTRUCTIVE, step.id(), what));
+    Question consent = standing(step, actions, before);
+    List<String> unchecked = step.onGuest() ? unchecked(step, before) : List.of();
+    List<String> affected = step.onGuest() ? affected(step, before) : List.of();
+    List<String> backup = backup(step, before.request());
+    List<String> all = Stream.of(unchecked, affected, backup).flatMap(List::stream).toList();
+    String what =
+        words(actions)
+            + " "
+            + before.subject(step)
+            + (all.isEmpty() ? "" : " (" + String.join("; ", all) + ")");
+    if (consent != null && before.request().counts(consent)) {
+      return List.of(
+          Verdict.allowed(Rail.DESTRUCTIVE, step.id(), what + "; " + consent.question()));
     }
-    String said = what + "; " + consent.words();
+    List<String> remarks = new ArrayList<>();
+    if (actions.size() > 1 || !actions.getFirst().obvious()) {
+      remarks.add(words(actions));
+    }
+    remarks.addAll(affected);
+    if (consent != null) {
+      remarks.add(consent.question() + Question.ONLY_BY_PERSON);
+      what += "; " + remarks.getLast();
+    }
+    Verdict asks = Verdict.confirm(Rail.DESTRUCTIVE, step.id(), what);
+    List<String> checks = Stream.concat(unchecked.stream(), backup.stream()).toList();
     return List.of(
-        before.request().counts(consent)
-            ? Verdict.allowed(Rail.DESTRUCTIVE, step.id(), said)
-            : Verdict.confirm(Rail.DESTRUCTIVE, step.id(), said + StandingConsent.ONLY_BY_PERSON));
+        step.onGuest() ? asks.with(new VerdictDetail.Disruption(remarks, checks)) : asks);
   }
 
   /** Returns the permanent permission in the manifest for a step; null if there is none. */
-  public static @Nullable StandingConsent standing(Step step, ProjectedCluster before) {
+  public static @Nullable Question standing(Step step, ProjectedCluster before) {
     return standing(step, DestructiveActions.of(step, before), before);
   }
 
@@ -109,7 +127,7 @@ public final class DestructiveRail implements RailRule {
   }
 
   /** Returns the permanent permission in the manifest; null if there is none. */
-  private static @Nullable StandingConsent standing(
+  private static @Nullable Question standing(
       Step step, List<DestructiveAction> actions, ProjectedCluster before) {
     String words = actions.isEmpty() ? null : words(step, actions, before);
     if (words == null) {
@@ -120,7 +138,7 @@ public final class DestructiveRail implements RailRule {
         entry == null || step.operation() instanceof Work
             ? TextDigest.of(step.operation().toString(), 6)
             : Hold.entry(entry);
-    return new StandingConsent(before.subject(step), words, content);
+    return Question.standing(before.subject(step), words, content);
   }
 
   private static @Nullable String words(
@@ -153,35 +171,43 @@ public final class DestructiveRail implements RailRule {
     return preflight != null && preflight.complete();
   }
 
-  /** Remarks in addition to the pre-flight checks. */
-  private static String remarks(Step step, ProjectedCluster before) {
-    if (!step.onGuest()) {
-      return "";
-    }
-    List<String> remarks = new ArrayList<>();
-    ReviewRequest request = before.request();
-    Preflight preflight = request.preflights().get(step.vmid());
+  /** Reports a pre-flight check that is missing or incomplete. */
+  private static List<String> unchecked(Step step, ProjectedCluster before) {
+    Preflight preflight = before.request().preflights().get(step.vmid());
     if (preflight == null) {
-      remarks.add("no pre-flight was made, so this needs a person");
-    } else if (preflight.services() instanceof Preflight.Reading.Unreadable(String reason)
-        && !preflight.complete()) {
-      remarks.add(reason + ", so this needs a person");
+      return List.of("no pre-flight was made, so this needs a person");
     }
+    return preflight.services() instanceof Preflight.Reading.Unreadable(String reason)
+            && !preflight.complete()
+        ? List.of(reason + ", so this needs a person")
+        : List.of();
+  }
+
+  /** Names other guests that may depend on this one. */
+  private static List<String> affected(Step step, ProjectedCluster before) {
+    List<String> remarks = new ArrayList<>();
     List<String> unread = SharedVolumes.unread(step, before);
     if (!unread.isEmpty()) {
       remarks.add("it is unknown whether its volumes are used by " + SpelledNumbers.list(unread));
     }
     if (step.operation() instanceof Operation.Destroy) {
-      declaredClones(step.vmid(), before).forEach(remarks::add);
-      Duration age = backupAge(step.vmid(), request);
-      remarks.add(
-          age == null
-              ? "no backup younger than "
-                  + SpelledNumbers.age(request.policy().recentBackup())
-                  + " was found"
-              : "the last backup is " + SpelledNumbers.age(age) + " old");
+      remarks.addAll(declaredClones(step.vmid(), before));
     }
-    return remarks.isEmpty() ? "" : " (" + String.join("; ", remarks) + ")";
+    return remarks;
+  }
+
+  /** Reports the latest backup of a guest that is destroyed. */
+  private static List<String> backup(Step step, ReviewRequest request) {
+    if (!(step.operation() instanceof Operation.Destroy)) {
+      return List.of();
+    }
+    Duration age = backupAge(step.vmid(), request);
+    return List.of(
+        age == null
+            ? "no backup younger than "
+                + SpelledNumbers.age(request.policy().recentBackup())
+                + " was found"
+            : "the last backup is " + SpelledNumbers.age(age) + " old");
   }
 
   /** Returns declared clones of the guest that don't exist yet. */

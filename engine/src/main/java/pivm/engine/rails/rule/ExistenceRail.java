@@ -23,6 +23,7 @@ import pivm.engine.rails.Rail;
 import pivm.engine.rails.RailRule;
 import pivm.engine.rails.SpelledNumbers;
 import pivm.engine.rails.Verdict;
+import pivm.engine.rails.VerdictDetail;
 import pivm.engine.rails.backup.BackupName;
 import pivm.proxmox.GuestType;
 
@@ -148,13 +149,15 @@ public final class ExistenceRail implements RailRule {
       }
       String left = volumes == null ? null : leftOver(volumes, step.vmid());
       if (left != null && !before.wasDestroyed(step.vmid())) {
-        String what = step.vmid() + " is not free: " + left + " is left over on " + storage.id();
+        String what = "not free: " + left + " is left over on " + storage.id();
         return before.request().named().contains(step.vmid())
-            ? Verdict.allowed(Rail.EXISTENCE, step.id(), what + ", and stays there unused")
+            ? allowed(step, what + ", and stays there unused", false)
             : Verdict.blocked(
                 Rail.DECISION,
                 step.id(),
-                what
+                step.vmid()
+                    + " is "
+                    + what
                     + "; look at it, then remove it (pvesm free "
                     + left
                     + "), make the guest beside it (pivm guest recreate "
@@ -164,15 +167,19 @@ public final class ExistenceRail implements RailRule {
                     + ")");
       }
     }
-    return Verdict.allowed(
-        Rail.EXISTENCE,
-        step.id(),
-        step.vmid()
-            + " is free on "
+    return allowed(
+        step,
+        "free on "
             + CountedNouns.of(before.inventory().nodes().size(), "node")
             + " and "
             + CountedNouns.of(checked, "storage")
-            + (unchecked.isEmpty() ? "" : "; not checked on " + SpelledNumbers.list(unchecked)));
+            + (unchecked.isEmpty() ? "" : "; not checked on " + SpelledNumbers.list(unchecked)),
+        unchecked.isEmpty());
+  }
+
+  private static Verdict allowed(Step step, String state, boolean unused) {
+    return Verdict.allowed(Rail.EXISTENCE, step.id(), step.vmid() + " is " + state)
+        .with(new VerdictDetail.NewVmid(state, unused));
   }
 
   private static boolean holdsGuests(Storage storage) {

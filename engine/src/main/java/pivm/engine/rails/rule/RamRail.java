@@ -13,6 +13,7 @@ import pivm.engine.rails.Rail;
 import pivm.engine.rails.RailRule;
 import pivm.engine.rails.SpelledNumbers;
 import pivm.engine.rails.Verdict;
+import pivm.engine.rails.VerdictDetail;
 
 /** Rail 2: enough memory stays free on each node. */
 public final class RamRail implements RailRule {
@@ -77,17 +78,19 @@ public final class RamRail implements RailRule {
         RailPolicy policy = before.request().policy();
         long promised = memory.promised(policy.ramBasis()) + before.added(node);
         if (memory.holds(promised + bytes, policy)) {
-          yield Verdict.allowed(Rail.RAM, step.id(), left(memory, promised + bytes, policy));
+          yield Verdict.allowed(Rail.RAM, step.id(), left(memory, promised + bytes, policy))
+              .with(new VerdictDetail.Headroom(node));
         }
         long credit = credit(node, before);
         yield memory.holds(promised - credit + bytes, policy)
             ? Verdict.allowed(
-                Rail.RAM,
-                step.id(),
-                left(memory, promised - credit + bytes, policy)
-                    + ", once "
-                    + SpelledNumbers.memory(credit)
-                    + " there are freed")
+                    Rail.RAM,
+                    step.id(),
+                    left(memory, promised - credit + bytes, policy)
+                        + ", once "
+                        + SpelledNumbers.memory(credit)
+                        + " there are freed")
+                .with(new VerdictDetail.Headroom(node))
             : Verdict.blocked(
                 Rail.RAM, step.id(), refusal(memory, promised - credit, bytes, policy));
       }

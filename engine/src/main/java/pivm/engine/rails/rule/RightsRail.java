@@ -167,6 +167,8 @@ public final class RightsRail implements RailRule {
         Verdict.Result.BLOCKED,
         String.join(", ", uses),
         (privileges.size() == 1 ? "grant it: " : "grant them: ")
-            + before.request().grant().command(path, privileges));
+            + before.request().grant().command(path, privileges),
+        null,
+        null);
   }
 }

@@ -1,6 +1,8 @@
 package pivm.engine.run.history;
 
 import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.FieldChange;
@@ -20,6 +22,10 @@ final class RecordForm {
       RecordCodec.COMMON.with(
           Spelling.word(Rail.class, Rail::word),
           Spelling.word(Verdict.Result.class, Verdict.Result::word));
+
+  /** Earlier releases named the approver only at the end of the message. */
+  private static final Pattern EARLIER_APPROVER =
+      Pattern.compile("; (?:approved by |confirmed by human:)(\\S+)$");
 
   private static final RecordVariants<JournalRecord> RECORDS =
       new RecordVariants<>(
@@ -64,7 +70,12 @@ final class RecordForm {
 
   private static Json verdict(Verdict verdict) {
     return CODEC.write(
-        new StoredVerdict(verdict.rail(), verdict.step(), verdict.result(), verdict.message()));
+        new StoredVerdict(
+            verdict.rail(),
+            verdict.step(),
+            verdict.result(),
+            verdict.message(),
+            verdict.approver()));
   }
 
   /** Returns null if the safety rail was added in a later version. */
@@ -73,12 +84,20 @@ final class RecordForm {
       return null;
     }
     StoredVerdict stored = CODEC.read(StoredVerdict.class, json.asObject());
-    return new Verdict(stored.rail(), stored.step(), stored.result(), stored.message());
+    Matcher named = EARLIER_APPROVER.matcher(stored.message());
+    String approver =
+        stored.approver() == null && named.find() ? named.group(1) : stored.approver();
+    return new Verdict(
+        stored.rail(), stored.step(), stored.result(), stored.message(), "", null, approver);
   }
 
   /** The format of a verdict in journals, which contain its complete message. */
   private record StoredVerdict(
-      Rail rail, @Nullable String step, Verdict.Result result, String message) {}
+      Rail rail,
+      @Nullable String step,
+      Verdict.Result result,
+      String message,
+      @Nullable String approver) {}
 
   private static Json field(FieldChange field) {
     return Json.object()

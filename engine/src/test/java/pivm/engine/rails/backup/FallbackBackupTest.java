@@ -105,7 +105,7 @@ class FallbackBackupTest {
     assertThat(reviewed.runnable()).isEmpty();
 
     var agreed = Rails.consents(world.request());
-    ReviewedPlan after = Rails.review(world.request().withAgreed(agreed));
+    ReviewedPlan after = Rails.review(world.request().withApprovals(World.standing(agreed)));
     assertThat(ids(after.runnable())).containsExactly("310/configure");
   }
 

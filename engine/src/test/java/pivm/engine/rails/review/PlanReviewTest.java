@@ -10,8 +10,8 @@ import org.junit.jupiter.api.Test;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.Operation;
+import pivm.engine.rails.Question;
 import pivm.engine.rails.Rail;
-import pivm.engine.rails.StandingConsent;
 import pivm.engine.rails.Verdict;
 import pivm.engine.rails.World;
 import pivm.engine.rails.rule.RightsRailTest;
@@ -110,7 +110,7 @@ class PlanReviewTest {
     world.step("reboot", new Operation.Reboot(LXC, 212, 60), "start");
     assertThat(Rails.targets(world.request())).containsExactly(212);
     assertThat(Rails.consents(world.request()))
-        .extracting(StandingConsent::subject)
+        .extracting(Question::subject)
         .containsExactly("lxc 212 rests");
   }
 

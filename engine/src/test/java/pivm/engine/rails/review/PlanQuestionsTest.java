@@ -18,7 +18,7 @@ import pivm.engine.rails.World;
 import pivm.engine.rails.rule.DestructiveRailTest;
 
 /** The validity of approvals: by whom, and for how long. */
-class AnswerCheckTest {
+class PlanQuestionsTest {
 
   private static World answered(Consumer<World> change) {
     World world = DestructiveRailTest.destroy();

@@ -1,0 +1,50 @@
+package pivm.engine.rails;
+
+import java.util.List;
+import java.util.stream.Stream;
+
+/** The facts behind a verdict. Reports use them instead of taking its sentence apart. */
+public sealed interface VerdictDetail {
+  /**
+   * The protection of a guest that gets no snapshot before a change.
+   *
+   * @param note a short sentence for the guest's line in a plan; empty if it needs none
+   */
+  record Protection(Means means, String note) implements VerdictDetail {}
+
+  /** The substitute for a snapshot. */
+  enum Means {
+    RECENT_BACKUP,
+    NEW_BACKUP,
+    /** The manifest accepts a change without a snapshot or backup. */
+    NONE
+  }
+
+  /**
+   * The VMID of a new guest.
+   *
+   * @param state the result of the search as the end of a sentence: {@code free on 3 nodes}
+   * @param unused true if every storage was searched and none has a volume with this VMID
+   */
+  record NewVmid(String state, boolean unused) implements VerdictDetail {}
+
+  /** The memory that remains free on a node. */
+  record Headroom(String node) implements VerdictDetail {}
+
+  /**
+   * A step on a guest that needs approval.
+   *
+   * @param remarks the consequences that the guest's line in a plan doesn't show
+   * @param checks further remarks, which a pre-flight check covers in more detail
+   */
+  record Disruption(List<String> remarks, List<String> checks) implements VerdictDetail {
+    public Disruption {
+      remarks = List.copyOf(remarks);
+      checks = List.copyOf(checks);
+    }
+
+    Disruption and(String remark) {
+      return new Disruption(Stream.concat(remarks.stream(), Stream.of(remark)).toList(), checks);
+    }
+  }
+}
