@@ -99,7 +99,7 @@ record EarlierRelease(Path folder, Simulation simulation) implements AutoCloseab
   }
 
   private String here(String text) {
-    String identity = simulation.cluster().with(cluster -> cluster.authority());
+    String identity = simulation.cluster().with(cluster -> cluster.authority().fingerprint());
     String said = text;
     for (String cluster : CLUSTERS) {
       said = said.replace(cluster, identity).replace(digits(cluster), digits(identity));

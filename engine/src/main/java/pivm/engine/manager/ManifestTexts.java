@@ -4,14 +4,12 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Collections;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
-import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
@@ -28,7 +26,6 @@ import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DesiredState;
-import pivm.engine.model.manifest.Finding;
 import pivm.engine.model.manifest.edit.EntryEdit;
 import pivm.engine.model.manifest.edit.EntryFields;
 import pivm.engine.model.manifest.edit.GuestLikeness;
@@ -36,12 +33,8 @@ import pivm.engine.model.manifest.edit.ImageEditor;
 import pivm.engine.model.manifest.edit.ManifestChange;
 import pivm.engine.model.manifest.edit.ManifestEditor;
 import pivm.engine.model.manifest.edit.NetworkEditor;
-import pivm.engine.model.manifest.read.ManifestReader;
-import pivm.engine.model.manifest.read.NeedsCheck;
-import pivm.engine.model.manifest.read.ReadManifest;
 import pivm.engine.model.manifest.schema.KnownKeys;
 import pivm.engine.observe.ObservationRequest;
-import pivm.engine.report.PrintableText;
 import pivm.engine.workspace.FileEdits;
 import pivm.engine.workspace.GuestManifests;
 import pivm.engine.workspace.ManifestEditLock;
@@ -63,6 +56,7 @@ public final class ManifestTexts {
   private final GuestManifests guests;
   private final Function<ObservationRequest, Inventory> cluster;
   private final EditedTexts texts;
+  private final GuestTexts entries;
   private final KindTexts kinds;
   private final SortedMap<Integer, EntryUpdate.Result> updates = new TreeMap<>();
   private @Nullable GuestAdoption adoption;
@@ -79,6 +73,7 @@ public final class ManifestTexts {
     this.keys = NewerKeys.of(site);
     this.guests = GuestManifests.of(site);
     this.texts = new EditedTexts(site);
+    this.entries = new GuestTexts(site, guests, keys, texts);
     this.kinds = new KindTexts(site, texts);
   }
 
@@ -107,30 +102,8 @@ public final class ManifestTexts {
     for (ManifestChange change : changes) {
       apply(change);
     }
-    requireNeeded();
+    entries.requireNeeded();
     return this;
-  }
-
-  /** Refuses changes that add a circle of {@code needs}, or leave it with an unknown name. */
-  private void requireNeeded() throws IOException {
-    boolean any = !Collections.disjoint(texts.files(), files());
-    List<Finding> errors = any ? errors(NeedsCheck.findings(desired())) : List.of();
-    if (errors.isEmpty()) {
-      return;
-    }
-    List<String> before =
-        NeedsCheck.findings(guests.read(keys).value()).stream().map(Finding::message).toList();
-    for (Finding error : errors) {
-      if (!before.contains(error.message())) {
-        throw refused(
-            ExitCode.BAD_MANIFEST,
-            "After this change, "
-                + error.subject()
-                + " would be wrong: "
-                + PrintableText.ended(error.message()),
-            "");
-      }
-    }
   }
 
   /**
@@ -165,12 +138,12 @@ public final class ManifestTexts {
               text -> CollectionEditor.set(row, text, id, fields));
         }
         case ManifestChange.SetUpdates(boolean nodes, var fields) -> kinds.updates(nodes, fields);
-        case ManifestChange.DeclareObjects(String word, var entries, boolean update) -> {
+        case ManifestChange.DeclareObjects(String word, var objects, boolean update) -> {
           ClusterCollection row = ClusterCollections.get(word);
           kinds.edit(
               ResourceKinds.of(row),
               CollectionImport.empty(row),
-              text -> CollectionImport.into(row, text, entries, update));
+              text -> CollectionImport.into(row, text, objects, update));
         }
       }
     } catch (IllegalArgumentException wrong) {
@@ -178,7 +151,7 @@ public final class ManifestTexts {
     }
   }
 
-  private static PivmException refused(ExitCode exit, String why, String next) {
+  static PivmException refused(ExitCode exit, String why, String next) {
     String first = why + " Nothing was changed.";
     return new PivmException(exit, next.isEmpty() ? List.of(first) : List.of(first, next), null);
   }
@@ -189,7 +162,7 @@ public final class ManifestTexts {
       if (repeatable) {
         EntryFields.requireWhole(texts.text(place.getKey()), place.getValue(), fields);
       }
-      edit(place.getKey(), text -> EntryFields.set(text, place.getValue(), fields));
+      entries.edit(place.getKey(), text -> EntryFields.set(text, place.getValue(), fields));
     }
   }
 
@@ -197,7 +170,7 @@ public final class ManifestTexts {
   private SortedMap<Path, SortedSet<Integer>> declared(SortedSet<Integer> vmids)
       throws IOException {
     SortedMap<Path, SortedSet<Integer>> places = new TreeMap<>();
-    SortedMap<Integer, Path> declaring = declaring(vmids);
+    SortedMap<Integer, Path> declaring = entries.declaring(vmids);
     for (int vmid : vmids) {
       Path file = declaring.get(vmid);
       if (file == null) {
@@ -231,7 +204,7 @@ public final class ManifestTexts {
       throw refused(ExitCode.BAD_MANIFEST, signed.getMessage() + ".", "");
     }
     List<String> fields = withKeys(added.fields());
-    edit(
+    entries.edit(
         guests.main(),
         text -> EntryFields.set(ManifestEditor.add(text, added.entry()), vmid, fields));
   }
@@ -239,7 +212,10 @@ public final class ManifestTexts {
   private List<String> withKeys(List<String> fields) throws IOException {
     List<String> whole = new ArrayList<>();
     for (String field : fields) {
-      whole.add(GuestLikeness.takesKeys(field) ? GuestLikeness.withKeys(field, desired()) : field);
+      whole.add(
+          GuestLikeness.takesKeys(field)
+              ? GuestLikeness.withKeys(field, entries.desired())
+              : field);
     }
     return whole;
   }
@@ -248,13 +224,13 @@ public final class ManifestTexts {
     for (int vmid : vmids) {
       Path file = declaring(vmid);
       if (file != null) {
-        restate(file, text -> ManifestEditor.remove(text, vmid));
+        entries.restate(file, text -> ManifestEditor.remove(text, vmid));
       }
     }
   }
 
   private void asItRuns(SortedSet<Integer> vmids, boolean minimal) throws IOException {
-    SortedMap<Integer, Path> places = declaring(vmids);
+    SortedMap<Integer, Path> places = entries.declaring(vmids);
     boolean declared = places.keySet().containsAll(vmids);
     Inventory inventory =
         cluster.apply(declared ? ObservationRequest.of(vmids) : ObservationRequest.everything());
@@ -276,20 +252,20 @@ public final class ManifestTexts {
         EntryUpdate.Result result =
             new EntryUpdate(guest, inventory, keys).in(texts.text(declaring));
         updates.put(vmid, result);
-        restate(declaring, _ -> result.text());
+        entries.restate(declaring, _ -> result.text());
       }
     }
     if (!adopted.isEmpty()) {
       var taken =
           new GuestAdoption(
               adopted, inventory, minimal ? GuestImport.Form.MINIMAL : GuestImport.Form.COMPLETE);
-      restate(guests.first(), text -> taken.into(text, keys));
+      entries.restate(guests.first(), text -> taken.into(text, keys));
       adoption = taken;
     }
   }
 
   private void ignore(SortedSet<Integer> vmids, List<String> fields) throws IOException {
-    DesiredState desired = desired();
+    DesiredState desired = entries.desired();
     var edits = new ArrayList<EntryEdit>();
     for (int vmid : vmids) {
       DesiredGuest guest = desired.guest(vmid);
@@ -308,66 +284,15 @@ public final class ManifestTexts {
     edit(edits);
   }
 
-  private DesiredState desired() throws IOException {
-    List<ManifestReader.Source> sources = new ArrayList<>();
-    for (Path file : files()) {
-      sources.add(new ManifestReader.Source(site.relative(file), texts.text(file)));
-    }
-    return ManifestReader.read(sources, keys).value();
-  }
-
   private void edit(List<EntryEdit> edits) throws IOException {
-    for (Path file : files()) {
-      restate(file, text -> EntryEdit.apply(text, edits));
+    for (Path file : entries.files()) {
+      entries.restate(file, text -> EntryEdit.apply(text, edits));
     }
-  }
-
-  /** Edits a manifest of guests. */
-  private void edit(Path file, UnaryOperator<String> edit) throws IOException {
-    texts.edit(file, EditedTexts.EMPTY_LIST, edit, this::guestFaults);
-  }
-
-  private List<Finding> guestFaults(String name, String before, String after) {
-    return ManifestReader.faults(read(name, after), read(name, before));
-  }
-
-  private ReadManifest<DesiredState> read(String name, String text) {
-    return ManifestReader.read(List.of(new ManifestReader.Source(name, text)), keys);
-  }
-
-  private static List<Finding> errors(List<Finding> findings) {
-    return findings.stream().filter(Finding::isError).toList();
-  }
-
-  /**
-   * Writes existing settings to a manifest of guests. They may include keys that PIVM doesn't know,
-   * and errors in other entries of the file don't matter.
-   */
-  private void restate(Path file, UnaryOperator<String> edit) throws IOException {
-    texts.edit(file, EditedTexts.EMPTY_LIST, edit, null);
-  }
-
-  /** Returns all manifests of guests, including new ones. */
-  private SortedSet<Path> files() {
-    var files = new TreeSet<>(guests.files());
-    texts.files().stream().filter(file -> file.endsWith(GuestManifests.FILE)).forEach(files::add);
-    return files;
   }
 
   /** Returns the file that declares a guest; null if there is none. */
   public @Nullable Path declaring(int vmid) throws IOException {
-    return declaring(new TreeSet<>(List.of(vmid))).get(vmid);
-  }
-
-  /** Returns the files that declare guests, by VMID, without undeclared guests. */
-  private SortedMap<Integer, Path> declaring(SortedSet<Integer> vmids) throws IOException {
-    SortedMap<Integer, Path> declaring = new TreeMap<>();
-    for (Path file : files()) {
-      guests
-          .declared(file, texts.text(file), vmids)
-          .forEach(vmid -> declaring.putIfAbsent(vmid, file));
-    }
-    return declaring;
+    return entries.declaring(new TreeSet<>(List.of(vmid))).get(vmid);
   }
 
   /** Returns the updated entries by VMID. */

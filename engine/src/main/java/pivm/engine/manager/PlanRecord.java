@@ -2,9 +2,13 @@ package pivm.engine.manager;
 
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
+import pivm.engine.store.RecordCodec;
+import pivm.engine.store.RecordCodec.Spelling;
 import pivm.engine.workspace.Workspace;
 import pivm.proxmox.json.Json;
 
@@ -39,6 +43,21 @@ public record PlanRecord(
     String run,
     String told,
     Needs needs) {
+  private static final RecordCodec CODEC =
+      RecordCodec.COMMON
+          .withNames(Map.of("resolved", "wish"))
+          .with(
+              Spelling.TEXT_OR_EMPTY,
+              new Spelling<>(Json.Obj.class, json -> json, Json::asObject),
+              new Spelling<>(
+                  State.class,
+                  state -> Json.of(state.name()),
+                  json -> State.valueOf(Objects.toString(json.asText(), State.OPEN.name()))),
+              new Spelling<>(
+                  Needs.class,
+                  needs -> Json.of(needs.word()),
+                  json -> Needs.of(String.valueOf(json.asText()))));
+
   /** The state of a plan. */
   public enum State {
     OPEN,
@@ -77,7 +96,7 @@ public record PlanRecord(
   }
 
   public PlanRecord {
-    options = Map.copyOf(options);
+    options = Collections.unmodifiableSortedMap(new TreeMap<>(options));
   }
 
   /** Records a plan of a person, a timer or git, made in a workspace. */
@@ -148,50 +167,24 @@ public record PlanRecord(
         id, asked, resolved, by, user, at, directory, options, state, person, run, told, now);
   }
 
+  /** Returns the stored form. Only plans of assistants have a state. */
   Json.Obj form() {
-    Json.Builder named = Json.object();
-    new TreeMap<>(options).forEach(named::put);
-    Json.Builder form = Json.object().put("id", id);
-    if (!ofAssistant()) {
-      return form.put("request", resolved)
-          .put("by", by)
-          .put("at", at.toString())
-          .put("directory", directory.toString())
-          .put("options", named.build())
-          .build();
-    }
-    return form.put("asked", asked)
-        .put("wish", resolved)
-        .put("by", by)
-        .put("user", user)
-        .put("at", at.toString())
-        .put("directory", directory.toString())
-        .put("options", named.build())
-        .put("state", state.name())
-        .put("person", person)
-        .put("run", run)
-        .put("told", told)
-        .put("needs", needs.word())
-        .build();
+    return ofAssistant()
+        ? CODEC.write(this)
+        : CODEC.write(new Requested(id, resolved, by, at, directory, options));
   }
 
   static PlanRecord of(Json.Obj form) {
-    var options = new TreeMap<String, String>();
-    Json.Obj named = form.get("options").asObject();
-    named.members().keySet().forEach(name -> options.put(name, named.text(name, "")));
-    return new PlanRecord(
-        form.text("id", ""),
-        form.get("asked").asObject(),
-        form.get(form.has("request") ? "request" : "wish").asObject(),
-        form.text("by", ""),
-        form.text("user", ""),
-        Instant.parse(form.text("at", "")),
-        Path.of(form.text("directory", "")),
-        options,
-        State.valueOf(form.text("state", State.OPEN.name())),
-        form.text("person", ""),
-        form.text("run", ""),
-        form.text("told", ""),
-        Needs.of(form.text("needs", "")));
+    return CODEC.read(
+        PlanRecord.class, form.has("request") ? form.with("wish", form.get("request")) : form);
   }
+
+  /** The stored form of a plan of a user, a timer or git. */
+  private record Requested(
+      String id,
+      Json.Obj request,
+      String by,
+      Instant at,
+      Path directory,
+      Map<String, String> options) {}
 }

@@ -66,6 +66,10 @@ public record RecordCodec(
   public record Spelling<T>(
       Class<T> type, Function<T, Json> write, Function<Json, ? extends @Nullable T> read) {
 
+    /** Reads a missing text as an empty one. */
+    public static final Spelling<String> TEXT_OR_EMPTY =
+        new Spelling<>(String.class, Json::of, json -> Objects.toString(json.asText(), ""));
+
     /** A type with a {@code toString} that can be parsed. */
     public static <T> Spelling<T> text(
         Class<T> type, Function<String, ? extends @Nullable T> parse) {

@@ -52,7 +52,7 @@ final class FileTexts {
   /** Returns the texts by file name. */
   static Map<String, String> all(Cluster cluster) {
     Map<String, String> files = new TreeMap<>();
-    files.put("pve-root-ca.pem", cluster.authorityFile());
+    files.put("pve-root-ca.pem", cluster.authority().file());
     files.put("storage.cfg", storages(cluster));
     files.put("user.cfg", users(cluster));
     files.put("datacenter.cfg", datacenter(cluster));

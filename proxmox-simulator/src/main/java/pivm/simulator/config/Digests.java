@@ -4,6 +4,7 @@ import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
+import java.util.Locale;
 
 /** Digests of configuration files. */
 public final class Digests {
@@ -26,5 +27,10 @@ public final class Digests {
     } catch (NoSuchAlgorithmException e) {
       throw new IllegalStateException("every Java has " + algorithm, e);
     }
+  }
+
+  /** Formats the first 64 digits of a hash as a certificate's fingerprint. */
+  public static String fingerprint(String digits) {
+    return digits.substring(0, 64).toUpperCase(Locale.ROOT).replaceAll("(..)(?=.)", "$1:");
   }
 }

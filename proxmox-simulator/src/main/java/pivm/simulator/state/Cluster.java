@@ -1,14 +1,11 @@
 package pivm.simulator.state;
 
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Base64;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -26,7 +23,7 @@ public final class Cluster {
   private static final Duration BOOT = Duration.ofSeconds(10);
 
   private final String name;
-  private final String authority;
+  private final CertificateAuthority authority;
   private final long madeSeconds;
   private final SimulatedTime time;
   private final Dice random;
@@ -56,7 +53,7 @@ public final class Cluster {
     this.name = name;
     this.time = time;
     String made = name + seed + " " + time.millis();
-    this.authority = "authority of " + made;
+    this.authority = new CertificateAuthority("authority of " + made);
     this.madeSeconds = time.seconds();
     this.random = new Dice(seed);
     this.storages = new Storages(time);
@@ -87,23 +84,8 @@ public final class Cluster {
     return newerKeys;
   }
 
-  /** The fingerprint of the cluster's certificate authority. */
-  public String authority() {
-    return print(Digests.sha256(authority));
-  }
-
-  private static String print(String digits) {
-    return digits.substring(0, 64).toUpperCase(Locale.ROOT).replaceAll("(..)(?=.)", "$1:");
-  }
-
-  /**
-   * The content of {@code pve-root-ca.pem}. Not a real certificate; only its fingerprint is used.
-   */
-  public String authorityFile() {
-    byte[] certificate = authority.getBytes(StandardCharsets.UTF_8);
-    return "-----BEGIN CERTIFICATE-----\n"
-        + Base64.getMimeEncoder(64, new byte[] {'\n'}).encodeToString(certificate)
-        + "\n-----END CERTIFICATE-----\n";
+  public CertificateAuthority authority() {
+    return authority;
   }
 
   public SimulatedTime time() {
@@ -209,7 +191,7 @@ public final class Cluster {
             cpus,
             memory,
             time.millis() - 1_200_000,
-            print(print),
+            Digests.fingerprint(print),
             time::millis);
     nodes.put(nodeName, node);
     return node;

@@ -5,7 +5,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
-import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
@@ -37,7 +36,7 @@ public final class AnswerStore {
       RecordCodec.COMMON
           .withFlat(Question.Loss.class, BootTime.class, Answer.When.class, Hold.Cause.class)
           .with(
-              new Spelling<>(String.class, Json::of, json -> Objects.toString(json.asText(), "")),
+              Spelling.TEXT_OR_EMPTY,
               Spelling.word(GuestType.class, GuestType::name),
               new Spelling<>(Question.Loss.class, AnswerStore::form, AnswerStore::loss),
               new Spelling<>(BootTime.class, AnswerStore::form, AnswerStore::booted),

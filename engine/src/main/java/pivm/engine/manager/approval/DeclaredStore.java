@@ -2,12 +2,13 @@ package pivm.engine.manager.approval;
 
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 import pivm.engine.model.plan.DeclaredBefore;
+import pivm.engine.store.RecordCodec;
 import pivm.engine.store.Store;
 import pivm.proxmox.json.Json;
 
@@ -37,40 +38,40 @@ public final class DeclaredStore {
     change(before -> before.withWhole(vmids));
   }
 
+  /**
+   * The stored form of an entry.
+   *
+   * @param whole true if the entry is complete; null if only its parts are known
+   */
+  private record Line(
+      int vmid,
+      @Nullable String name,
+      @Nullable Boolean whole,
+      @Nullable SortedSet<String> parts) {}
+
   private static DeclaredBefore of(Json document) {
     var whole = new TreeSet<Integer>();
     var parts = new TreeMap<Integer, SortedSet<String>>();
     var names = new TreeMap<Integer, String>();
-    for (Json.Obj line : document.objects()) {
-      int vmid = (int) line.integer("vmid", 0);
-      String name = line.text("name");
-      if (name != null) {
-        names.put(vmid, name);
+    for (Line line : RecordCodec.COMMON.list(Line.class, document)) {
+      if (line.name() != null) {
+        names.put(line.vmid(), line.name());
       }
-      if (line.flag("whole")) {
-        whole.add(vmid);
-      } else {
-        var named = new TreeSet<String>();
-        line.get("parts").elements().forEach(part -> named.add(String.valueOf(part.asText())));
-        parts.put(vmid, named);
+      if (Boolean.TRUE.equals(line.whole())) {
+        whole.add(line.vmid());
+      } else if (line.parts() != null) {
+        parts.put(line.vmid(), line.parts());
       }
     }
     return new DeclaredBefore(whole, parts, names);
   }
 
   private static Json form(DeclaredBefore known) {
-    var lines = new ArrayList<Json>();
-    known.whole().forEach(vmid -> lines.add(line(known, vmid).put("whole", true).build()));
+    var lines = new ArrayList<Line>();
+    known.whole().forEach(vmid -> lines.add(new Line(vmid, known.names().get(vmid), true, null)));
     known
         .parts()
-        .forEach((vmid, named) -> {
-          List<Json> parts = named.stream().map(Json::of).toList();
-          lines.add(line(known, vmid).put("parts", Json.array(parts)).build());
-        });
-    return Json.array(lines);
-  }
-
-  private static Json.Builder line(DeclaredBefore known, int vmid) {
-    return Json.object().put("vmid", vmid).putIfPresent("name", known.names().get(vmid));
+        .forEach((vmid, named) -> lines.add(new Line(vmid, known.names().get(vmid), null, named)));
+    return RecordCodec.COMMON.json(lines);
   }
 }

@@ -8,11 +8,13 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.manifest.SecretReference;
 import pivm.engine.model.plan.CountedNouns;
@@ -20,6 +22,8 @@ import pivm.engine.model.settings.NotificationKeys;
 import pivm.engine.model.settings.SettingKey;
 import pivm.engine.model.settings.Settings;
 import pivm.engine.store.FileStore;
+import pivm.engine.store.RecordCodec;
+import pivm.engine.store.RecordCodec.Spelling;
 import pivm.engine.store.Store;
 import pivm.engine.workspace.StateFolder;
 import pivm.engine.workspace.Workspace;
@@ -44,6 +48,15 @@ public final class NoticeSender {
 
   /** If the cause still exists after that, the notification is sent again. */
   private static final Duration REMEMBERED = Duration.ofDays(7);
+
+  private static final RecordCodec MEMBERS =
+      RecordCodec.COMMON.withNames(Map.of("Refusal.at", "refused"));
+
+  /** An entry contains the members of its notification and its refusal, if it has them. */
+  private static final RecordCodec CODEC =
+      MEMBERS
+          .withFlat(Notice.class, Refusal.class)
+          .with(optional(Notice.class, "event"), optional(Refusal.class, "refused"));
 
   private final Store store;
   private final String cluster;
@@ -334,59 +347,17 @@ public final class NoticeSender {
         before -> {
           List<Entry> entries = entries(before);
           change.accept(entries);
-          return Json.array(entries.stream().map(NoticeSender::form).toList());
+          return CODEC.json(entries);
         });
   }
 
-  private static Json form(Entry entry) {
-    Json.Builder form =
-        Json.object()
-            .put("id", entry.id())
-            .put("channel", entry.channel())
-            .put("at", entry.at().toString());
-    if (entry.taken() != null) {
-      form.put("taken", entry.taken().toString());
-    }
-    if (entry.refusal() != null) {
-      form.put("refused", entry.refusal().at().toString()).put("why", entry.refusal().why());
-    }
-    Notice notice = entry.waits();
-    if (notice != null) {
-      form.put("event", notice.event().name())
-          .put("title", notice.title())
-          .put("details", Json.array(notice.details().stream().map(Json::of).toList()))
-          .put("next", notice.next())
-          .put("link", notice.link());
-    }
-    return form.build();
+  private static List<Entry> entries(Json document) {
+    return new ArrayList<>(CODEC.list(Entry.class, document));
   }
 
-  private static List<Entry> entries(Json document) {
-    List<Entry> entries = new ArrayList<>();
-    for (Json.Obj form : document.objects()) {
-      String event = form.text("event");
-      Notice waits =
-          event == null
-              ? null
-              : new Notice(
-                  Notice.Event.valueOf(event),
-                  form.text("title", ""),
-                  form.get("details").elements().stream()
-                      .map(one -> String.valueOf(one.asText()))
-                      .toList(),
-                  form.text("next", ""),
-                  form.text("link", ""));
-      String taken = form.text("taken");
-      String refused = form.text("refused");
-      entries.add(
-          new Entry(
-              form.text("id", ""),
-              form.text("channel", ""),
-              Instant.parse(form.text("at", "")),
-              waits,
-              taken == null ? null : Instant.parse(taken),
-              refused == null ? null : new Refusal(Instant.parse(refused), form.text("why", ""))));
-    }
-    return entries;
+  private static <T extends Record> Spelling<T> optional(Class<T> type, String member) {
+    Function<Json, @Nullable T> read =
+        json -> json.asObject().has(member) ? MEMBERS.read(type, json.asObject()) : null;
+    return new Spelling<>(type, MEMBERS::write, read);
   }
 }

@@ -52,7 +52,7 @@ final class CertificateApi {
     found.add(
         own(authority, made, Duration.ofDays(3650))
             .put("filename", "pve-root-ca.pem")
-            .put("fingerprint", call.cluster().authority())
+            .put("fingerprint", call.cluster().authority().fingerprint())
             .put("subject", authority)
             .put("public-key-bits", 4096)
             .put("san", List.of()));
