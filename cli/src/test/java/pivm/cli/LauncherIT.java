@@ -201,16 +201,14 @@ class LauncherIT {
       assertThat(itself.out()).contains("pve-1");
       Launched.Begun manager = pivm.begin(Launched.launcher(), "serve", "--listen", "127.0.0.1:0");
       try {
-        while (manager.process().isAlive() && !manager.said().contains("http://")) {
-          TimeUnit.MILLISECONDS.sleep(50);
-        }
+        String address = address(manager);
         // Root's own classes are in a folder that other users can't read.
         if ("root".equals(System.getProperty("user.name"))) {
           assertThat(manager.process().children().map(page -> page.info().user().orElse("")))
               .as(manager.said())
               .containsExactly("nobody");
         }
-        String address = manager.said().replaceFirst("(?s).*?(http://\\S+).*", "$1");
+        
         try (var people = HttpClient.newHttpClient()) {
           HttpRequest page = HttpRequest.newBuilder(URI.create(address)).build();
           assertThat(people.send(page, HttpResponse.BodyHandlers.ofString()).body())
@@ -228,5 +226,35 @@ class LauncherIT {
       assertThat(manager.process().waitFor(5, TimeUnit.MINUTES)).isTrue();
       assertThat(folder.resolve("state/serve/commands")).doesNotExist();
     }
+  }
+
+
+  /** The launcher's options for Java decide if the page and its simulator block each other. */
+  @Tag("long")
+  @Test
+  void theServedDemoLetsItsUserLogIn() throws Exception {
+    Launched.Begun demo = Launched.in(folder).begin(Launched.launcher(), "demo", "--serve");
+    try (var people = HttpClient.newHttpClient()) {
+      HttpRequest login =
+          HttpRequest.newBuilder(URI.create(address(demo) + "login"))
+              .header("Content-Type", "application/x-www-form-urlencoded")
+              .POST(HttpRequest.BodyPublishers.ofString("user=root%40pam&password=simulated"))
+              .build();
+
+      assertThat(people.send(login, HttpResponse.BodyHandlers.discarding()).statusCode())
+          .as(demo.said())
+          .isEqualTo(303);
+    } finally {
+      demo.process().destroy();
+    }
+    assertThat(demo.process().waitFor(5, TimeUnit.MINUTES)).isTrue();
+  }
+
+  /** Waits until a page is served, and returns its address. */
+  private static String address(Launched.Begun server) throws Exception {
+    while (server.process().isAlive() && !server.said().contains("http://")) {
+      TimeUnit.MILLISECONDS.sleep(50);
+    }
+    return server.said().replaceFirst("(?s).*?(http://\\S+).*", "$1");
   }
 }

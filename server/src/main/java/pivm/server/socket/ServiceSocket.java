@@ -4,7 +4,7 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.UncheckedIOException;
-import java.lang.reflect.InvocationTargetException;
+import java.lang.invoke.MethodHandles;
 import java.lang.reflect.Method;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
@@ -169,14 +169,16 @@ public final class ServiceSocket implements AutoCloseable {
       arguments[i] = WireFormat.CODEC.value(method.getGenericParameterTypes()[i], given.get(i));
     }
     try {
-      return method.invoke(service, arguments);
-    } catch (InvocationTargetException thrown) {
-      if (thrown.getCause() instanceof RuntimeException known) {
-        throw known;
-      }
-      throw new IllegalStateException(thrown.getCause());
-    } catch (IllegalAccessException hidden) {
-      throw new IllegalStateException(hidden);
+      // Method.invoke may go through native code, which pins a virtual thread to its carrier. A few
+      // calls that wait would then block all others.
+      return MethodHandles.publicLookup()
+          .unreflect(method)
+          .bindTo(service)
+          .invokeWithArguments(arguments);
+    } catch (RuntimeException known) {
+      throw known;
+    } catch (Throwable other) {
+      throw new IllegalStateException(other);
     }
   }
 
