@@ -45,7 +45,7 @@ classes=$dist/lib/pivm.jar
 cache=pivm
 case ${1-} in
   mcp) classes+=:$dist/lib/assistant/* cache=mcp ;;
-  serve) classes+=:$dist/lib/assistant/* ;;
+  serve | demo) classes+=:$dist/lib/assistant/* ;;
   version | help | completion | -*) [[ ! -s $dist/quick.aot ]] || cache=quick ;;
 esac
 # The cache is of no use to a heap beyond 32 GiB, which is Java's own choice on a large node.
@@ -62,8 +62,9 @@ flags=(-Xlog:disable -Xlog:all=error:stderr -Xlog:aot*=off:stderr -XX:+UseSerial
 [[ -z $cached || ! -s $dist/$cache.aot ]] || flags+=("-XX:AOTCache=$dist/$cache.aot")
 quick=(-XX:TieredStopAtLevel=1 -Xmn16m -Djdk.reflect.useNativeAccessorOnly=true)
 case "$* " in
-  # It lives for months, and what is new would fill whatever space it gets.
-  serve\ * | gitops\ run\ *) flags+=(-Xmn40m) ;;
+  # These run for months. Garbage would fill whatever heap they start with, a 64th of the machine's
+  # memory by default, and the C library would keep what the second compiler has freed.
+  serve\ * | gitops\ run\ * | demo\ *--serve\ *) flags+=(-Xms56m -Xmn32m -XX:TrimNativeHeapInterval=30000) ;;
   sim\ * | images\ * | apply\ *images\ *) ;;
   apply\ * | resume\ *) declares_images || flags+=("${quick[@]}") ;;
   *) flags+=("${quick[@]}") ;;

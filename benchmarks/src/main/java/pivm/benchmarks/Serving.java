@@ -20,7 +20,6 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.ToDoubleFunction;
 import java.util.stream.Stream;
 import pivm.simulator.Simulation;
 
@@ -170,13 +169,9 @@ final class Serving implements AutoCloseable {
       all.add(new AfterChange(shown, (System.nanoTime() - began) / 1e9, busy() - busy));
     }
     return new AfterChange(
-        median(all, AfterChange::shown),
-        median(all, AfterChange::current),
-        median(all, AfterChange::processor));
-  }
-
-  private static double median(List<AfterChange> all, ToDoubleFunction<AfterChange> figure) {
-    return all.stream().mapToDouble(figure).sorted().toArray()[all.size() / 2];
+        Rows.median(all.stream().map(AfterChange::shown).toList()),
+        Rows.median(all.stream().map(AfterChange::current).toList()),
+        Rows.median(all.stream().map(AfterChange::processor).toList()));
   }
 
   private String page(String path) throws IOException, InterruptedException {

@@ -37,8 +37,13 @@ final class PageListener implements AutoCloseable {
     command.addAll(
         List.of(
             "-XX:+UseSerialGC",
+            "-XX:-UsePerfData",
+            // It only fills templates: a small heap and the first compiler are enough.
+            "-XX:TieredStopAtLevel=1",
+            "-XX:TrimNativeHeapInterval=30000",
+            "-Xms16m",
             "-Xmx192m",
-            "-Xmn12m",
+            "-Xmn6m",
             "-Dslf4j.internal.verbosity=ERROR",
             "-cp",
             place.readable(classPath())));
