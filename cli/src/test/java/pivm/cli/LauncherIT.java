@@ -208,7 +208,7 @@ class LauncherIT {
               .as(manager.said())
               .containsExactly("nobody");
         }
-        
+
         try (var people = HttpClient.newHttpClient()) {
           HttpRequest page = HttpRequest.newBuilder(URI.create(address)).build();
           assertThat(people.send(page, HttpResponse.BodyHandlers.ofString()).body())
@@ -227,7 +227,6 @@ class LauncherIT {
       assertThat(folder.resolve("state/serve/commands")).doesNotExist();
     }
   }
-
 
   /** The launcher's options for Java decide if the page and its simulator block each other. */
   @Tag("long")
