@@ -84,15 +84,22 @@ public abstract sealed class ProxmoxException extends RuntimeException {
 
   /** The server's certificate is neither trusted nor pinned. */
   public static final class Untrusted extends ProxmoxException {
+    private final String endpoint;
     private final Certificate certificate;
 
     public Untrusted(
         @Nullable ApiCall call,
-        String message,
+        String endpoint,
+        String reason,
         Certificate certificate,
         @Nullable Throwable cause) {
-      super(call, message, Remedy.PERSON, cause);
+      super(call, endpoint + " is not trusted: " + reason, Remedy.PERSON, cause);
+      this.endpoint = endpoint;
       this.certificate = certificate;
+    }
+
+    public String endpoint() {
+      return endpoint;
     }
 
     public Certificate certificate() {

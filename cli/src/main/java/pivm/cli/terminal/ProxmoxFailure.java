@@ -28,7 +28,7 @@ public final class ProxmoxFailure {
   /** Two fingerprints can't be compared within a sentence. */
   private static List<String> untrusted(ProxmoxException.Untrusted refusal) {
     ProxmoxException.Certificate certificate = refusal.certificate();
-    String place = String.valueOf(refusal.getMessage()).replaceFirst(" is not trusted: .*", "");
+    String place = refusal.endpoint();
     if (certificate.expected().isEmpty()) {
       return List.of(
           place + " shows a certificate that this machine doesn't trust. Not connected.",

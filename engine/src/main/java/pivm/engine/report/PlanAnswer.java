@@ -17,6 +17,15 @@ final class PlanAnswer {
    * @param lines with similar changes combined
    */
   static String of(PlanReport report, List<PlanLine> lines) {
+    return of(report, lines, "your approval");
+  }
+
+  /** Variant for readers who may not be the ones to approve. */
+  static String impersonal(PlanReport report, List<PlanLine> lines) {
+    return of(report, lines, "approval");
+  }
+
+  private static String of(PlanReport report, List<PlanLine> lines, String approval) {
     List<PlanLine> changes = lines.stream().filter(line -> line.category().counts()).toList();
     if (changes.isEmpty()) {
       return report.standing();
@@ -25,7 +34,7 @@ final class PlanAnswer {
     if (nothing.isPresent()) {
       return nothing.get();
     }
-    String head = things(changes) + states(report, changes);
+    String head = things(changes) + states(report, changes, approval);
     String rest = rest(report, lines);
     return rest.isEmpty() ? head : head + "." + rest;
   }
@@ -66,14 +75,14 @@ final class PlanAnswer {
     return things.values();
   }
 
-  private static String states(PlanReport report, List<PlanLine> changes) {
+  private static String states(PlanReport report, List<PlanLine> changes, String approval) {
     // One question may cover several objects, and one object may have several questions.
     int asked = count(changes, Category.APPROVAL, Category.TOGETHER);
     int approvals = asked == 0 ? report.confirmations().size() : asked;
     int blocked = count(changes, Category.BLOCKED);
     List<String> words = new ArrayList<>();
     if (approvals > 0) {
-      words.add(approvals + (approvals == 1 ? " needs" : " need") + " your approval");
+      words.add(approvals + (approvals == 1 ? " needs " : " need ") + approval);
     }
     if (blocked > 0) {
       words.add(blocked + (blocked == 1 ? " is" : " are") + " blocked");

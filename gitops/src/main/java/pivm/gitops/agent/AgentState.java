@@ -7,8 +7,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.store.RecordCodec;
 import pivm.engine.store.Store;
@@ -40,10 +38,6 @@ public record AgentState(
     SyncStatus status,
     List<Reached> reached) {
   private static final String DOCUMENT = "gitops";
-
-  /** The start of each outcome that is about a commit. */
-  private static final Pattern COMMIT =
-      Pattern.compile("^Commit ([0-9a-f]+ \".*\" by .+?) (?:is|needs|waits|changes) ");
 
   private static final int MOST_MINUTES = 15;
   private static final int MOST_REACHED = 50;
@@ -228,12 +222,6 @@ public record AgentState(
   /** Returns the guests that the applied commit changes in the next maintenance window. */
   public SortedSet<Integer> scheduled() {
     return outcome.state() == SyncStatus.State.SCHEDULED ? left.guests() : Left.NOTHING.guests();
-  }
-
-  /** Describes the applied commit: {@code 3f2a91c "Add web-3" by Anna}. */
-  public String told() {
-    Matcher commit = COMMIT.matcher(outcome.sentence());
-    return commit.find() ? commit.group(1) : applied == null ? "" : "commit " + applied;
   }
 
   /** Returns the newest commit that was carried out, possibly in part; null if there is none. */

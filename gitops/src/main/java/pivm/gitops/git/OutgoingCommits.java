@@ -150,7 +150,7 @@ public record OutgoingCommits(
         return !line.matches("(?i).*\\(.*(declined|denied|protected|not allowed|prohibited).*\\)");
       }
     }
-    throw unwritable(result.errors(), branch);
+    throw RepositoryMirror.refused(result.errors(), branch, "write there");
   }
 
   /**
@@ -180,12 +180,7 @@ public record OutgoingCommits(
         ? new GitException(
             GitException.Kind.REFUSED,
             "the server refused branch " + branch + reason(result.errors()))
-        : unwritable(result.errors(), branch);
-  }
-
-  private static GitException unwritable(String errors, String branch) {
-    GitException refused = RepositoryMirror.refused(errors, branch);
-    return new GitException(refused.kind(), refused.reason().replace("read it", "write there"));
+        : RepositoryMirror.refused(result.errors(), branch, "write there");
   }
 
   /** Returns the server's own message, which git marks with a prefix. */

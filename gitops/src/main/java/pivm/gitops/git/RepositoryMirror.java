@@ -178,6 +178,15 @@ public final class RepositoryMirror {
 
   /** Selects the most useful line of git's messages, and derives from it if a retry makes sense. */
   static GitException refused(String errors, String branch) {
+    return refused(errors, branch, "read it");
+  }
+
+  /**
+   * Variant for another kind of access.
+   *
+   * @param access what PIVM tried to do with the repository, as the end of a sentence
+   */
+  static GitException refused(String errors, String branch, String access) {
     String said = errors.toLowerCase(Locale.ROOT);
     if (said.contains("couldn't find remote ref")) {
       return new GitException(GitException.Kind.MISSING, "it has no branch " + branch);
@@ -208,7 +217,7 @@ public final class RepositoryMirror {
       if (said.contains(sign)) {
         return new GitException(
             GitException.Kind.REFUSED,
-            "the server doesn't let PIVM read it (" + last(errors) + ")");
+            "the server doesn't let PIVM " + access + " (" + last(errors) + ")");
       }
     }
     boolean disk = said.contains("no space left") || said.contains("unable to write");

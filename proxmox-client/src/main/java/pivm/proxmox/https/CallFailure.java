@@ -44,7 +44,8 @@ final class CallFailure extends Exception {
     if (refused != null) {
       return new ProxmoxException.Untrusted(
           call,
-          endpoint + " is not trusted: " + refused.getMessage(),
+          endpoint.toString(),
+          String.valueOf(refused.getMessage()),
           refused.certificate,
           getCause());
     }
