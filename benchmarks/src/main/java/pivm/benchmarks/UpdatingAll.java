@@ -135,7 +135,7 @@ final class UpdatingAll {
                         PatchOperation.VM_KIND,
                         guests,
                         HostOperation.KIND,
-                        whole.hosts().worker("", RailPolicy.defaults()))),
+                        whole.hosts().worker("", RailPolicy.defaults(), AT_ONCE))),
                 nodes);
     ContainerPatching.Prepared prepared =
         patching.prepare(

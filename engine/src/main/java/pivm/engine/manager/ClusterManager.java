@@ -350,7 +350,7 @@ public final class ClusterManager implements AutoCloseable {
   private synchronized ClusterParts parts() {
     ClusterParts known = parts;
     if (known == null) {
-      known = new ClusterParts(site, connection, caller);
+      known = new ClusterParts(site, connection, caller, declared);
       parts = known;
     }
     return known;

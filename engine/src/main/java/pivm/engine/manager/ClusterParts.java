@@ -50,6 +50,7 @@ import pivm.engine.observe.preflight.PreflightReader;
 import pivm.engine.observe.preflight.ThisMachine;
 import pivm.engine.rails.Hold;
 import pivm.engine.rails.MaintenanceTime;
+import pivm.engine.rails.move.StayingGuests;
 import pivm.engine.run.follow.WaitLimits;
 import pivm.engine.run.lock.ClusterLock;
 import pivm.engine.run.settle.GuestUnlocker;
@@ -80,7 +81,11 @@ final class ClusterParts {
   private final ClusterLock lock;
   private final List<PlannedKind> kinds;
 
-  ClusterParts(Workspace site, ClusterConnection connection, ManagerCaller caller) {
+  ClusterParts(
+      Workspace site,
+      ClusterConnection connection,
+      ManagerCaller caller,
+      DeclaredResources declared) {
     this.site = site;
     String cluster = connection.cluster();
     Store store = connection.store(site, cluster);
@@ -98,7 +103,9 @@ final class ClusterParts {
     this.networks = NetworkParts.of(site, connection, store);
     this.network = networks.worker(caller.attendant());
     this.patching = UpdateParts.containers(site, store, shell);
-    this.hostUpdate = UpdateParts.hosts(store, shell, node == null ? null : node.node());
+    this.hostUpdate =
+        UpdateParts.hosts(store, shell, node == null ? null : node.node())
+            .with(declared::relations, StayingGuests.NONE);
     RailPolicy policy = policy(site.settings());
     this.maintenance =
         new NodeMaintenance(
@@ -138,7 +145,8 @@ final class ClusterParts {
                 PatchOperation.VM_KIND,
                 patching.worker(TimeSource.system().now()),
                 HostOperation.KIND,
-                hostUpdate.worker(UpdateParts.continuation(site, "hosts"), policy)));
+                hostUpdate.worker(
+                    UpdateParts.continuation(site, "hosts"), policy, maintenance.parallel())));
     this.power =
         new ClusterPower(
             connection.proxmox(),
@@ -147,7 +155,9 @@ final class ClusterParts {
             shell,
             new GuestRoles(null, machine)::runsPivm);
     workers.put(PowerOperation.KIND, power.worker());
-    workers.put(MaintenanceOperation.KIND, maintenance.worker(caller.actor().displayName()));
+    workers.put(
+        MaintenanceOperation.KIND,
+        maintenance.worker(declared::relations, caller.actor().displayName()));
     kinds.forEach(kind -> workers.put(kind.kind().object(), kind.worker()));
     this.around =
         new PipelineContext(
@@ -288,7 +298,8 @@ final class ClusterParts {
     var workers = new HashMap<>(around.workers().byKind());
     workers.put(
         HostOperation.KIND,
-        hostUpdate.worker(UpdateParts.continuation(site, "all"), around.policy()));
+        hostUpdate.worker(
+            UpdateParts.continuation(site, "all"), around.policy(), maintenance.parallel()));
     return around.with(new OperationWorkers(workers), around.shell());
   }
 

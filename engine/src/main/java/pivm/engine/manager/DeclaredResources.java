@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedSet;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.kinds.ResourceKind;
@@ -13,6 +14,7 @@ import pivm.engine.kinds.guest.GuestPlanner;
 import pivm.engine.manager.connection.NewerKeys;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.Finding;
+import pivm.engine.rails.move.GuestRelations;
 import pivm.engine.workspace.GuestManifests;
 import pivm.engine.workspace.ManifestFile;
 import pivm.engine.workspace.Workspace;
@@ -25,6 +27,8 @@ public final class DeclaredResources {
   private final Workspace site;
   private final Map<ResourceKind<?>, ManifestFile.Declared<?>> known = new HashMap<>();
   private Map<ResourceKind<?>, ManifestFile.Declared<?>> earlier = Map.of();
+
+  private @Nullable GuestRelations relations;
 
   DeclaredResources(Workspace site) {
     this.site = site;
@@ -90,6 +94,29 @@ public final class DeclaredResources {
    */
   public DesiredState guests() {
     return of(ResourceKinds.GUESTS);
+  }
+
+  /** Returns the entries of the guests, with the groups that their update manifest declares. */
+  synchronized GuestRelations relations() {
+    GuestRelations read = relations;
+    if (read == null) {
+      read = readRelations();
+      relations = read;
+    }
+    return read;
+  }
+
+  private GuestRelations readRelations() {
+    DesiredState entries = guests();
+    try {
+      return new GuestRelations(entries, of(ResourceKinds.CONTAINER_UPDATES).groups());
+    } catch (PivmException unreadable) {
+      // In an update of nodes, --updates names their manifest instead.
+      if (site.option("--updates") == null) {
+        site.remark("warning: declared groups are ignored: " + unreadable.lines().getFirst());
+      }
+      return new GuestRelations(entries, List.of());
+    }
   }
 
   /**

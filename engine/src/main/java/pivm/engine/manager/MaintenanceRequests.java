@@ -27,7 +27,7 @@ public final class MaintenanceRequests {
     var terms =
         new NodeMaintenance.Terms(
             request.node(),
-            declared.guests(),
+            declared.relations(),
             request.staying(),
             request.window(),
             around.window(),
@@ -51,7 +51,8 @@ public final class MaintenanceRequests {
   HostUpdate hostUpdate(Request.UpdateHosts request) {
     return parts
         .hostUpdate()
-        .with(declared.guests(), Objects.requireNonNullElse(request.staying(), StayingGuests.NONE));
+        .with(
+            declared::relations, Objects.requireNonNullElse(request.staying(), StayingGuests.NONE));
   }
 
   public List<OutOfService> outOfService(Inventory inventory) {

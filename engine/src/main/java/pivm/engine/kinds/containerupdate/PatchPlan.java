@@ -36,6 +36,8 @@ import pivm.engine.model.plan.Plan;
 import pivm.engine.model.plan.PlanBasis;
 import pivm.engine.model.plan.Planner;
 import pivm.engine.model.plan.Step;
+import pivm.engine.rails.move.GuestGroups;
+import pivm.engine.rails.move.GuestRelations;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.config.GuestConfig;
 
@@ -51,7 +53,7 @@ final class PatchPlan {
   private final Inventory inventory;
   private final SortedMap<Integer, Found> found;
   private final SortedMap<Integer, Long> took;
-  private final PatchGroups groups;
+  private final GuestGroups groups;
   private final StartOrder order;
   private final List<Change> changes = new ArrayList<>();
   private final List<Step> steps = new ArrayList<>();
@@ -86,7 +88,12 @@ final class PatchPlan {
     this.inventory = inventory;
     this.found = found;
     this.took = took;
-    this.groups = new PatchGroups(manifest, entries, inventory);
+    // Containers come in hundreds, so they only wait for each other if the manifest says so.
+    this.groups =
+        new GuestGroups(
+            new GuestRelations(entries, manifest.groups()),
+            inventory,
+            guest -> guest.type() == GuestType.QEMU);
     this.order = StartOrder.of(entries);
   }
 

@@ -2,6 +2,7 @@ package pivm.engine.kinds.nodeupdate;
 
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -13,7 +14,9 @@ import pivm.engine.model.settings.RailPolicy;
 import pivm.engine.observe.ObservationRequest;
 import pivm.engine.rails.GuestMemory;
 import pivm.engine.rails.NodeMemory;
+import pivm.engine.rails.move.GuestGroups;
 import pivm.engine.rails.move.GuestMovability;
+import pivm.engine.rails.move.GuestRelations;
 import pivm.engine.rails.move.MoveTargets;
 import pivm.engine.rails.move.NodePlacement;
 import pivm.engine.rails.rule.MemoryLedger;
@@ -45,17 +48,67 @@ final class FreeMemory {
       @Nullable String node, String reason, @Nullable ObservedGuest guest, Inventory seen) {}
 
   /**
-   * Finds another node for a guest, and reserves its memory there.
+   * Assigns nodes to guests as a whole, so that no guest takes the room of one that moves later.
    *
-   * @param planned the node to take if it still has room; null for none
+   * @param vmids the guests that are hardest to place come first
+   * @param planned nodes to keep if they still have room, by VMID
+   * @return the nodes by VMID, without the guests for which there is no room
    */
-  Found away(int vmid, @Nullable String planned, WorkContext context) {
+  Map<Integer, String> assign(
+      List<Integer> vmids,
+      Map<String, String> planned,
+      GuestRelations declared,
+      WorkContext context) {
+    Instant begun = context.now();
+    Inventory seen = observe(vmids, context);
+    MoveTargets targets = targets(seen, declared.groupsIn(seen), begun);
+    var assigned = new TreeMap<Integer, String>();
+    for (boolean anywhere : List.of(false, true)) {
+      for (int vmid : vmids) {
+        ObservedGuest guest = seen.guest(vmid);
+        String wanted = planned.get(Integer.toString(vmid));
+        if (guest != null
+            && !assigned.containsKey(vmid)
+            && (anywhere || wanted != null)
+            && targets.choose(guest, wanted) instanceof NodePlacement.Chosen(String node, _)
+            && (anywhere || node.equals(wanted))) {
+          targets.take(guest, node);
+          assigned.put(vmid, node);
+        }
+      }
+    }
+    return assigned;
+  }
+
+  /**
+   * Reserves a guest's memory on another node.
+   *
+   * @param assigned the node to take if it still has room; null for none
+   * @param anywhere true to take another node otherwise
+   */
+  Found away(
+      int vmid,
+      @Nullable String assigned,
+      boolean anywhere,
+      GuestGroups groups,
+      WorkContext context) {
     Instant begun = context.now();
     Inventory seen = observe(List.of(vmid), context);
     ObservedGuest guest = seen.guest(vmid);
     if (guest == null) {
       return new Found(null, "it is gone", null, seen);
     }
+    return switch (targets(seen, groups, begun).choose(guest, assigned)) {
+      case NodePlacement.None(String reason) ->
+          new Found(null, "there is no room elsewhere: " + reason, guest, seen);
+      case NodePlacement.Chosen(String node, _) ->
+          anywhere || node.equals(assigned)
+              ? reserve(guest, node, seen, begun)
+              : new Found(null, "the planned node has no room", guest, seen);
+    };
+  }
+
+  private MoveTargets targets(Inventory seen, GuestGroups groups, Instant begun) {
     var promised = new TreeMap<String, Long>();
     NodeMemory.all(seen)
         .forEach((name, memory) -> {
@@ -63,11 +116,7 @@ final class FreeMemory {
             promised.put(name, ledger.promised(known, begun));
           }
         });
-    return switch (new MoveTargets(seen, policy, false, promised).choose(guest, planned)) {
-      case NodePlacement.None(String reason) ->
-          new Found(null, "there is no room elsewhere: " + reason, guest, seen);
-      case NodePlacement.Chosen(String node, _) -> reserve(guest, node, seen, begun);
-    };
+    return new MoveTargets(seen, policy, groups, false, promised);
   }
 
   /**
@@ -82,6 +131,7 @@ final class FreeMemory {
     if (guest == null) {
       return new Found(null, "it is gone", null, seen);
     }
+    release(vmid);
     boolean takes = checked && guest.running() != guest.node().equals(node);
     return takes ? reserve(guest, node, seen, begun) : new Found(node, "", guest, seen);
   }

@@ -2,18 +2,20 @@ package pivm.engine.kinds.nodeupdate;
 
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.nodeupdate.NodeUpdate.Guest;
 import pivm.engine.model.inventory.ObservedGuest;
-import pivm.engine.model.plan.CountedNouns;
+import pivm.engine.model.manifest.GuestHealth;
+import pivm.engine.model.manifest.StartOrder;
 import pivm.engine.rails.PendingChange;
 import pivm.engine.rails.move.GuestMovability;
+import pivm.engine.rails.move.GuestRelations;
 import pivm.engine.run.follow.TaskEnd;
-import pivm.engine.run.progress.RunEvent;
 import pivm.engine.run.work.WorkContext;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.GuestType;
@@ -41,105 +43,18 @@ final class GuestMoves {
   private final WorkContext context;
   private final Instant deadline;
 
-  /** Prepares the migration of a guest. */
-  interface Route {
-    /**
-     * Reserves room for the guest.
-     *
-     * @return null if it needs no migration
-     */
-    FreeMemory.@Nullable Found find(Guest guest);
-
-    /** Is called right before the migration. */
-    default void begins(Guest guest) {}
-  }
-
   GuestMoves(NodeUpdate node, Instant deadline) {
     this.node = node;
     this.context = node.context();
     this.deadline = deadline;
   }
 
-  /**
-   * Migrates guests. The next one starts as soon as any has finished, but two containers of one
-   * group never restart at the same time.
-   *
-   * @param persists true to continue with the other guests after a problem
-   * @return the problems
-   */
-  List<String> migrate(
-      List<Guest> guests, Route route, FreeMemory room, int parallel, boolean persists) {
-    List<String> problems = new ArrayList<>();
-    List<Guest> waiting = new ArrayList<>(guests);
-    List<SentMigration> moving = new ArrayList<>();
-    while (!moving.isEmpty()
-        || (!waiting.isEmpty() && (persists || problems.isEmpty()) && !context.stopping())) {
-      boolean more =
-          moving.size() < parallel && (persists || problems.isEmpty()) && !context.stopping();
-      Guest next = more ? next(waiting, moving) : null;
-      String problem;
-      if (next != null) {
-        waiting.remove(next);
-        problem = begin(next, route, room, moving);
-      } else {
-        SentMigration move = ended(moving);
-        moving.remove(move);
-        problem = finish(move, room);
-      }
-      if (problem != null) {
-        problems.add(problem);
-      }
-      context.progress(
-          guests.size() - waiting.size() - moving.size(), guests.size(), RunEvent.Unit.GUESTS);
-    }
-    if (!waiting.isEmpty() && context.stopping()) {
-      problems.add(
-          "it was stopped before " + CountedNouns.of(waiting.size(), "guest") + " had moved");
-    }
-    return problems;
-  }
-
-  private static @Nullable Guest next(List<Guest> waiting, List<SentMigration> moving) {
-    for (Guest guest : waiting) {
-      String group = guest.vm() ? null : guest.group();
-      if (group == null || moving.stream().noneMatch(move -> group.equals(move.guest().group()))) {
-        return guest;
-      }
-    }
-    return null;
-  }
-
-  private @Nullable String begin(
-      Guest listed, Route route, FreeMemory room, List<SentMigration> moving) {
-    Guest guest = unlocked(listed);
-    if (guest == null) {
-      return null;
-    }
-    if (guest.lock() != null) {
-      return guest.subject() + " is locked (" + guest.lock() + ")";
-    }
-    FreeMemory.Found found = route.find(guest);
-    if (found == null) {
-      return null;
-    }
-    String target = found.node();
-    ObservedGuest seen = found.guest();
-    if (target == null || seen == null) {
-      return guest.subject() + " stays on " + guest.node() + ": " + found.reason();
-    }
-    String problem = prepare(guest, GuestMovability.of(seen, found.seen()));
-    if (problem != null) {
-      room.release(guest.vmid());
-      return problem;
-    }
-    route.begins(guest);
-    context.log(guest.subject() + " moves to " + target);
-    moving.add(SentMigration.send(context.proxmox(), guest, target));
-    return null;
+  boolean inTime() {
+    return context.now().isBefore(deadline);
   }
 
   /** Checks the guest, and removes PIVM's own snapshots if it can't be migrated with them. */
-  private @Nullable String prepare(Guest guest, GuestMovability judged) {
+  @Nullable String prepare(Guest guest, GuestMovability judged) {
     if (!judged.hindrances().isEmpty()) {
       return guest.subject() + " can't be moved: " + String.join(". Also, ", judged.hindrances());
     }
@@ -158,20 +73,8 @@ final class GuestMoves {
     return null;
   }
 
-  /** Waits until the task of one of the migrations has ended. */
-  private SentMigration ended(List<SentMigration> moving) {
-    while (moving.size() > 1 && context.now().isBefore(deadline)) {
-      for (SentMigration move : moving) {
-        if (!move.runs(context.proxmox())) {
-          return move;
-        }
-      }
-      context.pause(PAUSE);
-    }
-    return moving.getFirst();
-  }
-
-  private @Nullable String finish(SentMigration move, FreeMemory room) {
+  /** Waits for the end of a migration; returns the problem, or null. */
+  @Nullable String finish(SentMigration move, FreeMemory room) {
     Guest guest = move.guest();
     TaskEnd end = tried(() -> node.follow(move.task()));
     String problem = null;
@@ -237,8 +140,12 @@ final class GuestMoves {
    *
    * @param begins is called right before
    */
-  @Nullable String shutDown(Guest guest, Runnable begins) {
-    unlocked(guest);
+  @Nullable String shutDown(Guest listed, Runnable begins) {
+    Guest guest = unlocked(listed);
+    // Somebody else may have moved it or shut it down in the meantime.
+    if (guest == null || !guest.node().equals(listed.node()) || !node.runs(guest)) {
+      return null;
+    }
     String loss = loss(guest);
     if (loss != null) {
       return loss;
@@ -278,6 +185,33 @@ final class GuestMoves {
       return guest.subject() + " could not be started again: " + end.exitStatus();
     }
     return await(guest, node::runs, "start") ? null : guest.subject() + " has not started in time";
+  }
+
+  /** Waits until the cluster's list shows that guests run, and so counts their memory. */
+  void awaitListed(Collection<Integer> vmids) {
+    Instant until = context.now().plus(DELAYED);
+    while (!node.find(vmids).stream().allMatch(Guest::active) && context.now().isBefore(until)) {
+      context.pause(PAUSE);
+    }
+  }
+
+  /**
+   * Waits for the health checks of guests that have just started.
+   *
+   * @param later the guests that start next; only those that they need are waited for
+   */
+  void awaitNeeded(Collection<Integer> started, Collection<Integer> later, GuestRelations declared)
+      throws InterruptedException {
+    StartOrder order = declared.order();
+    for (int vmid : started) {
+      GuestHealth health = NeededGuest.checks(declared.entries().guest(vmid));
+      if (health != null && !Collections.disjoint(order.neededBy(vmid), later)) {
+        ObservedGuest guest = context.observer().guest(vmid);
+        if (guest != null && guest.running()) {
+          new NeededGuest(context, node.shell()).await(guest, health);
+        }
+      }
+    }
   }
 
   /** The warning about devices that a stop would remove because of pending changes; else null. */

@@ -24,6 +24,7 @@ import pivm.engine.model.plan.Step;
 import pivm.engine.rails.WindowState;
 import pivm.engine.rails.move.Evacuation;
 import pivm.engine.rails.move.EvacuationPlanner;
+import pivm.engine.rails.move.GuestRelations;
 import pivm.engine.rails.review.HostPreflight;
 
 /** Plans a host update, one node after the other. Free of side effects. */
@@ -59,7 +60,8 @@ final class HostPlan {
       SortedMap<String, HostPreflight> preflights,
       SortedSet<String> restarted,
       WindowState window,
-      SortedMap<String, Evacuation> evacuations) {}
+      SortedMap<String, Evacuation> evacuations,
+      GuestRelations declared) {}
 
   /**
    * Creates the plan.
@@ -309,6 +311,21 @@ final class HostPlan {
     }
   }
 
+  private List<String> warnings(String node) {
+    List<String> warnings = new ArrayList<>();
+    Evacuation evacuation = seen.evacuations().get(node);
+    if (evacuation != null) {
+      warnings.addAll(StoppedGuests.missed(evacuation, seen.inventory(), seen.declared().order()));
+    }
+    if (!manifest.window()) {
+      note(
+          warnings,
+          "warning: without window: true, the update doesn't wait for the window that these entries ask for",
+          stopped(node).windowed(seen.declared().entries()));
+    }
+    return warnings;
+  }
+
   private void change(String node, HostReader.@Nullable Told said) {
     HostFacts facts = said == null ? null : said.facts();
     List<String> notes = new ArrayList<>();
@@ -320,6 +337,7 @@ final class HostPlan {
       note(notes, "moving restarts containers", guests(node, Evacuation.Fate::restarts));
       note(notes, "shut down until it is back", shutDown(node));
       notes.addAll(stopped(node).notes());
+      notes.addAll(warnings(node));
     } else {
       note(
           notes,

@@ -20,6 +20,10 @@ final class HostScript {
     this.shell = shell;
   }
 
+  NodeShell shell() {
+    return shell;
+  }
+
   private static String read() {
     try (InputStream script = HostScript.class.getResourceAsStream("host.sh")) {
       byte[] bytes = Objects.requireNonNull(script, "host.sh is missing").readAllBytes();

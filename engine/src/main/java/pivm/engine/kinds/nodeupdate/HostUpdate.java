@@ -10,11 +10,11 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.ClusterVotes;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.PowerState;
-import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.HostUpdates;
 import pivm.engine.model.plan.Plan;
 import pivm.engine.model.plan.PlanningNeeds;
@@ -25,6 +25,7 @@ import pivm.engine.observe.VoteReader;
 import pivm.engine.rails.WindowState;
 import pivm.engine.rails.move.Evacuation;
 import pivm.engine.rails.move.EvacuationPlanner;
+import pivm.engine.rails.move.GuestRelations;
 import pivm.engine.rails.move.StayingGuests;
 import pivm.engine.rails.review.HostPreflight;
 import pivm.engine.report.TextTable;
@@ -41,7 +42,7 @@ public final class HostUpdate {
   private final NodeShell shell;
   private final HostRecords records;
   private final @Nullable String local;
-  private final DesiredState declared;
+  private final Supplier<GuestRelations> declared;
   private final StayingGuests chosen;
 
   /**
@@ -49,14 +50,14 @@ public final class HostUpdate {
    *     node
    */
   public HostUpdate(NodeShell shell, Store store, @Nullable String local) {
-    this(shell, new HostRecords(store), local, new DesiredState(List.of()), StayingGuests.NONE);
+    this(shell, new HostRecords(store), local, () -> GuestRelations.NONE, StayingGuests.NONE);
   }
 
   private HostUpdate(
       NodeShell shell,
       HostRecords records,
       @Nullable String local,
-      DesiredState declared,
+      Supplier<GuestRelations> declared,
       StayingGuests chosen) {
     this.shell = shell;
     this.records = records;
@@ -66,7 +67,7 @@ public final class HostUpdate {
   }
 
   /** Adds the entries and a user's choices, which decide on guests that can't move. */
-  public HostUpdate with(DesiredState entries, StayingGuests choices) {
+  public HostUpdate with(Supplier<GuestRelations> entries, StayingGuests choices) {
     return new HostUpdate(shell, records, local, entries, choices);
   }
 
@@ -75,9 +76,16 @@ public final class HostUpdate {
    *
    * @param goOn the command that resumes the run after this node has restarted
    * @param policy limits the memory used by guests on other nodes
+   * @param parallel the number of guests that move at the same time
    */
-  public OperationWorker worker(String goOn, RailPolicy policy) {
-    return new HostWorker(new HostScript(shell), records, local, goOn, policy);
+  public OperationWorker worker(String goOn, RailPolicy policy, int parallel) {
+    var room = new FreeMemory(policy);
+    return new HostWorker(
+        new HostScript(shell),
+        records,
+        local,
+        goOn,
+        () -> new DrainSettings(room, declared.get(), parallel));
   }
 
   /** The remaining nodes of an interrupted run, and the nodes with changes to revert. */
@@ -154,7 +162,8 @@ public final class HostUpdate {
             preflights,
             restarted,
             window,
-            evacuations(inventory, manifest, nodes, policy));
+            evacuations(inventory, manifest, nodes, policy),
+            declared.get());
     Plan plan = HostPlan.of(manifest, nodes, seen);
     return new Prepared(manifest, nodes, preflights, plan, packages(told));
   }
@@ -180,8 +189,9 @@ public final class HostUpdate {
     var evacuations = new TreeMap<String, Evacuation>();
     if (HostPlan.moves(manifest)) {
       boolean ha = manifest.drain() == HostUpdates.Drain.HA_MAINTENANCE;
-      var planner = new EvacuationPlanner(inventory, policy, declared, chosen, ha, Map.of());
-      var withoutHa = new EvacuationPlanner(inventory, policy, declared, chosen, false, Map.of());
+      var planner = new EvacuationPlanner(inventory, policy, declared.get(), chosen, ha, Map.of());
+      var withoutHa =
+          new EvacuationPlanner(inventory, policy, declared.get(), chosen, false, Map.of());
       for (String node : nodes) {
         // If a guest stays, the node isn't drained, so nothing happens to the others.
         List<Evacuation.Fate> staying = withoutHa.plan(node).of(Evacuation.Way.STAYS);

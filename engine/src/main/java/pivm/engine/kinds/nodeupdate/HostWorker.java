@@ -8,6 +8,7 @@ import java.time.format.DateTimeFormatter;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.containerupdate.PatchResult;
 import pivm.engine.kinds.script.GuestScript;
@@ -17,7 +18,6 @@ import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.model.plan.HostOperation;
 import pivm.engine.model.plan.Step;
 import pivm.engine.model.plan.StepStatus;
-import pivm.engine.model.settings.RailPolicy;
 import pivm.engine.run.progress.CallSettlement;
 import pivm.engine.run.work.CutOff;
 import pivm.engine.run.work.OperationWorker;
@@ -41,24 +41,23 @@ final class HostWorker implements OperationWorker {
   private final HostRecords records;
   private final @Nullable String local;
   private final String goOn;
-  private final FreeMemory room;
+  private final Supplier<DrainSettings> settings;
 
   /**
    * @param local the node that PIVM runs on; null if it doesn't run on a node
    * @param goOn the command that resumes the run after this node has restarted
-   * @param policy limits the memory used by guests on other nodes
    */
   HostWorker(
       HostScript script,
       HostRecords records,
       @Nullable String local,
       String goOn,
-      RailPolicy policy) {
+      Supplier<DrainSettings> settings) {
     this.script = script;
     this.records = records;
     this.local = local;
     this.goOn = goOn;
-    this.room = new FreeMemory(policy);
+    this.settings = settings;
   }
 
   @Override
@@ -189,7 +188,8 @@ final class HostWorker implements OperationWorker {
     List<Integer> shutDown = Objects.requireNonNullElse(drain.shutDown(), List.of());
     boolean ha = drain.mode().equals(HostUpdates.Drain.HA_MAINTENANCE.word());
     List<String> problems =
-        new NodeDrain(node, records.drain(node.name()), room, deadline(node, drain.timeout()))
+        new NodeDrain(
+                node, records.drain(node.name()), settings.get(), deadline(node, drain.timeout()))
             .drain(
                 new NodeDrain.Terms(
                     vmid -> all || shutDown.contains(vmid),
@@ -197,7 +197,6 @@ final class HostWorker implements OperationWorker {
                     Map.of(),
                     List.of(),
                     ha,
-                    1,
                     false));
     if (problems.isEmpty()) {
       return WorkEnd.done("no guest runs on " + node.name());
@@ -213,8 +212,8 @@ final class HostWorker implements OperationWorker {
 
   private List<String> revert(NodeUpdate node, int minutes)
       throws IOException, InterruptedException {
-    return new NodeReturn(node, records.drain(node.name()), room, deadline(node, minutes))
-        .revert(_ -> true, 1);
+    return new NodeReturn(node, records.drain(node.name()), settings.get(), deadline(node, minutes))
+        .revert(_ -> true, _ -> true);
   }
 
   /** Returns why the node must stay up; null if it may restart. */

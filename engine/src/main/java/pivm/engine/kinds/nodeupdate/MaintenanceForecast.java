@@ -1,6 +1,5 @@
 package pivm.engine.kinds.nodeupdate;
 
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
@@ -28,7 +27,7 @@ public record MaintenanceForecast(
     @Nullable OutOfService out,
     boolean returns,
     Evacuation guests,
-    Duration takes,
+    DrainEstimate estimate,
     List<String> risks,
     List<String> remarks,
     Plan plan) {
@@ -94,7 +93,8 @@ public record MaintenanceForecast(
 
   /** The estimate in words: {@code about 9 minutes}. */
   public String time() {
-    return "about " + CountedNouns.of(Math.max(1, Math.ceilDiv(takes.toSeconds(), 60)), "minute");
+    return "about "
+        + CountedNouns.of(Math.max(1, Math.ceilDiv(estimate.takes().toSeconds(), 60)), "minute");
   }
 
   private void count(List<String> costs, Predicate<Fate> which, String one, String several) {
@@ -122,6 +122,9 @@ public record MaintenanceForecast(
         .filter(fate ->
             (fate.way() == Way.SHUT_DOWN || fate.way() == Way.STAYS) && !fate.reason().isEmpty())
         .forEach(fate -> lines.add(fate.guest().subject() + " can't move: " + fate.reason()));
+    if (!plan.steps().isEmpty() && !estimate.basis().isEmpty()) {
+      lines.add(estimate.basis());
+    }
     risks.forEach(risk -> lines.add("Not safe to switch off: " + risk));
     return lines;
   }

@@ -4,9 +4,11 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
+import java.util.function.Supplier;
 import pivm.engine.model.plan.MaintenanceOperation;
 import pivm.engine.model.plan.Step;
 import pivm.engine.model.settings.RailPolicy;
+import pivm.engine.rails.move.GuestRelations;
 import pivm.engine.run.progress.CallSettlement;
 import pivm.engine.run.work.CutOff;
 import pivm.engine.run.work.OperationWorker;
@@ -22,9 +24,12 @@ final class MaintenanceWorker implements OperationWorker {
 
   private final NodeShell shell;
   private final FreeMemory room;
+  private final Supplier<GuestRelations> declared;
   private final String actor;
 
-  MaintenanceWorker(NodeShell shell, RailPolicy policy, String actor) {
+  MaintenanceWorker(
+      NodeShell shell, RailPolicy policy, Supplier<GuestRelations> declared, String actor) {
+    this.declared = declared;
     this.shell = shell;
     this.room = new FreeMemory(policy);
     this.actor = actor;
@@ -71,7 +76,7 @@ final class MaintenanceWorker implements OperationWorker {
     if (empty.ceph()) {
       new CephNode(node).preventRebalancing(record);
     }
-    var drain = new NodeDrain(node, record, room, context.now().plus(LIMIT));
+    var drain = new NodeDrain(node, record, settings(empty.parallel()), context.now().plus(LIMIT));
     List<String> problems =
         drain.drain(
             new NodeDrain.Terms(
@@ -81,7 +86,6 @@ final class MaintenanceWorker implements OperationWorker {
                 empty.targets(),
                 empty.stay(),
                 empty.ha(),
-                empty.parallel(),
                 true));
     drain.holdAutostart().forEach(context::remark);
     if (!problems.isEmpty()) {
@@ -115,8 +119,8 @@ final class MaintenanceWorker implements OperationWorker {
     List<Integer> returning = back.sources().keySet().stream().map(Integer::valueOf).toList();
     pools.reclaim(node.name(), returning);
     List<String> problems =
-        new NodeReturn(node, record, room, node.context().now().plus(LIMIT))
-            .revert(returning::contains, back.parallel());
+        new NodeReturn(node, record, settings(back.parallel()), node.context().now().plus(LIMIT))
+            .revert(returning::contains, back.restarts()::contains);
     if (!problems.isEmpty()) {
       return WorkEnd.failed(
           node.name()
@@ -127,6 +131,10 @@ final class MaintenanceWorker implements OperationWorker {
     }
     pools.remove(node.name());
     return WorkEnd.done(node.name() + " is back in service");
+  }
+
+  private DrainSettings settings(int parallel) {
+    return new DrainSettings(room, declared.get(), parallel);
   }
 
   private static String again(MaintenanceOperation operation) {

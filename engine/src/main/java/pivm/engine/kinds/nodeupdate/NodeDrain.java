@@ -6,11 +6,17 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.nodeupdate.NodeUpdate.Guest;
+import pivm.engine.model.manifest.StartOrder;
 import pivm.engine.rails.NodeMemory;
+import pivm.engine.rails.move.GuestGroups;
 import pivm.engine.run.follow.TaskEnd;
+import pivm.engine.run.work.WorkContext;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.json.Json;
 
@@ -21,7 +27,8 @@ import pivm.proxmox.json.Json;
 final class NodeDrain {
   private final NodeUpdate node;
   private final DrainRecord record;
-  private final FreeMemory room;
+  private final DrainSettings settings;
+  private final StartOrder order;
   private final Instant deadline;
   private final GuestMoves moves;
 
@@ -41,13 +48,13 @@ final class NodeDrain {
       Map<String, String> targets,
       List<Integer> stay,
       boolean ha,
-      int parallel,
       boolean persists) {}
 
-  NodeDrain(NodeUpdate node, DrainRecord record, FreeMemory room, Instant deadline) {
+  NodeDrain(NodeUpdate node, DrainRecord record, DrainSettings settings, Instant deadline) {
     this.node = node;
     this.record = record;
-    this.room = room;
+    this.settings = settings;
+    this.order = settings.declared().order();
     this.deadline = deadline;
     this.moves = new GuestMoves(node, deadline);
   }
@@ -55,9 +62,8 @@ final class NodeDrain {
   /** Empties the node; returns the problems. */
   List<String> drain(Terms terms) throws InterruptedException {
     recordMemory();
-    // HA would try to move its guests again and again. The others are off as briefly as possible.
-    List<String> problems =
-        shutDown(guest -> guest.ha() && terms.shutDown().test(guest.vmid()), terms);
+    Set<Integer> early = shutDownEarly(terms);
+    List<String> problems = shutDown(guest -> early.contains(guest.vmid()), terms);
     if (problems.isEmpty() && terms.ha()) {
       problems.addAll(leaveToHa(terms));
     }
@@ -81,11 +87,33 @@ final class NodeDrain {
     return problems;
   }
 
+  /**
+   * Finds the guests to shut down before any moves: those that HA would try to move again and
+   * again, and those that need a guest which stops in the meantime. The others are off as briefly
+   * as possible.
+   */
+  private Set<Integer> shutDownEarly(Terms terms) {
+    var early = new TreeSet<Integer>();
+    var needsInterrupted = new TreeSet<Integer>();
+    for (Guest guest : node.running()) {
+      int vmid = guest.vmid();
+      boolean off = terms.shutDown().test(vmid);
+      if (off && guest.ha()) {
+        early.add(vmid);
+      }
+      if (off ? guest.ha() : !guest.vm() && terms.moves().test(vmid)) {
+        needsInterrupted.addAll(order.neededBy(vmid));
+      }
+    }
+    needsInterrupted.stream().filter(terms.shutDown()).forEach(early::add);
+    return early;
+  }
+
   private void recordMemory() {
     NodeMemory.Known memory =
         record.read().integer(DrainRecord.MEMORY, 0) > 0
             ? null
-            : room.of(node.name(), node.context());
+            : settings.room().of(node.name(), node.context());
     if (memory != null) {
       record.change(form ->
           form.put(DrainRecord.MEMORY, memory.total())
@@ -97,14 +125,15 @@ final class NodeDrain {
     var ha = new HaMaintenance(node, record);
     try {
       String problem = ha.inUse() ? ha.enable(terms.stay(), deadline) : null;
+      moves.awaitListed(DrainRecord.vmids(record.read(), DrainRecord.BY_HA));
       return problem == null ? List.of() : List.of(problem);
     } catch (IOException failed) {
       return List.of("HA's maintenance could not be turned on: " + failed.getMessage());
     }
   }
 
-  /** Large guests move first, while there is most room. */
-  private List<String> migrate(Terms terms) {
+  /** Large guests move first, but a container only after the containers that it needs. */
+  private List<String> migrate(Terms terms) throws InterruptedException {
     List<Guest> guests =
         node.running().stream()
             .filter(
@@ -112,15 +141,24 @@ final class NodeDrain {
             .filter(guest -> !(terms.ha() && guest.ha()))
             .sorted(Comparator.comparingLong(guest -> -guest.memory()))
             .toList();
+    if (guests.isEmpty()) {
+      return List.of();
+    }
+    WorkContext context = node.context();
+    FreeMemory room = settings.room();
+    Map<Integer, String> assigned =
+        room.assign(
+            guests.stream().map(Guest::vmid).toList(),
+            terms.targets(),
+            settings.declared(),
+            context);
+    GuestGroups groups = settings.groups(context);
     var route =
-        new GuestMoves.Route() {
+        new MigrationQueue.Route() {
           @Override
-          public FreeMemory.@Nullable Found find(Guest guest) {
+          public FreeMemory.@Nullable Found find(Guest guest, boolean last) {
             return guest.node().equals(node.name())
-                ? room.away(
-                    guest.vmid(),
-                    terms.targets().get(Integer.toString(guest.vmid())),
-                    node.context())
+                ? room.away(guest.vmid(), assigned.get(guest.vmid()), last, groups, context)
                 : null;
           }
 
@@ -129,12 +167,29 @@ final class NodeDrain {
             record.add(DrainRecord.MOVED, List.of(guest.vmid()));
           }
         };
-    return moves.migrate(guests, route, room, terms.parallel(), terms.persists());
+    var queue = new MigrationQueue(context, moves, settings, groups, route, guests.size());
+    List<String> problems = new ArrayList<>();
+    var later =
+        new TreeSet<>(guests.stream().filter(guest -> !guest.vm()).map(Guest::vmid).toList());
+    for (StartWave wave : StartWave.of(guests, List.of(), order)) {
+      if (problems.isEmpty() || terms.persists()) {
+        problems.addAll(queue.migrate(wave.moving(), terms.persists()));
+        later.removeAll(wave.restarted());
+        moves.awaitNeeded(wave.restarted(), later, settings.declared());
+      }
+    }
+    return problems;
   }
 
   private List<String> shutDown(Predicate<Guest> which, Terms terms) {
     List<String> problems = new ArrayList<>();
-    for (Guest guest : node.running().stream().filter(which).toList()) {
+    var guests = new TreeMap<Integer, Guest>();
+    node.running().stream().filter(which).forEach(guest -> guests.put(guest.vmid(), guest));
+    List<Guest> ordered =
+        order.waves(guests.keySet()).reversed().stream()
+            .flatMap(wave -> guests.values().stream().filter(guest -> wave.contains(guest.vmid())))
+            .toList();
+    for (Guest guest : ordered) {
       if (node.context().stopping()) {
         problems.add("it was stopped before " + guest.subject() + " was shut down");
         break;

@@ -1,6 +1,5 @@
 package pivm.engine.kinds.nodeupdate;
 
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -10,13 +9,13 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.PivmException;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.PowerState;
 import pivm.engine.model.manifest.DesiredGuest;
-import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.plan.Plan;
 import pivm.engine.model.plan.PlanningNeeds;
 import pivm.engine.model.settings.RailPolicy;
@@ -27,6 +26,7 @@ import pivm.engine.rails.move.Evacuation;
 import pivm.engine.rails.move.Evacuation.Fate;
 import pivm.engine.rails.move.Evacuation.Way;
 import pivm.engine.rails.move.EvacuationPlanner;
+import pivm.engine.rails.move.GuestRelations;
 import pivm.engine.rails.move.MigrationObstacles;
 import pivm.engine.rails.move.StayingGuests;
 import pivm.engine.rails.review.HostPreflight;
@@ -59,7 +59,7 @@ public record NodeMaintenance(
    */
   public record Terms(
       String node,
-      DesiredState declared,
+      GuestRelations declared,
       StayingGuests chosen,
       boolean windowed,
       WindowState window,
@@ -68,8 +68,8 @@ public record NodeMaintenance(
   /**
    * @param actor the user's name, for the record
    */
-  public OperationWorker worker(String actor) {
-    return new MaintenanceWorker(shell, policy, actor);
+  public OperationWorker worker(Supplier<GuestRelations> declared, String actor) {
+    return new MaintenanceWorker(shell, policy, declared, actor);
   }
 
   /** The nodes that are out of service. Calls the API only if there are any. */
@@ -108,7 +108,14 @@ public record NodeMaintenance(
         plan.obstacle(absent(node, inventory));
       }
       return new MaintenanceForecast(
-          inventory, out, false, nobody, Duration.ZERO, List.of(), List.of(), plan.withoutStep());
+          inventory,
+          out,
+          false,
+          nobody,
+          DrainEstimate.NONE,
+          List.of(),
+          List.of(),
+          plan.withoutStep());
     }
     boolean usesHa = inventory.guests().values().stream().anyMatch(ObservedGuest::byHa);
     boolean ha = usesHa && shell.reaches(node);
@@ -123,6 +130,7 @@ public record NodeMaintenance(
             .plan(node);
     var plan = new MaintenancePlan(inventory, guests);
     checkNamed(terms, plan, inventory, out);
+    StoppedGuests.missed(guests, inventory, terms.declared().order()).forEach(plan::note);
     boolean done =
         out != null
             && out.emptied()
@@ -141,7 +149,8 @@ public record NodeMaintenance(
         out,
         false,
         guests,
-        Evacuation.takes(guests.fates(), parallel),
+        DrainEstimate.of(
+            proxmox, guests, terms.declared().groupsIn(inventory), "shutdown", parallel),
         risks(guests, inventory, terms.now()),
         plan.remarks(),
         made);
@@ -172,7 +181,7 @@ public record NodeMaintenance(
   private Map<Integer, String> bound(Terms terms, Inventory inventory) {
     var bound = new TreeMap<Integer, String>();
     for (ObservedGuest guest : inventory.guests().values()) {
-      DesiredGuest entry = terms.declared().guest(guest.vmid());
+      DesiredGuest entry = terms.declared().entries().guest(guest.vmid());
       if (guest.config() != null && own.test(guest)) {
         bound.put(guest.vmid(), "PIVM runs in it; do this from another machine");
       } else if (entry != null
@@ -291,7 +300,7 @@ public record NodeMaintenance(
         out,
         true,
         guests,
-        Evacuation.takes(guests.fates(), parallel),
+        DrainEstimate.of(proxmox, guests, terms.declared().groupsIn(inventory), "start", parallel),
         List.of(),
         plan.remarks(),
         made);

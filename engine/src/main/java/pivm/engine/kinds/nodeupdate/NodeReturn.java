@@ -3,11 +3,16 @@ package pivm.engine.kinds.nodeupdate;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.nodeupdate.NodeUpdate.Guest;
+import pivm.engine.model.manifest.StartOrder;
 import pivm.engine.run.follow.TaskEnd;
+import pivm.engine.run.work.WorkContext;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.json.Json;
 
@@ -15,15 +20,20 @@ import pivm.proxmox.json.Json;
 final class NodeReturn {
   private final NodeUpdate node;
   private final DrainRecord record;
+  private final DrainSettings settings;
   private final FreeMemory room;
+  private final StartOrder order;
   private final Instant deadline;
   private final GuestMoves moves;
   private final List<String> problems = new ArrayList<>();
+  private final SortedSet<Integer> notStarted = new TreeSet<>();
 
-  NodeReturn(NodeUpdate node, DrainRecord record, FreeMemory room, Instant deadline) {
+  NodeReturn(NodeUpdate node, DrainRecord record, DrainSettings settings, Instant deadline) {
     this.node = node;
     this.record = record;
-    this.room = room;
+    this.settings = settings;
+    this.room = settings.room();
+    this.order = settings.declared().order();
     this.deadline = deadline;
     this.moves = new GuestMoves(node, deadline);
   }
@@ -32,9 +42,10 @@ final class NodeReturn {
    * Brings the guests back.
    *
    * @param returns selects the guests that return; the others are left where they are
+   * @param restarts selects the containers that may restart for that
    * @return the changes that could not be reverted
    */
-  List<String> revert(Predicate<Integer> returns, int parallel)
+  List<String> revert(Predicate<Integer> returns, Predicate<Integer> restarts)
       throws IOException, InterruptedException {
     new CephNode(node).allowRebalancing(record);
     Json.Obj known = record.read();
@@ -47,7 +58,17 @@ final class NodeReturn {
     SortedSet<Integer> stopped = DrainRecord.vmids(known, DrainRecord.STOPPED);
     SortedSet<Integer> away = DrainRecord.away(known);
     boolean checked = !room.fitsAsBefore(node.name(), known, node.context());
-    stopped.stream().filter(vmid -> !away.contains(vmid)).forEach(vmid -> start(vmid, checked));
+    // Guests that need none of the others don't wait for HA.
+    var waiting = new TreeSet<>(stopped);
+    var involved = new TreeSet<>(away);
+    involved.addAll(stopped);
+    List<Integer> first =
+        stopped.stream()
+            .filter(
+                vmid -> !away.contains(vmid) && Collections.disjoint(order.needs(vmid), involved))
+            .toList();
+    first.forEach(vmid -> start(vmid, checked));
+    first.forEach(waiting::remove);
     boolean barred = !DrainRecord.vmids(known, DrainRecord.BY_HA).isEmpty() && ha.isOn();
     if (!barred) {
       ha.awaitReturn(deadline);
@@ -56,18 +77,41 @@ final class NodeReturn {
         node.find(away).stream()
             .filter(guest -> returns.test(guest.vmid()) && !(barred && guest.ha()))
             .toList();
-    GuestMoves.Route home =
-        guest ->
-            guest.node().equals(node.name())
-                ? null
-                : room.home(guest.vmid(), node.name(), checked, node.context());
-    problems.addAll(moves.migrate(guests, home, room, parallel, true));
-    // Guests that were shut down on another node only start once they are back.
-    node.find(stopped).stream()
-        .filter(guest -> away.contains(guest.vmid()) && guest.node().equals(node.name()))
-        .forEach(guest -> start(guest.vmid(), checked));
+    WorkContext context = node.context();
+    MigrationQueue.Route home = (guest, _) -> home(guest, checked, restarts);
+    var queue =
+        new MigrationQueue(context, moves, settings, settings.groups(context), home, guests.size());
+    List<StartWave> waves = StartWave.of(guests, waiting, order);
+    var later = new TreeSet<Integer>();
+    waves.forEach(wave -> later.addAll(wave.restarted()));
+    moves.awaitNeeded(first, later, settings.declared());
+    for (StartWave wave : waves) {
+      wave.starting().stream()
+          .filter(vmid -> !away.contains(vmid))
+          .forEach(vmid -> start(vmid, checked));
+      problems.addAll(queue.migrate(wave.moving(), true));
+      // Guests that were shut down on another node only start once they are back.
+      node.find(wave.starting()).stream()
+          .filter(guest -> away.contains(guest.vmid()) && guest.node().equals(node.name()))
+          .forEach(guest -> start(guest.vmid(), checked));
+      later.removeAll(wave.restarted());
+      moves.awaitNeeded(wave.restarted(), later, settings.declared());
+    }
     forget(away);
     return problems;
+  }
+
+  private FreeMemory.@Nullable Found home(
+      Guest guest, boolean checked, Predicate<Integer> restarts) {
+    if (guest.node().equals(node.name())) {
+      return null;
+    }
+    if (!guest.vm() && !restarts.test(guest.vmid()) && node.runs(guest)) {
+      problems.add(
+          guest.subject() + " has been started since the plan, and moving would restart it");
+      return null;
+    }
+    return room.home(guest.vmid(), node.name(), checked, node.context());
   }
 
   /** Keeps only the guests in the record that another attempt has to bring back. */
@@ -106,6 +150,10 @@ final class NodeReturn {
 
   private void start(int vmid, boolean checked) {
     Guest guest = node.find(vmid);
+    if (guest != null && !Collections.disjoint(order.needs(vmid), notStarted)) {
+      problems.add(guest.subject() + " is not started, since a guest that it needs hasn't started");
+      return;
+    }
     String problem = null;
     if (guest != null) {
       moves.awaitShutdown(guest);
@@ -128,6 +176,7 @@ final class NodeReturn {
     if (problem == null) {
       record.remove(DrainRecord.STOPPED, List.of(vmid));
     } else {
+      notStarted.add(vmid);
       problems.add(problem);
     }
   }

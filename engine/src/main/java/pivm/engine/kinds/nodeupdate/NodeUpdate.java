@@ -11,12 +11,12 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.script.GuestScript;
 import pivm.engine.kinds.script.ScriptAnswer;
-import pivm.engine.rails.move.MoveTargets;
 import pivm.engine.run.follow.TaskEnd;
 import pivm.engine.run.work.WorkContext;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.Upid;
+import pivm.proxmox.command.NodeShell;
 import pivm.proxmox.json.Json;
 
 /** The state of one node during its update or its maintenance. */
@@ -39,6 +39,10 @@ final class NodeUpdate {
 
   String name() {
     return node;
+  }
+
+  NodeShell shell() {
+    return script.shell();
   }
 
   WorkContext context() {
@@ -150,10 +154,6 @@ final class NodeUpdate {
 
     boolean migrates() {
       return "migrate".equals(lock);
-    }
-
-    @Nullable String group() {
-      return MoveTargets.group(vmid, name);
     }
   }
 

@@ -2,10 +2,16 @@ package pivm.engine.kinds.nodeupdate;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.manifest.DesiredGuest;
+import pivm.engine.model.manifest.DesiredState;
+import pivm.engine.model.manifest.StartOrder;
 import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.FieldChange;
 import pivm.engine.rails.PendingChange;
+import pivm.engine.rails.move.Evacuation;
 import pivm.proxmox.GuestType;
 
 /** Describes the effects on guests that are shut down or restarted for their node. */
@@ -63,6 +69,36 @@ final class StoppedGuests {
       }
     }
     return notes;
+  }
+
+  /** The guests whose entries say {@code restart: window}. */
+  List<ObservedGuest> windowed(DesiredState entries) {
+    return stopped.stream()
+        .filter(guest -> {
+          DesiredGuest entry = entries.guest(guest.vmid());
+          return entry != null && entry.restart() == DesiredGuest.Restart.WINDOW;
+        })
+        .toList();
+  }
+
+  /** Warns of guests that keep running while one that they need is shut down. */
+  static List<String> missed(Evacuation guests, Inventory inventory, StartOrder order) {
+    List<Integer> off = guests.vmids(fate -> fate.way() == Evacuation.Way.SHUT_DOWN);
+    List<String> warnings = new ArrayList<>();
+    for (Evacuation.Fate fate : guests.of(Evacuation.Way.SHUT_DOWN)) {
+      List<ObservedGuest> left =
+          order.neededBy(fate.guest().vmid()).stream()
+              .filter(vmid -> !off.contains(vmid))
+              .map(inventory::guest)
+              .filter(Objects::nonNull)
+              .filter(ObservedGuest::running)
+              .toList();
+      if (!left.isEmpty()) {
+        warnings.add(
+            "warning: " + fate.guest().subject() + " is shut down, and needed by " + names(left));
+      }
+    }
+    return warnings;
   }
 
   static String names(List<ObservedGuest> guests) {

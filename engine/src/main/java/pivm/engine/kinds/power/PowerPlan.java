@@ -12,6 +12,7 @@ import java.util.function.ToIntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.kinds.nodeupdate.NeededGuest;
 import pivm.engine.kinds.power.ClusterSwitches.Arming;
 import pivm.engine.kinds.power.ClusterSwitches.Noout;
 import pivm.engine.model.inventory.Inventory;
@@ -19,7 +20,6 @@ import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.StartupSetting;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DesiredState;
-import pivm.engine.model.manifest.GuestHealth;
 import pivm.engine.model.manifest.StartOrder;
 import pivm.engine.model.plan.Change;
 import pivm.engine.model.plan.ChangeAction;
@@ -276,17 +276,10 @@ final class PowerPlan {
             guest.type(),
             guest.vmid(),
             othersFollow ? StartupSetting.of(guest).pause() : 0,
-            needed && entry != null ? withoutCommand(entry.health()) : null),
+            needed ? NeededGuest.checks(entry) : null),
         needs.needs(guest.vmid()).stream().filter(starting::contains).map(PowerPlan::id).toList(),
         stage,
         PowerWaves.lane(guest));
-  }
-
-  /** Commands in guests need an approval of their own, which nobody is there to give at boot. */
-  private static @Nullable GuestHealth withoutCommand(@Nullable GuestHealth health) {
-    return health == null
-        ? null
-        : new GuestHealth(health.tcp(), health.http(), health.agent(), null, health.within());
   }
 
   private static String id(int vmid) {

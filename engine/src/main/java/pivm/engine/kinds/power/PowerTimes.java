@@ -1,17 +1,12 @@
 package pivm.engine.kinds.power;
 
 import java.util.Collection;
-import java.util.Comparator;
-import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
+import pivm.engine.kinds.nodeupdate.TaskTimes;
 import pivm.engine.model.inventory.ObservedGuest;
-import pivm.engine.model.plan.CountedNouns;
-import pivm.proxmox.ApiCall;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.Proxmox;
-import pivm.proxmox.ProxmoxException;
-import pivm.proxmox.json.Json;
 
 /**
  * The time that guests took at their last shutdown or start, from the task lists of the nodes. It
@@ -21,7 +16,6 @@ import pivm.proxmox.json.Json;
  * @param starts true for the times of starts
  */
 record PowerTimes(Map<Integer, Long> measured, boolean starts) {
-  private static final int TASKS_READ = 1000;
 
   /** Assumed for a guest without a measurement. */
   private static final long VM_SECONDS = 30;
@@ -35,29 +29,12 @@ record PowerTimes(Map<Integer, Long> measured, boolean starts) {
    * @param verb {@code shutdown} or {@code start}
    */
   static PowerTimes read(Proxmox proxmox, Collection<ObservedGuest> guests, String verb) {
-    var latest = new HashMap<Integer, Json.Obj>();
-    guests.stream()
-        .map(guest ->
-            ApiCall.get("/nodes/" + guest.node() + "/tasks")
-                .with("typefilter", (guest.type() == GuestType.QEMU ? "qm" : "vz") + verb)
-                .with("limit", TASKS_READ))
-        .distinct()
-        .flatMap(call -> tasks(proxmox, call).stream())
-        .filter(task -> "OK".equals(task.text("status")) && task.text("id", "").matches("\\d{1,9}"))
-        .sorted(Comparator.comparingLong(task -> task.integer("starttime", 0)))
-        .forEach(task -> latest.put(Integer.valueOf(task.text("id", "")), task));
-    var measured = new HashMap<Integer, Long>();
-    latest.forEach((vmid, task) ->
-        measured.put(vmid, Math.max(1, task.integer("endtime", 0) - task.integer("starttime", 0))));
-    return new PowerTimes(measured, verb.equals("start"));
-  }
-
-  private static List<Json.Obj> tasks(Proxmox proxmox, ApiCall call) {
-    try {
-      return proxmox.call(call).objects();
-    } catch (ProxmoxException unread) {
-      return List.of();
-    }
+    Stream<TaskTimes.Source> lists =
+        guests.stream()
+            .map(guest ->
+                new TaskTimes.Source(
+                    guest.node(), (guest.type() == GuestType.QEMU ? "qm" : "vz") + verb));
+    return new PowerTimes(TaskTimes.read(proxmox, lists), verb.equals("start"));
   }
 
   long seconds(ObservedGuest guest) {
@@ -69,10 +46,6 @@ record PowerTimes(Map<Integer, Long> measured, boolean starts) {
   /** Says how many of the guests' times are measured. */
   String basis(Collection<ObservedGuest> guests) {
     long known = guests.stream().filter(guest -> measured.containsKey(guest.vmid())).count();
-    return "measured for "
-        + known
-        + " of "
-        + CountedNouns.of(guests.size(), "guest")
-        + (known == guests.size() ? "" : ", assumed for the others");
+    return TaskTimes.basis(known, guests.size());
   }
 }

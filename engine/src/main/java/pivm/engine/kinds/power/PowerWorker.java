@@ -11,8 +11,7 @@ import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import org.jspecify.annotations.Nullable;
-import pivm.engine.kinds.health.HealthCheck;
-import pivm.engine.kinds.health.HealthDiagnosis;
+import pivm.engine.kinds.nodeupdate.NeededGuest;
 import pivm.engine.kinds.power.ClusterSwitches.Arming;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.PowerState;
@@ -20,7 +19,6 @@ import pivm.engine.model.manifest.GuestHealth;
 import pivm.engine.model.plan.PowerOperation;
 import pivm.engine.model.plan.Step;
 import pivm.engine.observe.GuestLocation;
-import pivm.engine.observe.preflight.ContainerShell;
 import pivm.engine.run.follow.TaskEnd;
 import pivm.engine.run.lock.WorkThreads;
 import pivm.engine.run.progress.CallSettlement;
@@ -230,19 +228,7 @@ final class PowerWorker implements OperationWorker {
     started.add(on.guest());
     GuestHealth health = on.health();
     if (health != null) {
-      var check =
-          new HealthCheck(context.proxmox(), ContainerShell.over(shell), context.time(), shell);
-      String problem =
-          await(
-              context,
-              health.within(),
-              () -> {
-                HealthDiagnosis found = check.look(guest, health);
-                return found.works() ? null : name + ": " + found.reason();
-              });
-      if (problem != null) {
-        context.remark(problem + "; the guests that need it are started anyway");
-      }
+      new NeededGuest(context, shell).await(guest, health);
     }
     return WorkEnd.done(name + (guest.running() ? " is running already" : " is started"));
   }

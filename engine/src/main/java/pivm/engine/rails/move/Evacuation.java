@@ -1,6 +1,5 @@
 package pivm.engine.rails.move;
 
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
@@ -16,12 +15,6 @@ import pivm.proxmox.GuestType;
  * @param fates by VMID
  */
 public record Evacuation(String node, List<Fate> fates) {
-  /** The assumed speed of copying between nodes, in bytes per second: a 1 Gbit/s network. */
-  private static final long SPEED = 110L << 20;
-
-  /** The time to stop and start a container, or to set up and finish a live migration. */
-  private static final int SECONDS_EACH = 15;
-
   public Evacuation {
     fates = List.copyOf(fates);
   }
@@ -82,17 +75,6 @@ public record Evacuation(String node, List<Fate> fates) {
       }
     }
     return obstacles;
-  }
-
-  /**
-   * Estimates the time for some guests. Migrations share the network.
-   *
-   * @param parallel the number of guests that move at the same time
-   */
-  public static Duration takes(List<Fate> fates, int parallel) {
-    long bytes = fates.stream().mapToLong(Fate::copied).sum();
-    long guests = fates.stream().filter(fate -> fate.way() != Way.STAYS).count();
-    return Duration.ofSeconds(bytes / SPEED + Math.ceilDiv(guests, parallel) * SECONDS_EACH);
   }
 
   /** The fate of a guest that moves to a node. */

@@ -10,7 +10,6 @@ import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.PowerState;
 import pivm.engine.model.manifest.DesiredGuest;
-import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.plan.OperationCalls;
 import pivm.engine.model.settings.RailPolicy;
 import pivm.engine.rails.move.Evacuation.Fate;
@@ -27,7 +26,7 @@ import pivm.proxmox.GuestType;
 public record EvacuationPlanner(
     Inventory inventory,
     RailPolicy policy,
-    DesiredState declared,
+    GuestRelations declared,
     StayingGuests chosen,
     boolean haMaintenance,
     Map<Integer, String> bound) {
@@ -47,7 +46,8 @@ public record EvacuationPlanner(
   }
 
   public Evacuation plan(String node) {
-    var targets = new MoveTargets(inventory, policy, haMaintenance, Map.of());
+    var targets =
+        new MoveTargets(inventory, policy, declared.groupsIn(inventory), haMaintenance, Map.of());
     var fates = new TreeMap<Integer, Fate>();
     for (ObservedGuest guest : active(node, inventory).stream().sorted(ORDER).toList()) {
       fates.put(guest.vmid(), fate(guest, targets));
@@ -85,7 +85,7 @@ public record EvacuationPlanner(
   }
 
   private Fate staying(ObservedGuest guest, String reason) {
-    DesiredGuest entry = declared.guest(guest.vmid());
+    DesiredGuest entry = declared.entries().guest(guest.vmid());
     DesiredGuest.Immovable said = entry == null ? DesiredGuest.Immovable.ASK : entry.immovable();
     if (said == DesiredGuest.Immovable.REFUSE && !reason.isEmpty()) {
       return refusal(guest, reason, "its entry says immovable: refuse");

@@ -3,7 +3,6 @@ package pivm.engine.rails.move;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -29,6 +28,7 @@ public final class MoveTargets {
 
   private final Inventory inventory;
   private final RailPolicy policy;
+  private final GuestGroups groups;
   private final boolean haMaintenance;
   private final Map<String, Long> memory;
   private final Map<List<String>, Long> space = new HashMap<>();
@@ -39,18 +39,16 @@ public final class MoveTargets {
    * @param promised memory not yet included in the inventory, in bytes by node
    */
   public MoveTargets(
-      Inventory inventory, RailPolicy policy, boolean haMaintenance, Map<String, Long> promised) {
+      Inventory inventory,
+      RailPolicy policy,
+      GuestGroups groups,
+      boolean haMaintenance,
+      Map<String, Long> promised) {
+    this.groups = groups;
     this.inventory = inventory;
     this.policy = policy;
     this.haMaintenance = haMaintenance;
     this.memory = new HashMap<>(promised);
-  }
-
-  /** The name that a guest shares with the others of its group; null if it isn't numbered. */
-  public static @Nullable String group(int vmid, String name) {
-    String host = name.toLowerCase(Locale.ROOT).split("\\.", 2)[0];
-    String stem = host.replaceFirst("-?\\d+$", "");
-    return stem.equals(host) || host.endsWith(Integer.toString(vmid)) ? null : stem;
   }
 
   /** The size of the disks that a migration copies, in bytes by storage. */
@@ -112,7 +110,7 @@ public final class MoveTargets {
   }
 
   /** Counts a guest on its new node. */
-  void take(ObservedGuest guest, String target) {
+  public void take(ObservedGuest guest, String target) {
     taken.put(guest.vmid(), target);
     memory.merge(target, GuestMovability.need(guest).memory(), Long::sum);
     copied(guest, inventory)
@@ -122,12 +120,9 @@ public final class MoveTargets {
   /** The number of other running guests of the same group, by node. */
   private Map<String, Integer> siblings(ObservedGuest guest) {
     var counts = new HashMap<String, Integer>();
-    String group = group(guest.vmid(), guest.name());
-    for (ObservedGuest other : inventory.guests().values()) {
-      if (group != null
-          && other.running()
-          && other.name().regionMatches(true, 0, group, 0, group.length())
-          && group.equals(group(other.vmid(), other.name()))) {
+    for (int vmid : groups.others(guest.vmid())) {
+      ObservedGuest other = inventory.guest(vmid);
+      if (other != null && other.running()) {
         counts.merge(node(other), 1, Integer::sum);
       }
     }

@@ -99,6 +99,21 @@ class VmPatchingTest {
   }
 
   @Test
+  void vmsWhoseNamesOnlyDifferInANumberTakeTurns() throws InterruptedException {
+    PatchingWorld world = world("[]", 9001, 9002);
+    world.cluster.change(all ->
+        List.of(1, 2)
+            .forEach(number ->
+                Objects.requireNonNull(all.findGuest(9000 + number))
+                    .config()
+                    .put("name", "dns-" + number)));
+
+    assertThat(world.plan("{\"vms\": \"*\"}").plan().steps())
+        .filteredOn(step -> step.id().endsWith("/snapshot") && !step.after().isEmpty())
+        .hasSize(1);
+  }
+
+  @Test
   void windowsAndAVmWithoutAgentAreNamed() throws InterruptedException {
     PatchingWorld world = world("[]", 9007, 9008);
     ContainerPatching.Prepared prepared = world.prepare(ALL);

@@ -32,6 +32,7 @@ import pivm.engine.model.settings.RailPolicy;
 import pivm.engine.observe.Observer;
 import pivm.engine.rails.Actor;
 import pivm.engine.rails.WindowState;
+import pivm.engine.rails.move.GuestRelations;
 import pivm.engine.rails.move.StayingGuests;
 import pivm.engine.report.DateText;
 import pivm.engine.report.OutputMedium;
@@ -113,7 +114,7 @@ class HostUpdateTest {
 
   private HostUpdate update(@Nullable String local) {
     return new HostUpdate(nodes, new FileStore(folder.resolve("state")), local)
-        .with(new DesiredState(List.of()), chosen);
+        .with(() -> GuestRelations.NONE, chosen);
   }
 
   private PipelineContext around(HostUpdate update) {
@@ -135,7 +136,8 @@ class HostUpdateTest {
             proxmox)
         .with(
             new OperationWorkers(
-                Map.of(HostOperation.KIND, update.worker("/usr/bin/pivm", RailPolicy.defaults()))),
+                Map.of(
+                    HostOperation.KIND, update.worker("/usr/bin/pivm", RailPolicy.defaults(), 4))),
             nodes);
   }
 

@@ -166,7 +166,7 @@ class KilledHostUpdateTest {
                   new OperationWorkers(
                       Map.of(
                           HostOperation.KIND,
-                          update.worker("/usr/bin/pivm", RailPolicy.defaults()))),
+                          update.worker("/usr/bin/pivm", RailPolicy.defaults(), 4))),
                   dying);
     }
 

@@ -19,16 +19,21 @@ import pivm.engine.manager.pipeline.PlanApplier;
 import pivm.engine.manager.pipeline.PlanningResult;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.manifest.DesiredState;
+import pivm.engine.model.manifest.GuestSelector;
 import pivm.engine.model.manifest.read.ManifestReader;
 import pivm.engine.model.manifest.read.ReadManifest;
 import pivm.engine.model.plan.MaintenanceOperation;
 import pivm.engine.model.plan.Plan;
+import pivm.engine.model.plan.StepStatus;
 import pivm.engine.model.settings.RailPolicy;
 import pivm.engine.observe.ObservationRequest;
 import pivm.engine.observe.Observer;
 import pivm.engine.rails.Actor;
 import pivm.engine.rails.Answer;
+import pivm.engine.rails.NodeMemory;
 import pivm.engine.rails.WindowState;
+import pivm.engine.rails.move.Evacuation;
+import pivm.engine.rails.move.GuestRelations;
 import pivm.engine.rails.move.StayingGuests;
 import pivm.engine.run.follow.StopSignal;
 import pivm.engine.run.follow.WaitLimits;
@@ -57,6 +62,7 @@ final class MaintainedCluster {
   NodeShell shell;
   Proxmox connection;
   DesiredState declared = new DesiredState(List.of());
+  List<GuestSelector> groups = List.of();
   WindowState window = WindowState.NONE;
   int own;
   private final Path state;
@@ -122,6 +128,34 @@ final class MaintainedCluster {
     return guests;
   }
 
+  /** The guests that are being migrated. */
+  List<Integer> moving() {
+    return cluster.with(all ->
+        all.guests().stream()
+            .filter(guest -> "migrate".equals(guest.config().get("lock")))
+            .map(Guest::vmid)
+            .toList());
+  }
+
+  /** Takes all memory from the planned targets that the plan doesn't need. */
+  void leaveNoSpareRoom(MaintenanceForecast forecast) {
+    var arriving = new TreeMap<String, Long>();
+    forecast.guests().fates().stream()
+        .filter(Evacuation.Fate::moves)
+        .forEach(fate -> arriving.merge(fate.target(), fate.guest().maxMemory(), Long::sum));
+    arriving.forEach((node, more) -> {
+      NodeMemory.Known memory =
+          Objects.requireNonNull(NodeMemory.of(forecast.inventory(), node).known());
+      long needed = memory.promised(RailPolicy.RamBasis.COMMITTED) + more;
+      cluster.change(all -> all.node(node).memory(needed / 4 * 5 + (1 << 20)));
+    });
+    cluster.advance(Duration.ofSeconds(15));
+  }
+
+  static void done(StepResult result) {
+    assertThat(result.status()).as(result.message()).isEqualTo(StepStatus.DONE);
+  }
+
   boolean inHaMaintenance(String node) {
     return cluster.with(all -> all.node(node).inMaintenance());
   }
@@ -144,8 +178,12 @@ final class MaintainedCluster {
         4);
   }
 
+  private GuestRelations relations() {
+    return new GuestRelations(declared, groups);
+  }
+
   private NodeMaintenance.Terms terms(String node, StayingGuests chosen) {
-    return new NodeMaintenance.Terms(node, declared, chosen, false, window, proxmox.now());
+    return new NodeMaintenance.Terms(node, relations(), chosen, false, window, proxmox.now());
   }
 
   MaintenanceForecast emptying(String node, StayingGuests chosen) throws InterruptedException {
@@ -183,7 +221,8 @@ final class MaintainedCluster {
             GuestUnlocker.none(),
             proxmox)
         .with(
-            new OperationWorkers(Map.of(MaintenanceOperation.KIND, maintenance().worker("mara"))),
+            new OperationWorkers(
+                Map.of(MaintenanceOperation.KIND, maintenance().worker(this::relations, "mara"))),
             shell);
   }
 

@@ -143,6 +143,9 @@ class OddClustersTest {
       stayed++;
     }
     MaintenanceForecast forecast = world.emptying(node, chosen);
+    if (random.nextBoolean()) {
+      world.leaveNoSpareRoom(forecast);
+    }
     StepResult result = world.run(forecast.plan());
     List<Integer> byHa = forecast.guests().vmids(fate -> fate.way() == Evacuation.Way.BY_HA);
     // HA may take room that was planned for others. Those then stay, and need a choice.

@@ -1,0 +1,19 @@
+package pivm.engine.kinds.nodeupdate;
+
+import java.util.TreeSet;
+import pivm.engine.observe.ObservationRequest;
+import pivm.engine.rails.move.GuestGroups;
+import pivm.engine.rails.move.GuestRelations;
+import pivm.engine.run.work.WorkContext;
+
+/**
+ * The rules by which guests leave a node and return.
+ *
+ * @param parallel the number of guests that move at the same time
+ */
+record DrainSettings(FreeMemory room, GuestRelations declared, int parallel) {
+  /** Reads the groups among the cluster's guests. */
+  GuestGroups groups(WorkContext context) {
+    return declared.groupsIn(context.observer().observe(ObservationRequest.of(new TreeSet<>())));
+  }
+}

@@ -1,0 +1,177 @@
+package pivm.engine.kinds.nodeupdate;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.kinds.nodeupdate.NodeUpdate.Guest;
+import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.plan.CountedNouns;
+import pivm.engine.rails.move.GuestGroups;
+import pivm.engine.rails.move.GuestMovability;
+import pivm.engine.run.progress.RunEvent;
+import pivm.engine.run.work.WorkContext;
+
+/**
+ * Migrates guests. The next one starts as soon as any has finished, but two containers of one group
+ * never restart at the same time.
+ */
+final class MigrationQueue {
+  private static final Duration PAUSE = Duration.ofSeconds(2);
+
+  /** The time until the statistics of all nodes show a migration: two of their updates. */
+  private static final Duration SETTLING = Duration.ofSeconds(20);
+
+  private final WorkContext context;
+  private final GuestMoves moves;
+  private final DrainSettings settings;
+  private final Route route;
+  private final GuestGroups groups;
+  private final int total;
+  private final List<SentMigration> moving = new ArrayList<>();
+  private int ended;
+
+  /** Prepares the migration of a guest. */
+  interface Route {
+    /**
+     * Reserves room for the guest.
+     *
+     * @param last true if it isn't asked again
+     * @return null if it needs no migration
+     */
+    FreeMemory.@Nullable Found find(Guest guest, boolean last);
+
+    /** Is called right before the migration. */
+    default void begins(Guest guest) {}
+  }
+
+  /**
+   * @param total the number of guests in all calls of {@link #migrate}, for the progress
+   */
+  MigrationQueue(
+      WorkContext context,
+      GuestMoves moves,
+      DrainSettings settings,
+      GuestGroups groups,
+      Route route,
+      int total) {
+    this.context = context;
+    this.moves = moves;
+    this.settings = settings;
+    this.groups = groups;
+    this.route = route;
+    this.total = total;
+  }
+
+  /**
+   * Migrates some guests, and waits for them.
+   *
+   * <p>A guest that is on its way counts twice for a while: as a reservation, and in the memory
+   * that its new node uses. So a guest that finds no room gets another try when that is over.
+   *
+   * @param persists true to continue with the other guests after a problem
+   * @return the problems
+   */
+  List<String> migrate(List<Guest> guests, boolean persists) {
+    List<String> problems = new ArrayList<>();
+    List<Guest> crowded = round(guests, false, persists, problems);
+    int settled = -1;
+    for (Guest guest : crowded) {
+      if (settled != ended && goesOn(persists, problems)) {
+        context.waiting("for the nodes to report their free memory");
+        context.pause(SETTLING);
+        settled = ended;
+      }
+      round(List.of(guest), true, persists, problems);
+    }
+    return problems;
+  }
+
+  private boolean goesOn(boolean persists, List<String> problems) {
+    return (persists || problems.isEmpty()) && !context.stopping();
+  }
+
+  /** Returns the guests that have found no room, unless it was their last try. */
+  private List<Guest> round(
+      List<Guest> guests, boolean last, boolean persists, List<String> problems) {
+    List<Guest> waiting = new ArrayList<>(guests);
+    List<Guest> crowded = new ArrayList<>();
+    while (!moving.isEmpty() || (!waiting.isEmpty() && goesOn(persists, problems))) {
+      Guest next =
+          moving.size() < settings.parallel() && goesOn(persists, problems) ? next(waiting) : null;
+      String problem;
+      if (next != null) {
+        waiting.remove(next);
+        problem = begin(next, last, crowded);
+      } else {
+        SentMigration move = firstToEnd();
+        moving.remove(move);
+        problem = moves.finish(move, settings.room());
+        ended++;
+      }
+      if (problem != null) {
+        problems.add(problem);
+      }
+      context.progress(ended, total, RunEvent.Unit.GUESTS);
+    }
+    if (!waiting.isEmpty() && context.stopping()) {
+      problems.add(
+          "it was stopped before " + CountedNouns.of(waiting.size(), "guest") + " had moved");
+    }
+    return crowded;
+  }
+
+  private @Nullable Guest next(List<Guest> waiting) {
+    return waiting.stream()
+        .filter(guest ->
+            guest.vm()
+                || moving.stream()
+                    .map(SentMigration::guest)
+                    .noneMatch(other -> !other.vm() && groups.together(guest.vmid(), other.vmid())))
+        .findFirst()
+        .orElse(null);
+  }
+
+  private @Nullable String begin(Guest listed, boolean last, List<Guest> crowded) {
+    Guest guest = moves.unlocked(listed);
+    if (guest != null && guest.lock() != null) {
+      return guest.subject() + " is locked (" + guest.lock() + ")";
+    }
+    FreeMemory.Found found = guest == null ? null : route.find(guest, last);
+    ObservedGuest seen = found == null ? null : found.guest();
+    if (guest == null || found == null || seen == null) {
+      ended++;
+      return null;
+    }
+    String target = found.node();
+    if (target == null && !last) {
+      crowded.add(guest);
+      return null;
+    }
+    if (target == null) {
+      return guest.subject() + " stays on " + guest.node() + ": " + found.reason();
+    }
+    String problem = moves.prepare(guest, GuestMovability.of(seen, found.seen()));
+    if (problem != null) {
+      settings.room().release(guest.vmid());
+      return problem;
+    }
+    route.begins(guest);
+    context.log(guest.subject() + " moves to " + target);
+    moving.add(SentMigration.send(context.proxmox(), guest, target));
+    return null;
+  }
+
+  /** Waits until the task of one of the migrations has ended. */
+  private SentMigration firstToEnd() {
+    while (moving.size() > 1 && moves.inTime()) {
+      for (SentMigration move : moving) {
+        if (!move.runs(context.proxmox())) {
+          return move;
+        }
+      }
+      context.pause(PAUSE);
+    }
+    return moving.getFirst();
+  }
+}

@@ -1,0 +1,56 @@
+package pivm.engine.kinds.nodeupdate;
+
+import java.time.Duration;
+import java.time.Instant;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.kinds.health.HealthCheck;
+import pivm.engine.kinds.health.HealthDiagnosis;
+import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.manifest.DesiredGuest;
+import pivm.engine.model.manifest.GuestHealth;
+import pivm.engine.observe.preflight.ContainerShell;
+import pivm.engine.run.work.WorkContext;
+import pivm.proxmox.ProxmoxException;
+import pivm.proxmox.command.NodeShell;
+
+/** Waits for a guest that has just started, before the guests that need it start. */
+public record NeededGuest(WorkContext context, NodeShell shell) {
+  private static final Duration PAUSE = Duration.ofSeconds(2);
+
+  /**
+   * Returns the checks to wait for; null for none. Commands in guests are left out, since they need
+   * an approval of their own.
+   */
+  public static @Nullable GuestHealth checks(@Nullable DesiredGuest entry) {
+    GuestHealth health = entry == null ? null : entry.health();
+    return health == null
+        ? null
+        : new GuestHealth(health.tcp(), health.http(), health.agent(), null, health.within());
+  }
+
+  /** Waits until the guest passes its checks, and remarks it if that takes too long. */
+  public void await(ObservedGuest guest, GuestHealth health) throws InterruptedException {
+    var check =
+        new HealthCheck(context.proxmox(), ContainerShell.over(shell), context.time(), shell);
+    String name = guest.type().manifestName() + " " + guest.vmid();
+    Instant until = context.now().plus(health.within());
+    while (true) {
+      String problem;
+      try {
+        HealthDiagnosis found = check.look(guest, health);
+        if (found.works()) {
+          return;
+        }
+        problem = name + ": " + found.reason();
+      } catch (ProxmoxException unread) {
+        problem = name + ": " + String.valueOf(unread.getMessage()).strip();
+      }
+      if (context.stopping() || !context.now().isBefore(until)) {
+        context.remark(problem + "; the guests that need it are started anyway");
+        return;
+      }
+      context.waiting(problem);
+      context.pause(PAUSE);
+    }
+  }
+}

@@ -1,0 +1,26 @@
+package pivm.engine.rails.move;
+
+import java.util.List;
+import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.manifest.DesiredState;
+import pivm.engine.model.manifest.GuestSelector;
+import pivm.engine.model.manifest.StartOrder;
+
+/**
+ * The declarations that tie guests to each other.
+ *
+ * @param groups each selects guests that stand in for each other
+ */
+public record GuestRelations(DesiredState entries, List<GuestSelector> groups) {
+  public static final GuestRelations NONE =
+      new GuestRelations(new DesiredState(List.of()), List.of());
+
+  /** Returns the groups among the guests of a cluster. */
+  public GuestGroups groupsIn(Inventory inventory) {
+    return new GuestGroups(this, inventory, _ -> true);
+  }
+
+  public StartOrder order() {
+    return StartOrder.of(entries);
+  }
+}
