@@ -50,7 +50,7 @@ class BackupsPageTest {
                         cluster.storages().get("local"),
                         "pve-1",
                         "backup",
-                        "vzdump-lxc-" + vmid + "-2030_01_01-02_00_00.tar.zst",
+                        (vmid % 2 == 0 ? "vzdump-lxc-" : "vzdump-qemu-") + vmid + "-2030_01_01-02_00_00.tar.zst",
                         "tar.zst",
                         1);
             backup.backdate(Duration.ofDays(vmid == 109 ? 9 : 0));
@@ -69,7 +69,7 @@ class BackupsPageTest {
           records.add(
               new RehearsalResult(
                   vmid,
-                  Instant.EPOCH,
+                  Instant.parse("2026-12-01T05:30:00Z"),
                   "local:backup/x",
                   vmid == 107 ? RehearsalResult.Outcome.FAILED : RehearsalResult.Outcome.CAME_BACK,
                   Duration.ofSeconds(40L * (vmid - 98)),

@@ -19,6 +19,8 @@ import pivm.engine.kinds.rehearsal.RehearsalRecords;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.Request;
 import pivm.engine.model.backup.RehearsalResult;
+import pivm.engine.observe.ObservationRequest;
+import pivm.engine.observe.Observer;
 import pivm.engine.report.RehearsalText;
 import pivm.proxmox.json.Json;
 
@@ -77,11 +79,16 @@ public final class RehearseCommand implements Command {
   /** Shows only guests that exist and that the user may see. */
   private static ExitCode last(CommandCall call, ClusterManager manager, SortedSet<Integer> vmids) {
     Map<Integer, String> names = names(manager);
+    Observer observer = manager.connection().observer();
     List<RehearsalResult> results =
-        records(manager).last().values().stream()
-            .filter(one ->
-                names.containsKey(one.vmid()) && (vmids.isEmpty() || vmids.contains(one.vmid())))
-            .toList();
+        List.copyOf(
+            records(manager)
+                .of(
+                    vmids.isEmpty() ? names.keySet() : vmids,
+                    observer.observe(ObservationRequest.of(vmids)),
+                    observer,
+                    manager.connection().proxmox())
+                .values());
     if (results.isEmpty()) {
       call.say("No backup has been rehearsed yet. Next: pivm rehearse");
     }

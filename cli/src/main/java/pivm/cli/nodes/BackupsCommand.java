@@ -40,7 +40,7 @@ public final class BackupsCommand implements Command {
       VisibilityNote.warn(call, seen, connection.user());
       status =
           BackupCoverage.read(
-              connection.proxmox(),
+              connection,
               connection.store(call.workspace(), connection.cluster()),
               seen,
               Instant.now());

@@ -71,7 +71,7 @@ public final class HealthCommand implements Command {
       health = of(call, seen, new ConditionReader(connection.proxmox()).read(seen));
       backups =
           BackupCoverage.read(
-              connection.proxmox(),
+              connection,
               connection.store(call.workspace(), connection.cluster()),
               seen,
               Instant.now());

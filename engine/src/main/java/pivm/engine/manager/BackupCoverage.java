@@ -4,6 +4,7 @@ import java.time.Instant;
 import java.time.ZoneId;
 import java.util.List;
 import pivm.engine.kinds.rehearsal.RehearsalRecords;
+import pivm.engine.manager.connection.ClusterConnection;
 import pivm.engine.model.backup.BackupStatus;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.UnreadPart;
@@ -22,7 +23,9 @@ public final class BackupCoverage {
    * Reads the state of all backups. Without an API, such as over a copy of the cluster's files, it
    * is unknown.
    */
-  public static BackupStatus read(Proxmox proxmox, Store store, Inventory seen, Instant now) {
+  public static BackupStatus read(
+      ClusterConnection connection, Store store, Inventory seen, Instant now) {
+    Proxmox proxmox = connection.proxmox();
     BackupStatus status;
     try {
       status = new BackupReader(proxmox).read(seen, now, ZoneId.systemDefault());
@@ -36,15 +39,14 @@ public final class BackupCoverage {
               now,
               ZoneId.systemDefault());
     }
-    return status.with(new RehearsalRecords(store).last());
+    return status.with(
+        new RehearsalRecords(store)
+            .of(seen.guests().keySet(), seen, connection.observer(), proxmox));
   }
 
   public static BackupStatus read(ClusterManager manager, Inventory seen) {
     return read(
-        manager.connection().proxmox(),
-        manager.around().store(),
-        seen,
-        manager.around().time().now());
+        manager.connection(), manager.around().store(), seen, manager.around().time().now());
   }
 
   /** Sends a notification for each kind of gap. Nothing is read if none would be sent. */

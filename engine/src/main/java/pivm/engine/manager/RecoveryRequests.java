@@ -8,6 +8,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BiFunction;
 import pivm.engine.kinds.guest.restore.BackupPlanner;
 import pivm.engine.kinds.guest.restore.CopyPlanner;
 import pivm.engine.kinds.guest.restore.RecreationPlanner;
@@ -22,8 +23,10 @@ import pivm.engine.model.inventory.DiskKeeper;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.DesiredGuest;
+import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.Origin;
 import pivm.engine.model.manifest.edit.EntryEdit;
+import pivm.engine.model.plan.Plan;
 import pivm.engine.model.plan.Planner;
 import pivm.engine.model.plan.UndoRemainder;
 import pivm.engine.model.settings.SettingKeys;
@@ -35,25 +38,8 @@ import pivm.engine.workspace.GuestManifests;
 import pivm.engine.workspace.Workspace;
 
 /** Plans the requests that save a guest or bring it back: backup, restore, re-creation and undo. */
-final class RecoveryRequests {
-  private final RequestPlanner planner;
-  private final ClusterParts parts;
-  private final DeclaredResources declared;
-  private final Workspace site;
-  private final Pipeline pipeline;
-
-  RecoveryRequests(
-      RequestPlanner planner,
-      ClusterParts parts,
-      DeclaredResources declared,
-      Workspace site,
-      Pipeline pipeline) {
-    this.planner = planner;
-    this.parts = parts;
-    this.declared = declared;
-    this.site = site;
-    this.pipeline = pipeline;
-  }
+record RecoveryRequests(
+    ClusterParts parts, DeclaredResources declared, Workspace site, Pipeline pipeline) {
 
   PlanningResult recreate(int vmid, PlanApprovals answers) throws InterruptedException {
     Inventory seen = parts.around().observer().observe(ObservationRequest.of(new TreeSet<>()));
@@ -67,7 +53,7 @@ final class RecoveryRequests {
     if (entry != null && entry.origin() instanceof Origin.Clone(int source, _)) {
       named.add(source);
     }
-    return planner.directly(
+    return directly(
         named,
         answers,
         (inventory, all) ->
@@ -117,8 +103,7 @@ final class RecoveryRequests {
     var planning =
         new CopyPlanner(
             request.vmid(), copy, options, parts.around().actor() instanceof Actor.Assistant);
-    return planner.directly(
-        named, answers, (inventory, all) -> planning.plan(all, inventory, saved));
+    return directly(named, answers, (inventory, all) -> planning.plan(all, inventory, saved));
   }
 
   private PlanningResult inPlace(
@@ -128,7 +113,7 @@ final class RecoveryRequests {
       PlanApprovals answers)
       throws InterruptedException {
     var planning = new RestorePlanner(request.vmid(), request.options());
-    return planner.directly(
+    return directly(
         named,
         answers,
         (inventory, all) -> planning.plan(all, inventory, pipeline.options(), saved));
@@ -136,13 +121,13 @@ final class RecoveryRequests {
 
   PlanningResult backUp(Request.BackUp request, PlanApprovals answers) throws InterruptedException {
     var planning = new BackupPlanner(request.storage(), parts.around().policy());
-    return planner.directly(
+    return directly(
         request.vmids(),
         answers,
         (inventory, _) ->
             Planner.together(
                 request.vmids().stream()
-                    .map(vmid -> planning.plan(RequestPlanner.seen(inventory, vmid), inventory))
+                    .map(vmid -> planning.plan(NamedGuest.in(inventory, vmid), inventory))
                     .toList()));
   }
 
@@ -150,7 +135,7 @@ final class RecoveryRequests {
     RunChanges changes = new UndoTarget(parts.around().store()).changes(request);
     var undone = new AtomicReference<UndoPlanner.Back>();
     PlanningResult planned =
-        planner.directly(
+        directly(
             new TreeSet<>(changes.guests().keySet()),
             answers,
             (inventory, all) -> {
@@ -176,6 +161,14 @@ final class RecoveryRequests {
         remains,
         plainest(back.edits()),
         PlanRenewal.none());
+  }
+
+  private PlanningResult directly(
+      SortedSet<Integer> named,
+      EarlierAnswers answers,
+      BiFunction<Inventory, DesiredState, Plan> make)
+      throws InterruptedException {
+    return pipeline.planDirectly(declared.guests(), named, make, answers.with(named));
   }
 
   private List<EntryEdit> plainest(List<EntryEdit> edits) {

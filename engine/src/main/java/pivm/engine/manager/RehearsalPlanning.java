@@ -35,7 +35,9 @@ import pivm.engine.model.plan.Planner;
 import pivm.engine.model.plan.PlanningNeeds;
 import pivm.engine.model.plan.RehearsalOperation;
 import pivm.engine.model.plan.Step;
+import pivm.engine.observe.CreationTimes;
 import pivm.engine.observe.ObservationRequest;
+import pivm.engine.rails.backup.KnownBackups;
 import pivm.engine.workspace.Workspace;
 import pivm.proxmox.GuestType;
 
@@ -57,7 +59,7 @@ public record RehearsalPlanning(
 
   public Proposal plan(Request.Rehearse request) throws InterruptedException {
     Inventory first = around.observer().observe(ObservationRequest.of(new TreeSet<>()));
-    SortedMap<Integer, RehearsalResult> last = new RehearsalRecords(around.store()).last();
+
     boolean named = !request.vmids().isEmpty();
     List<Integer> vmids =
         new ArrayList<>(
@@ -68,7 +70,10 @@ public record RehearsalPlanning(
                     .map(ObservedGuest::vmid)
                     .toList());
     int most = (vmids.size() * request.share() + 99) / 100;
-    if (request.share() < 100) {
+    if (request.share() < 100 && most > 0) {
+      SortedMap<Integer, RehearsalResult> last =
+          new RehearsalRecords(around.store())
+              .of(vmids, first, around.observer(), around.proxmox());
       Function<Integer, Instant> at =
           vmid -> last.containsKey(vmid) ? last.get(vmid).at() : Instant.EPOCH;
       int all = vmids.size();
@@ -134,11 +139,16 @@ public record RehearsalPlanning(
     first.guests().values().stream()
         .filter(ObservedGuest::rehearsalCopy)
         .forEach(copy -> read.add(copy.vmid()));
+    Inventory seen = withBackups(around.observer().observe(ObservationRequest.of(read)));
+    var latest = new TreeMap<Integer, Instant>();
+    for (int vmid : read) {
+      KnownBackups.of(vmid, seen)
+          .mapToLong(Storage.Volume::created)
+          .max()
+          .ifPresent(at -> latest.put(vmid, Instant.ofEpochSecond(at)));
+    }
     return new RehearsalPlanner(
-        desired,
-        withBackups(around.observer().observe(ObservationRequest.of(read))),
-        settings,
-        trials);
+        desired, seen, CreationTimes.read(around.proxmox(), seen, latest), settings, trials);
   }
 
   private Proposal proposal(

@@ -134,7 +134,7 @@ final class RequestPlanner {
               settled.clear();
               var plans = new ArrayList<Plan>();
               for (int vmid : vmids) {
-                ObservedGuest guest = seen(inventory, vmid);
+                ObservedGuest guest = NamedGuest.in(inventory, vmid);
                 String reason = request.action().settled(guest);
                 if (reason != null) {
                   settled.add(reason);
@@ -155,19 +155,7 @@ final class RequestPlanner {
     return asked == null ? RunManner.USUAL : asked;
   }
 
-  static ObservedGuest seen(Inventory inventory, int vmid) {
-    ObservedGuest guest = inventory.guest(vmid);
-    if (guest == null) {
-      throw new PivmException(
-          ExitCode.FAILED,
-          List.of(
-              "There is no guest " + vmid + " that PIVM can see.", "All guests: pivm guest list"),
-          null);
-    }
-    return guest;
-  }
-
-  PlanningResult directly(
+  private PlanningResult directly(
       SortedSet<Integer> named,
       PlanApprovals answers,
       BiFunction<Inventory, DesiredState, Plan> make)
@@ -192,7 +180,7 @@ final class RequestPlanner {
   }
 
   RecoveryRequests recovery() {
-    return new RecoveryRequests(this, parts, declared, site, pipeline);
+    return new RecoveryRequests(parts, declared, site, pipeline);
   }
 
   private UpdateRequests updates(PlanApprovals answers) {

@@ -4,15 +4,21 @@ import java.time.Instant;
 import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.BinaryOperator;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.backup.BackupJob;
 import pivm.engine.model.backup.BackupStatus;
 import pivm.engine.model.backup.GuestBackup.Backup;
 import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.StoragePlace;
 import pivm.engine.model.inventory.UnreadPart;
+import pivm.engine.rails.backup.BackupName;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.Proxmox;
 import pivm.proxmox.json.Json;
@@ -32,14 +38,38 @@ public final class BackupReader {
   public BackupStatus read(Inventory seen, Instant now, ZoneId zone) {
     List<UnreadPart> unread = Collections.synchronizedList(new ArrayList<>());
     List<BackupJob> jobs = jobs(unread);
-    return BackupStatus.of(seen, jobs, backups(seen, null, unread), unread, now, zone);
+    return BackupStatus.of(seen, jobs, own(backups(seen, null, unread), seen), unread, now, zone);
+  }
+
+  /** Leaves out the backups of earlier guests with the same VMIDs. */
+  private List<Backup> own(List<Backup> all, Inventory seen) {
+    List<Backup> fitting =
+        all.stream()
+            .filter(one -> {
+              ObservedGuest guest = seen.guest(one.vmid());
+              return guest != null && BackupName.mayHold(guest.type(), one.volume());
+            })
+            .toList();
+    Map<Integer, Instant> made =
+        CreationTimes.read(
+            proxmox,
+            seen,
+            fitting.stream()
+                .collect(
+                    Collectors.toMap(
+                        Backup::vmid,
+                        Backup::at,
+                        BinaryOperator.maxBy(Comparator.<Instant>naturalOrder()))));
+    return fitting.stream()
+        .filter(one -> !one.at().isBefore(made.getOrDefault(one.vmid(), Instant.MIN)))
+        .toList();
   }
 
   /** Reads the backups of one guest, the latest first. */
   public List<Backup> of(int vmid, Inventory seen, List<UnreadPart> unread) {
     return backups(seen, vmid, unread).stream()
         .filter(one -> one.vmid() == vmid)
-        .sorted(java.util.Comparator.comparing(Backup::at).reversed())
+        .sorted(Comparator.comparing(Backup::at).reversed())
         .toList();
   }
 

@@ -19,6 +19,8 @@ import pivm.engine.model.plan.RestartSteps;
 import pivm.engine.model.plan.Step;
 import pivm.engine.model.plan.StepOmission;
 import pivm.engine.model.plan.StepStatus;
+import pivm.engine.model.plan.Work;
+import pivm.engine.model.plan.WorkDescription;
 import pivm.engine.rails.Verdict;
 import pivm.engine.rails.review.ReviewedPlan;
 import pivm.engine.run.follow.RunWaits;
@@ -215,7 +217,11 @@ public final class Executor {
         throw broken(end.broken());
       }
       results.put(result.step(), result);
-      failures += result.counts() ? 1 : 0;
+      boolean finding =
+          result.status() == StepStatus.FAILED
+              && end.step().operation() instanceof Work work
+              && work.has(WorkDescription.Trait.ONLY_TESTS);
+      failures += result.counts() && !finding ? 1 : 0;
       openEnds |= result.status() == StepStatus.UNSETTLED;
       for (Step dependent : schedule.ended(end.step(), result.done())) {
         skip(without(end.step(), dependent));

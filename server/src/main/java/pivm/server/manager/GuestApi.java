@@ -122,7 +122,7 @@ final class GuestApi implements GuestService {
         held(view, entry),
         details.saved(),
         rights.has("/vms/" + vmid, "VM.Backup")
-            ? new RehearsalRecords(view.store()).last().get(vmid)
+            ? new RehearsalRecords(view.store()).of(details.guest())
             : null,
         history,
         line.unseen() == null ? PageRequests.offered(rights, vmid) : List.of(),

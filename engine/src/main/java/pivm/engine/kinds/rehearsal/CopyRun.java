@@ -12,6 +12,8 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.guest.restore.GuestCopy;
 import pivm.engine.kinds.health.HealthDiagnosis;
 import pivm.engine.model.backup.RehearsalResult;
+import pivm.engine.model.backup.RehearsedCopy;
+import pivm.engine.model.inventory.GuestIdentity;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.GuestHealth;
 import pivm.engine.model.manifest.Setting;
@@ -51,6 +53,10 @@ final class CopyRun {
   private Duration starting = Duration.ZERO;
   private List<String> lacking = List.of();
   private @Nullable GuestCopy made;
+  private RehearsedCopy.CopyPhase phase = RehearsedCopy.CopyPhase.NEEDS;
+
+  /** Null if it is gone, or its node is offline. */
+  private final @Nullable ObservedGuest original;
 
   CopyRun(
       NodeShell shell,
@@ -62,12 +68,17 @@ final class CopyRun {
     this.context = context;
     this.network = network;
     this.member = member;
+    this.original = context.observer().guest(member.vmid());
     this.copy = new GuestLocation(member.type(), member.copy(), node);
   }
 
   /** Leaves the copy as it is, also after a failure. */
   RehearsalResult run(CopyRoom room, @Nullable String storage)
       throws NotTried, IOException, InterruptedException {
+    if (original == null || original.type() != member.type() || original.config() == null) {
+      throw new NotTried("it is gone, or its configuration can't be read");
+    }
+    phase = RehearsedCopy.CopyPhase.RESTORE;
     GuestConfig saved;
     try {
       saved = SavedConfig.read(context.proxmox(), member.backup(), member.type(), copy.node());
@@ -77,6 +88,15 @@ final class CopyRun {
     }
     if (saved == null) {
       return failed("its backup has no configuration", List.of());
+    }
+    String name = Objects.requireNonNullElse(saved.name(), original.name());
+    if (!name.equals(original.name())
+        && !GuestIdentity.of(member.type(), saved, name).equals(GuestIdentity.of(original))) {
+      throw new NotTried(
+          "its latest backup is of "
+              + plain(name)
+              + ", an earlier guest with this VMID; make one: pivm guest backup "
+              + member.vmid());
     }
     made = new GuestCopy(saved, storage);
     lacking = made.lacking();
@@ -153,6 +173,7 @@ final class CopyRun {
 
   /** Starts the copy, once it is certain to be isolated, and waits for its health. */
   private InsideCheck.Said start() throws NotTried, IOException, InterruptedException {
+    phase = RehearsedCopy.CopyPhase.START;
     GuestConfig config = isolated();
     network.open();
     goOn("starting its copy");
@@ -160,6 +181,7 @@ final class CopyRun {
     if (!started.ok()) {
       return new InsideCheck.Said(HealthDiagnosis.State.FAILS, "it doesn't start", said(started));
     }
+    phase = RehearsedCopy.CopyPhase.CHECK;
     InsideCheck.Said said = new InsideCheck(shell, context, copy, config).await(member.health());
     if (said.state() != HealthDiagnosis.State.WORKS && context.stopping()) {
       throw new NotTried("the run was stopped");
@@ -236,7 +258,16 @@ final class CopyRun {
         starting,
         plain(reason),
         last,
-        null);
+        null,
+        original == null
+            ? null
+            : new RehearsedCopy(
+                GuestIdentity.of(original),
+                original.name(),
+                member.copy(),
+                copy.node(),
+                phase,
+                lacking));
   }
 
   private static String plain(String line) {

@@ -80,8 +80,9 @@ final class GroupRun {
   private void rehearse(RehearsalOperation.Member member)
       throws CopyRun.NotTried, IOException, InterruptedException {
     var run = new CopyRun(parts.shell(), context, network, member, node);
+    // A needed guest may not need the missing one, so it gets a result of its own.
     RehearsalResult result =
-        missing == null
+        missing == null || member.needed()
             ? run.run(parts.room(), rehearsal.storage())
             : run.failed("it needs " + missing + ", which didn't come back", List.of());
     parts.records().add(result);

@@ -1,5 +1,6 @@
 package pivm.engine.kinds.rehearsal;
 
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -40,6 +41,7 @@ public final class RehearsalPlanner {
 
   private final DesiredState desired;
   private final Inventory seen;
+  private final Map<Integer, Instant> made;
   private final RehearsalSettings settings;
   private final StartOrder order;
   private final Map<Integer, RehearsalOperation.Trial> trials;
@@ -52,16 +54,19 @@ public final class RehearsalPlanner {
 
   /**
    * @param seen with the configurations of the guests and the copies, and with all backups
+   * @param made when guests were created, by VMID, as far as that is known
    * @param trials changes to try, by VMID
    */
   public RehearsalPlanner(
       DesiredState desired,
       Inventory seen,
+      Map<Integer, Instant> made,
       RehearsalSettings settings,
       Map<Integer, RehearsalOperation.Trial> trials) {
     this.trials = trials;
     this.desired = desired;
     this.seen = seen;
+    this.made = made;
     this.settings = settings;
     this.order = StartOrder.of(desired);
     this.nextCopy = settings.firstVmid();
@@ -203,7 +208,11 @@ public final class RehearsalPlanner {
   }
 
   private @Nullable FoundBackup backup(ObservedGuest guest) {
-    return FoundBackup.of(guest.vmid(), guest.type(), RestoreOptions.LATEST, null, seen);
+    FoundBackup found =
+        FoundBackup.of(guest.vmid(), guest.type(), RestoreOptions.LATEST, null, seen);
+    return found == null || found.at().isBefore(made.getOrDefault(guest.vmid(), Instant.MIN))
+        ? null
+        : found;
   }
 
   /** Returns the nodes that can read a group's backups, those with the least work first. */

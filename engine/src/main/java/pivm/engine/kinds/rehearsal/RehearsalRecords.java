@@ -1,12 +1,24 @@
 package pivm.engine.kinds.rehearsal;
 
 import java.time.Instant;
+import java.util.Collection;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 import pivm.engine.model.backup.RehearsalResult;
+import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.observe.CreationTimes;
+import pivm.engine.observe.ObservationRequest;
+import pivm.engine.observe.Observer;
 import pivm.engine.store.RecordCodec;
 import pivm.engine.store.Store;
+import pivm.proxmox.Proxmox;
 import pivm.proxmox.json.Json;
 
 /** Stores the last rehearsal of each guest. On nodes, all of them share it. */
@@ -34,6 +46,46 @@ public record RehearsalRecords(Store store, String document) {
         .values()
         .forEach(one -> last.put(one.vmid(), one));
     return last;
+  }
+
+  /**
+   * Returns the last results of some guests, without those of earlier guests with their VMIDs.
+   *
+   * @param vmids guests of {@code seen}; their missing configurations are read
+   */
+  public SortedMap<Integer, RehearsalResult> of(
+      Collection<Integer> vmids, Inventory seen, Observer observer, Proxmox proxmox) {
+    SortedMap<Integer, RehearsalResult> last = last();
+    last.keySet().retainAll(Set.copyOf(vmids));
+    var unread = new TreeSet<Integer>();
+    var since = new TreeMap<Integer, Instant>();
+    last.forEach((vmid, one) -> {
+      ObservedGuest guest = seen.guest(vmid);
+      if (guest != null && guest.config() == null && seen.online(guest.node())) {
+        unread.add(vmid);
+      }
+      since.put(vmid, Objects.requireNonNullElse(one.proven(), one.at()));
+    });
+    Inventory whole =
+        unread.isEmpty()
+            ? seen
+            : observer.observe(ObservationRequest.of(new TreeSet<>(last.keySet())));
+    Map<Integer, Instant> made = CreationTimes.read(proxmox, whole, since);
+    var own = new TreeMap<Integer, RehearsalResult>();
+    last.forEach((vmid, one) -> {
+      ObservedGuest guest = whole.guest(vmid);
+      RehearsalResult result = guest == null ? null : one.of(guest, made.get(vmid));
+      if (result != null) {
+        own.put(vmid, result);
+      }
+    });
+    return own;
+  }
+
+  /** Returns a guest's last result without asking the cluster; null if it has none. */
+  public @Nullable RehearsalResult of(ObservedGuest guest) {
+    RehearsalResult last = last().get(guest.vmid());
+    return last == null ? null : last.of(guest, null);
   }
 
   /** Replaces a guest's result. */

@@ -368,7 +368,7 @@ public final class Pipeline {
             preflights.computeIfPresent(vmid, (_, known) -> known.withLastDown(last)));
     if (!preflights.isEmpty()) {
       new RehearsalRecords(around.store())
-          .last()
+          .of(preflights.keySet(), inventory, around.observer(), around.proxmox())
           .forEach((vmid, last) ->
               preflights.computeIfPresent(vmid, (_, known) -> known.withRehearsal(last)));
     }

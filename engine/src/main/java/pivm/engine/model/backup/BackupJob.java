@@ -51,13 +51,18 @@ public record BackupJob(
    * @return null if none is due yet, or the schedule can't be read
    */
   public @Nullable Instant missed(Instant last, Instant now, ZoneId zone) {
-    Instant due;
+    CalendarExpression times = times(zone);
+    Instant due = times == null ? null : times.next(last);
+    return due != null && due.plus(LONGEST_RUN).isBefore(now) ? due : null;
+  }
+
+  /** Returns null if the schedule can't be read. */
+  @Nullable CalendarExpression times(ZoneId zone) {
     try {
-      due = CalendarExpression.parse(calendar(), zone).next(last);
+      return CalendarExpression.parse(calendar(), zone);
     } catch (IllegalArgumentException unreadable) {
       return null;
     }
-    return due != null && due.plus(LONGEST_RUN).isBefore(now) ? due : null;
   }
 
   /** In Proxmox, a time without a colon is in minutes ({@code *}{@code /15}). */

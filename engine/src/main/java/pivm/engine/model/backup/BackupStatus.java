@@ -104,6 +104,8 @@ public record BackupStatus(
       state = State.UNKNOWN;
     } else if (last == null) {
       state = own.isEmpty() ? State.NOT_BACKED_UP : State.NO_BACKUP_YET;
+    } else if (missed == null && own.stream().anyMatch(job -> job.times(zone) == null)) {
+      state = State.UNKNOWN;
     } else {
       state = own.isEmpty() ? State.NO_JOB : missed == null ? State.CURRENT : State.OVERDUE;
     }

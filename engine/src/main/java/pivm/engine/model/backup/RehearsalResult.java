@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.inventory.ObservedGuest;
 
 /**
  * The last rehearsal of a guest's backup.
@@ -14,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param reason why it isn't proven, as part of a sentence; if it is, empty, or what a trial showed
  * @param output the last lines of the failed task, or of the guest; untrusted text
  * @param proven when a rehearsal last proved a backup of this guest; null if none has
+ * @param copy null in the records of earlier versions
  */
 public record RehearsalResult(
     int vmid,
@@ -24,7 +26,8 @@ public record RehearsalResult(
     Duration starting,
     String reason,
     List<String> output,
-    @Nullable Instant proven) {
+    @Nullable Instant proven,
+    @Nullable RehearsedCopy copy) {
 
   /** The end of a rehearsal. */
   public enum Outcome {
@@ -38,6 +41,34 @@ public record RehearsalResult(
 
   public RehearsalResult {
     output = List.copyOf(output);
+  }
+
+  /** Creates a result that doesn't describe its copy. */
+  public RehearsalResult(
+      int vmid,
+      Instant at,
+      String backup,
+      Outcome outcome,
+      Duration restoring,
+      Duration starting,
+      String reason,
+      List<String> output,
+      @Nullable Instant proven) {
+    this(vmid, at, backup, outcome, restoring, starting, reason, output, proven, null);
+  }
+
+  /**
+   * Returns the part of the result that is about a guest, and not about an earlier one with its
+   * VMID.
+   *
+   * @param made when the guest was created; null if unknown
+   * @return null if no part is
+   */
+  public @Nullable RehearsalResult of(ObservedGuest guest, @Nullable Instant made) {
+    if ((copy != null && !copy.isOf(guest)) || (made != null && at.isBefore(made))) {
+      return null;
+    }
+    return made != null && proven != null && proven.isBefore(made) ? after(null) : this;
   }
 
   public boolean cameBack() {
@@ -55,8 +86,14 @@ public record RehearsalResult(
 
   /** Keeps the time of the last proof if this rehearsal gave none. */
   public RehearsalResult after(@Nullable RehearsalResult earlier) {
-    Instant last = cameBack() ? at : earlier == null ? null : earlier.proven();
+    Instant last =
+        cameBack() ? at : earlier == null || !isOfSameGuest(earlier) ? null : earlier.proven();
     return new RehearsalResult(
-        vmid, at, backup, outcome, restoring, starting, reason, output, last);
+        vmid, at, backup, outcome, restoring, starting, reason, output, last, copy);
+  }
+
+  private boolean isOfSameGuest(RehearsalResult other) {
+    RehearsedCopy theirs = other.copy();
+    return copy == null || theirs == null || copy.identity().equals(theirs.identity());
   }
 }

@@ -116,7 +116,7 @@ public sealed interface RehearsalOperation extends Work {
           tries ? "tried on a copy" : "rehearsed",
           List.of(),
           null,
-          Set.of());
+          Set.of(WorkDescription.Trait.ONLY_TESTS));
     }
 
     @Override

@@ -36,6 +36,8 @@ public record WorkDescription(
     /** A manifest schedules it and limits the number of guests. */
     MAINTENANCE,
     /** Its manifest accepts that no snapshot or backup protects the guest. */
-    UNPROTECTED
+    UNPROTECTED,
+    /** It only tests something, so its failure is no reason to stop the rest of the run. */
+    ONLY_TESTS
   }
 }

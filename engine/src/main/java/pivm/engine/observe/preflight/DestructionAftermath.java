@@ -12,6 +12,7 @@ import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.Storage;
 import pivm.engine.model.inventory.VolumeUses;
 import pivm.engine.model.plan.OperationCalls;
+import pivm.engine.observe.CreationTimes;
 import pivm.engine.rails.Preflight;
 import pivm.engine.rails.Preflight.Reading;
 import pivm.engine.rails.move.DependentGuests;
@@ -53,7 +54,7 @@ final class DestructionAftermath {
       }
       answer.data().objects().stream().filter(one -> !isOfAnother(one)).forEach(listed::add);
     }
-    Instant made = listed.isEmpty() ? null : new CreationTime(ask, guest).made();
+    Instant made = listed.isEmpty() ? null : CreationTimes.of(guest, this::tasks);
     for (Json.Obj one : listed) {
       Instant taken = Instant.ofEpochSecond(one.integer("ctime", 0));
       if (made == null || !taken.isBefore(made)) {
@@ -73,6 +74,18 @@ final class DestructionAftermath {
     String kind = backup.text("subtype", guest.type().apiName());
     return !kind.equals(guest.type().apiName())
         && Arrays.stream(GuestType.values()).anyMatch(type -> type.apiName().equals(kind));
+  }
+
+  /** A node lists the newest tasks first. */
+  private List<Json.Obj> tasks(String type) {
+    return ask.apply(
+            ApiCall.get("/nodes/" + guest.node() + "/tasks")
+                .with("vmid", guest.vmid())
+                .with("typefilter", type)
+                .with("source", "all")
+                .with("limit", 10))
+        .data()
+        .objects();
   }
 
   private PreflightReader.Answer jobs() {

@@ -22,10 +22,22 @@ import pivm.engine.rails.SpelledNumbers;
 public record LastBackup(Operation.@Nullable Backup operation, String terms, String refusal) {
   private static final String BEGINNING = "PIVM, ";
   private static final String BEFORE = " as it was before ";
+  private static final String RESTORED = "it was restored";
 
   /** The backup before a guest is replaced. */
   public static LastBackup of(ObservedGuest guest, Inventory inventory, RailPolicy policy) {
     return before("it was replaced", guest, ServedStorages.of(inventory), policy);
+  }
+
+  /** The backup before a guest is replaced by an older backup. */
+  public static LastBackup beforeRestore(
+      ObservedGuest guest, Inventory inventory, RailPolicy policy) {
+    return before(RESTORED, guest, ServedStorages.of(inventory), policy);
+  }
+
+  /** True if a backup's notes say that it holds the state that a restore was to get rid of. */
+  public static boolean precedesRestore(@Nullable String notes) {
+    return notes != null && isKept(notes) && notes.strip().endsWith(BEFORE + RESTORED);
   }
 
   /**

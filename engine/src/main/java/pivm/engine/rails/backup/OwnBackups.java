@@ -5,12 +5,10 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.inventory.GuestIdentity;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.Storage;
-import pivm.engine.model.inventory.TextDigest;
-import pivm.proxmox.GuestType;
-import pivm.proxmox.config.GuestConfig;
 
 /**
  * The backups that PIVM makes if no snapshot is possible. Their notes identify them and the guest
@@ -31,38 +29,7 @@ final class OwnBackups {
   }
 
   private static String mark(ObservedGuest guest) {
-    return MARK + identity(guest) + ", ";
-  }
-
-  /**
-   * A permanent identity that distinguishes the guest from others with the same VMID: a VM's SMBIOS
-   * UUID, which Proxmox generates randomly; the MAC address of a container's first network device;
-   * otherwise the name.
-   */
-  private static String identity(ObservedGuest guest) {
-    GuestConfig config = guest.config();
-    String born = null;
-    if (config != null) {
-      born =
-          guest.type() == GuestType.QEMU
-              ? config.value("smbios1")
-              : config.values().entrySet().stream()
-                  .filter(entry -> entry.getKey().matches("net\\d+"))
-                  .map(entry -> address(entry.getValue()))
-                  .filter(address -> !address.isEmpty())
-                  .findFirst()
-                  .orElse(null);
-    }
-    return TextDigest.of(guest.type() + "/" + (born == null ? guest.name() : born), 4);
-  }
-
-  private static String address(String card) {
-    for (String part : card.split(",", -1)) {
-      if (part.startsWith("hwaddr=")) {
-        return part;
-      }
-    }
-    return "";
+    return MARK + GuestIdentity.of(guest) + ", ";
   }
 
   /**

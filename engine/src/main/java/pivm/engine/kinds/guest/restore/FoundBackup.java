@@ -8,6 +8,7 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.Storage;
 import pivm.engine.rails.backup.BackupName;
+import pivm.engine.rails.backup.LastBackup;
 import pivm.proxmox.GuestType;
 
 /**
@@ -18,7 +19,8 @@ import pivm.proxmox.GuestType;
 public record FoundBackup(Storage.Volume volume, String node, boolean shared) {
 
   /**
-   * Finds the latest backup that fits the choices.
+   * Finds the latest backup that fits the choices. One that was made before a restore must be
+   * named, so that repeating a restore doesn't bring back what it was to replace.
    *
    * @param type null if it is unknown
    * @param at the node that must be able to read it; null for any
@@ -53,7 +55,9 @@ public record FoundBackup(Storage.Volume volume, String node, boolean shared) {
     return volume.content().equals("backup")
         && (type == null || BackupName.mayHold(type, volume.id()))
         && (until == null || volume.created() <= until.getEpochSecond())
-        && (named == null ? owner != null && owner == vmid : named.equals(volume.id()));
+        && (named == null
+            ? owner != null && owner == vmid && !LastBackup.precedesRestore(volume.notes())
+            : named.equals(volume.id()));
   }
 
   public Instant at() {

@@ -269,7 +269,7 @@ public record RestorePlanner(int vmid, RestoreOptions choices) {
           + " is excluded from backups, so its data would be lost; set backup=1 on it, or move it"
           + " to another guest first";
     }
-    LastBackup last = LastBackup.of(old, inventory, options.policy());
+    LastBackup last = LastBackup.beforeRestore(old, inventory, options.policy());
     if (last.operation() == null) {
       return "it can't be backed up first: " + last.refusal();
     }
@@ -285,6 +285,6 @@ public record RestorePlanner(int vmid, RestoreOptions choices) {
 
   private static boolean isBackedUp(GuestType type, DiskSetting disk) {
     String backup = disk.options().get("backup");
-    return type == GuestType.QEMU ? !"0".equals(backup) : BooleanText.isOn(backup);
+    return backup == null ? type == GuestType.QEMU : BooleanText.isOn(backup);
   }
 }

@@ -1,0 +1,28 @@
+package pivm.engine.manager;
+
+import java.util.List;
+import pivm.engine.ExitCode;
+import pivm.engine.PivmException;
+import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.inventory.ObservedGuest;
+
+/** Finds a guest that a request names. */
+final class NamedGuest {
+
+  /**
+   * @throws PivmException if there is none
+   */
+  static ObservedGuest in(Inventory inventory, int vmid) {
+    ObservedGuest guest = inventory.guest(vmid);
+    if (guest == null) {
+      throw new PivmException(
+          ExitCode.FAILED,
+          List.of(
+              "There is no guest " + vmid + " that PIVM can see.", "All guests: pivm guest list"),
+          null);
+    }
+    return guest;
+  }
+
+  private NamedGuest() {}
+}

@@ -1,0 +1,38 @@
+package pivm.engine.model.backup;
+
+import java.util.List;
+import pivm.engine.model.inventory.GuestIdentity;
+import pivm.engine.model.inventory.ObservedGuest;
+
+/**
+ * The copy in a rehearsal, and the guest that it stood for.
+ *
+ * @param identity the original's {@link GuestIdentity}
+ * @param name the original's name
+ * @param vmid the copy's VMID
+ * @param ended the phase in which the rehearsal ended
+ * @param lacking the disks and mount points whose data the backup lacks
+ */
+public record RehearsedCopy(
+    String identity, String name, int vmid, String node, CopyPhase ended, List<String> lacking) {
+
+  /** The phases of a rehearsal, in their order. */
+  public enum CopyPhase {
+    /** The guests that it needs come back. */
+    NEEDS,
+    RESTORE,
+    START,
+    CHECK
+  }
+
+  public RehearsedCopy {
+    lacking = List.copyOf(lacking);
+  }
+
+  /** Only the name is compared if the guest's configuration wasn't read. */
+  boolean isOf(ObservedGuest guest) {
+    return guest.config() == null
+        ? name.equals(guest.name())
+        : identity.equals(GuestIdentity.of(guest));
+  }
+}

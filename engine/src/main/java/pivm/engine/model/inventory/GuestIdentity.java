@@ -1,0 +1,36 @@
+package pivm.engine.model.inventory;
+
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import pivm.proxmox.GuestType;
+import pivm.proxmox.config.GuestConfig;
+
+/** Tells a guest from others that have had its VMID. */
+public final class GuestIdentity {
+
+  /**
+   * Returns a digest of a VM's SMBIOS UUID, which Proxmox generates randomly, or of the MAC address
+   * of a container's first network device; otherwise of the name. Stored texts contain it.
+   */
+  public static String of(GuestType type, @Nullable GuestConfig config, String name) {
+    String born = null;
+    if (config != null) {
+      born =
+          type == GuestType.QEMU
+              ? config.value("smbios1")
+              : config.values().entrySet().stream()
+                  .filter(entry -> entry.getKey().matches("net\\d+"))
+                  .flatMap(entry -> Stream.of(entry.getValue().split(",", -1)))
+                  .filter(part -> part.startsWith("hwaddr="))
+                  .findFirst()
+                  .orElse(null);
+    }
+    return TextDigest.of(type + "/" + (born == null ? name : born), 4);
+  }
+
+  public static String of(ObservedGuest guest) {
+    return of(guest.type(), guest.config(), guest.name());
+  }
+
+  private GuestIdentity() {}
+}

@@ -1,0 +1,109 @@
+package pivm.engine.observe;
+
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.rails.backup.GuestAge;
+import pivm.proxmox.ApiCall;
+import pivm.proxmox.GuestType;
+import pivm.proxmox.Proxmox;
+import pivm.proxmox.ProxmoxException;
+import pivm.proxmox.json.Json;
+
+/**
+ * Determines when guests were created, from their configurations and their nodes' tasks. Older
+ * backups with their VMIDs belong to earlier guests.
+ */
+public final class CreationTimes {
+  private static final int MOST_TASKS = 5000;
+
+  /**
+   * Reads the creation times of guests, with one call for each of their nodes.
+   *
+   * @param since by VMID, the time from which the guest's creation matters
+   * @return by VMID, without the unknown ones
+   */
+  public static Map<Integer, Instant> read(
+      Proxmox proxmox, Inventory seen, Map<Integer, Instant> since) {
+    List<ObservedGuest> guests =
+        since.keySet().stream().map(seen::guest).filter(Objects::nonNull).toList();
+    var nodes = new TreeMap<String, Instant>();
+    guests.stream()
+        .filter(guest -> seen.online(guest.node()))
+        .forEach(guest ->
+            nodes.merge(
+                guest.node(),
+                Objects.requireNonNull(since.get(guest.vmid())),
+                (one, other) -> one.isBefore(other) ? one : other));
+    Map<String, List<Json.Obj>> tasks =
+        ParallelReads.mapSlow(
+                List.copyOf(nodes.entrySet()),
+                node -> tasks(proxmox, node.getKey(), node.getValue()))
+            .stream()
+            .flatMap(List::stream)
+            .collect(Collectors.groupingBy(task -> task.text("type", "") + task.text("id", "")));
+    var made = new HashMap<Integer, Instant>();
+    for (ObservedGuest guest : guests) {
+      Instant time = of(guest, type -> tasks.getOrDefault(type + guest.vmid(), List.of()));
+      if (time != null) {
+        made.put(guest.vmid(), time);
+      }
+    }
+    return made;
+  }
+
+  private static List<Json.Obj> tasks(Proxmox proxmox, String node, Instant since) {
+    try {
+      return proxmox
+          .call(
+              ApiCall.get("/nodes/" + node + "/tasks")
+                  .with("source", "all")
+                  .with("since", since.getEpochSecond())
+                  .with("limit", MOST_TASKS))
+          .objects();
+    } catch (ProxmoxException unread) {
+      // The times stay unknown, as they are once a node has dropped its old tasks.
+      return List.of();
+    }
+  }
+
+  /**
+   * Returns a guest's creation time. A restored guest is as old as the guest in the backup, which
+   * the restore task doesn't show. The task of a clone bears the VMID of its source (pve-container,
+   * src/PVE/API2/LXC.pm {@code clone_vm}), so it tells nothing.
+   *
+   * @param tasks returns the guest's tasks of a type
+   * @return null if unknown: each node keeps only its own tasks, for a limited time
+   */
+  public static @Nullable Instant of(ObservedGuest guest, Function<String, List<Json.Obj>> tasks) {
+    String tool = guest.type() == GuestType.QEMU ? "qm" : "vz";
+    Instant created = last(tasks.apply(tool + "create"));
+    Instant restored = created == null ? null : last(tasks.apply(tool + "restore"));
+    Instant byTask = restored != null && restored.isAfter(created) ? null : created;
+    Instant byConfig = guest.config() == null ? null : GuestAge.made(guest.config());
+    return byTask == null || (byConfig != null && byConfig.isAfter(byTask)) ? byConfig : byTask;
+  }
+
+  /** Returns the start time of the last successful task. */
+  private static @Nullable Instant last(List<Json.Obj> tasks) {
+    return tasks.stream()
+        .filter(task -> ended(task.text("status", "")) && task.has("starttime"))
+        .map(task -> Instant.ofEpochSecond(task.integer("starttime", 0)))
+        .max(Instant::compareTo)
+        .orElse(null);
+  }
+
+  private static boolean ended(String status) {
+    return status.equals("OK") || status.startsWith("WARNINGS");
+  }
+
+  private CreationTimes() {}
+}
