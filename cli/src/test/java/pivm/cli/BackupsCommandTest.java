@@ -45,7 +45,9 @@ class BackupsCommandTest {
                           cluster.storages().get("local"),
                           "pve-1",
                           "backup",
-                          (vmid % 2 == 0 ? "vzdump-lxc-" : "vzdump-qemu-") + vmid + "-2030_01_01-02_00_00.tar.zst",
+                          (vmid % 2 == 0 ? "vzdump-lxc-" : "vzdump-qemu-")
+                              + vmid
+                              + "-2030_01_01-02_00_00.tar.zst",
                           "tar.zst",
                           1);
               backup.backdate(Duration.ofDays(vmid == 101 ? 9 : 0));

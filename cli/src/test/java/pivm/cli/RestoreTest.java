@@ -6,7 +6,10 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -16,6 +19,7 @@ import pivm.engine.workspace.GuestManifests;
 import pivm.engine.workspace.SafeFile;
 import pivm.simulator.Simulation;
 import pivm.simulator.api.guest.HaApi;
+import pivm.simulator.state.Guest;
 
 /** Backs up guests on request, and restores them beside the original. */
 class RestoreTest {
@@ -126,14 +130,83 @@ class RestoreTest {
     assertThat(listed()).contains("vmid=101");
   }
 
+  /** Runs a command with the confirmation that its plan asks for. */
+  private String confirmed(String... line) {
+    String plan = refused(line);
+    assertThat(plan).contains("--confirm");
+    String id = plan.replaceFirst(".*--confirm (\\w+).*", "$1");
+    return plan
+        + done(Stream.concat(Stream.of(line), Stream.of("--confirm", id)).toArray(String[]::new));
+  }
+
+  private <T> T guest(int vmid, Function<Guest, T> fact) {
+    return simulation
+        .cluster()
+        .with(cluster -> fact.apply(Objects.requireNonNull(cluster.findGuest(vmid))));
+  }
+
   @Test
-  void thePlanSaysThatAGuestInHaLeavesItsBackupJob() {
+  void aGuestInHaKeepsItsHaAndItsBackupJob() {
     listInJob();
     simulation
         .cluster()
-        .change(cluster -> HaApi.add(cluster, "vm:101", Map.of("state", "ignored")));
-    assertThat(refused("guest", "restore", "101"))
-        .contains("no longer back it up", "removed from HA");
+        .change(cluster -> HaApi.add(cluster, "vm:101", Map.of("state", "started")));
+    set(101, "description", "after the backup");
+
+    assertThat(confirmed("guest", "restore", "101"))
+        .contains("keeps its HA")
+        .doesNotContain("no longer back it up", "removed from HA");
+
+    assertThat(config(101)).doesNotContainEntry("description", "after the backup");
+    assertThat(listed()).contains("vmid=101");
+    assertThat(
+            simulation
+                .cluster()
+                .<Set<String>>with(cluster -> Set.copyOf(cluster.haResources().keySet())))
+        .contains("vm:101");
+    pivm.run("undo", "--yes");
+    assertThat(config(101)).isNotEmpty();
+  }
+
+  @Test
+  void aRepeatedRestoreDoesNotBringBackWhatTheFirstOneReplaced() {
+    done("guest", "backup", "102", "--yes");
+    set(102, "description", "broken");
+    String back =
+        confirmed("guest", "restore", "102")
+            .replaceFirst(".*To go back: pivm (guest restore 102 --backup \\S+).*", "$1");
+    confirmed("guest", "restore", "102");
+    assertThat(config(102)).doesNotContainKey("description");
+
+    confirmed(back.split(" ", -1));
+    assertThat(config(102).get("description")).startsWith("broken");
+  }
+
+  @Test
+  void aVmIsRestoredLiveOnAnotherNodeAsACopyAndInItsOwnPlace() {
+    simulation
+        .cluster()
+        .change(cluster ->
+            cluster.storages().define("pbs", "pbs", Map.of("content", "backup"), 1L << 40));
+    done("guest", "backup", "101", "--storage", "pbs", "--yes");
+    Map<String, String> before = config(101);
+    assertThat(this.<String>guest(101, Guest::node)).isEqualTo("pve-2");
+
+    assertThat(
+            done(
+                "guest", "restore", "101", "--as", "900", "--from", "today", "--to", "pve-3",
+                "--live", "--yes"))
+        .contains("Guest 900 is a copy of 101, running and disconnected");
+    assertThat(this.<String>guest(900, one -> one.node() + " " + one.isRunning()))
+        .isEqualTo("pve-3 true");
+    assertThat(config(900).get("net0")).contains("link_down=1");
+    assertThat(config(101)).isEqualTo(before);
+
+    assertThat(confirmed("guest", "restore", "101", "--to", "pve-1", "--live"))
+        .contains("Guest 101 is restored, and running");
+    assertThat(this.<String>guest(101, one -> one.node() + " " + one.isRunning()))
+        .isEqualTo("pve-1 true");
+    assertThat(config(101).get("net0")).isEqualTo(before.get("net0"));
   }
 
   @Test

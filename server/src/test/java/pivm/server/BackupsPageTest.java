@@ -50,7 +50,9 @@ class BackupsPageTest {
                         cluster.storages().get("local"),
                         "pve-1",
                         "backup",
-                        (vmid % 2 == 0 ? "vzdump-lxc-" : "vzdump-qemu-") + vmid + "-2030_01_01-02_00_00.tar.zst",
+                        (vmid % 2 == 0 ? "vzdump-lxc-" : "vzdump-qemu-")
+                            + vmid
+                            + "-2030_01_01-02_00_00.tar.zst",
                         "tar.zst",
                         1);
             backup.backdate(Duration.ofDays(vmid == 109 ? 9 : 0));

@@ -165,7 +165,7 @@ record RecoveryRequests(
 
   private PlanningResult directly(
       SortedSet<Integer> named,
-      EarlierAnswers answers,
+      PlanApprovals answers,
       BiFunction<Inventory, DesiredState, Plan> make)
       throws InterruptedException {
     return pipeline.planDirectly(declared.guests(), named, make, answers.with(named));

@@ -129,6 +129,11 @@ public record Preflight(
         : this;
   }
 
+  /** Returns the facts for a restore over the guest, which removes nothing that refers to it. */
+  public Preflight keepingAll() {
+    return with(lastDown, duty, rehearsal, Reading.of(List.of()));
+  }
+
   private Preflight with(
       @Nullable Duration down,
       GuestRole does,

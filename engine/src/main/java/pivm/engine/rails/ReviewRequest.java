@@ -195,8 +195,7 @@ public record ReviewRequest(
     var vmids = new TreeSet<Integer>();
     var losses = new HashSet<String>();
     for (Step step : plan.steps()) {
-      if (step.operation() instanceof Operation.Destroy
-          || step.operation() instanceof Operation.DeleteVolume) {
+      if (step.operation().destroysGuest() || step.operation() instanceof Operation.DeleteVolume) {
         losses.add(step.id());
       }
     }

@@ -229,8 +229,7 @@ public final class Executor {
     }
 
     private StepResult without(Step first, Step dependent) {
-      return first.operation() instanceof Operation.Backup
-              && dependent.operation() instanceof Operation.Destroy
+      return first.operation() instanceof Operation.Backup && dependent.operation().destroysGuest()
           ? skipped(dependent, "it was not destroyed, because the backup before it failed")
           : skipped(dependent, "it depends on " + first.id() + ", which was not done")
               .because(StepOmission.DEPENDENT);

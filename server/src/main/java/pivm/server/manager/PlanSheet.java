@@ -255,6 +255,9 @@ final class PlanSheet {
           case Operation.Destroy _ -> {
             return Lost.GUEST;
           }
+          case Operation.Create create when create.overwrites() -> {
+            return Lost.GUEST;
+          }
           case Operation.Rollback _ -> lost = Lost.NEWER_THAN_SNAPSHOT;
           default -> {
             // The others delete disks at most.

@@ -361,6 +361,8 @@ public final class Pipeline {
     for (Step step : request.plan().steps()) {
       if (step.operation() instanceof Operation.Destroy destroy && !destroy.purges()) {
         preflights.computeIfPresent(destroy.vmid(), (_, known) -> known.keepingJobs());
+      } else if (step.operation() instanceof Operation.Create create && create.overwrites()) {
+        preflights.computeIfPresent(create.vmid(), (_, known) -> known.keepingAll());
       }
     }
     RestartTimes.last(new History(around.store()), new TreeSet<>(preflights.keySet()))

@@ -134,7 +134,7 @@ final class RailGuard implements StepGuard {
   private SortedMap<Integer, Hold> holds(Step step) {
     var all = new TreeMap<>(consents.holds());
     SortedSet<String> finished = finished();
-    boolean destroys = step.operation() instanceof Operation.Destroy;
+    boolean destroys = step.operation().destroysGuest();
     if (reviewed.plan().steps().stream()
         .filter(one -> one.vmid() == step.vmid())
         .anyMatch(one ->

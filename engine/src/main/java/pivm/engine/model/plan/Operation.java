@@ -30,6 +30,11 @@ public sealed interface Operation permits Operation.Call, Work {
     return this instanceof Create || this instanceof Clone;
   }
 
+  /** True if an existing guest is lost with its disks, even if a restored one takes its place. */
+  default boolean destroysGuest() {
+    return this instanceof Destroy || (this instanceof Create create && create.overwrites());
+  }
+
   /** True if the guest is off afterwards. */
   default boolean stopsGuest() {
     return this instanceof Shutdown || this instanceof Stop;
@@ -91,6 +96,14 @@ public sealed interface Operation permits Operation.Call, Work {
     /** True if the guest is restored from a backup. */
     public boolean restores() {
       return parameters.containsKey("archive") || parameters.containsKey("restore");
+    }
+
+    /**
+     * True if the backup replaces the disks, snapshots and configuration of an existing guest. Its
+     * HA, replication, jobs and permissions stay.
+     */
+    public boolean overwrites() {
+      return restores() && parameters.containsKey("force");
     }
   }
 

@@ -102,7 +102,7 @@ public final class BackupFirst {
 
   /** True if the steps destroy a guest. */
   static boolean destroys(List<Step> steps) {
-    return steps.stream().anyMatch(step -> step.operation() instanceof Operation.Destroy);
+    return steps.stream().anyMatch(step -> step.operation().destroysGuest());
   }
 
   private static boolean deletesDisk(List<Step> steps) {

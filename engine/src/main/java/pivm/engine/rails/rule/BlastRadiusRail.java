@@ -57,7 +57,7 @@ public final class BlastRadiusRail implements RailRule {
   private static SortedSet<Integer> destroyed(ProjectedCluster start) {
     var destroyed = new TreeSet<Integer>();
     start.plan().steps().stream()
-        .filter(step -> disturbs(step, start) && step.operation() instanceof Operation.Destroy)
+        .filter(step -> disturbs(step, start) && step.operation().destroysGuest())
         .forEach(step -> destroyed.add(step.vmid()));
     return destroyed;
   }

@@ -57,6 +57,8 @@ public final class DestructiveActions {
     boolean running = guest == null || guest.running();
     return switch (step.operation()) {
       case Operation.Destroy _ -> obvious(Kind.DESTROY, "destroy with its disks", "");
+      case Operation.Create create when create.overwrites() ->
+          one(Kind.DESTROY, "overwrite with a backup");
       case Operation.Stop _ -> running ? one(Kind.STOP, "power off immediately") : List.of();
       case Operation.Shutdown _ ->
           !running

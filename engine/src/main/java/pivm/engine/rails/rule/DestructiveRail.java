@@ -13,7 +13,6 @@ import pivm.engine.model.inventory.TextDigest;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.Origin;
 import pivm.engine.model.plan.DestructiveAction;
-import pivm.engine.model.plan.Operation;
 import pivm.engine.model.plan.Step;
 import pivm.engine.model.plan.Work;
 import pivm.engine.rails.Actor;
@@ -47,7 +46,7 @@ public final class DestructiveRail implements RailRule {
       return List.of();
     }
     ProjectedGuest made = before.guest(step.vmid());
-    if (step.operation() instanceof Operation.Destroy && made != null && made.ours()) {
+    if (step.operation().destroysGuest() && made != null && made.ours()) {
       return List.of(
           Verdict.allowed(
               Rail.DESTRUCTIVE, step.id(), made.subject() + " is only there for this run"));
@@ -97,7 +96,7 @@ public final class DestructiveRail implements RailRule {
   private static @Nullable String hindrance(
       Step step, List<DestructiveAction> actions, ProjectedCluster before) {
     ProjectedGuest guest = before.guest(step.vmid());
-    boolean destroys = step.operation() instanceof Operation.Destroy;
+    boolean destroys = step.operation().destroysGuest();
     boolean removes =
         destroys
             || actions.stream().anyMatch(one -> one.kind() == DestructiveAction.Kind.DELETE_VOLUME);
@@ -190,7 +189,7 @@ public final class DestructiveRail implements RailRule {
     if (!unread.isEmpty()) {
       remarks.add("it is unknown whether its volumes are used by " + SpelledNumbers.list(unread));
     }
-    if (step.operation() instanceof Operation.Destroy) {
+    if (step.operation().destroysGuest()) {
       remarks.addAll(declaredClones(step.vmid(), before));
     }
     return remarks;
@@ -198,7 +197,7 @@ public final class DestructiveRail implements RailRule {
 
   /** Reports the latest backup of a guest that is destroyed. */
   private static List<String> backup(Step step, ReviewRequest request) {
-    if (!(step.operation() instanceof Operation.Destroy)) {
+    if (!step.operation().destroysGuest()) {
       return List.of();
     }
     Duration age = backupAge(step.vmid(), request);

@@ -10,7 +10,6 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.AccessRights;
-import pivm.engine.model.inventory.Cluster;
 import pivm.engine.model.inventory.Storage;
 import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.plan.CountedNouns;
@@ -37,6 +36,7 @@ public final class ExistenceRail implements RailRule {
   @Override
   public List<Verdict> judge(Step step, ProjectedCluster before) {
     return switch (step.operation()) {
+      case Operation.Create create when create.overwrites() -> present(step, before);
       case Operation.Create create ->
           List.of(
               free(
@@ -101,7 +101,7 @@ public final class ExistenceRail implements RailRule {
               + step.vmid());
     }
     String claim = before.inventory().cluster().claims().get(step.vmid());
-    if (claim != null && !returnsToItsJobs(step, before.inventory().cluster())) {
+    if (claim != null && !returnsToItsJobs(step)) {
       return blocked(
           step,
           step.vmid() + " is not free: " + claim + " names it; remove that or choose another id");
@@ -123,15 +123,14 @@ public final class ExistenceRail implements RailRule {
     return storages(step, node, before);
   }
 
-  /** A guest that is restored from its own backup is the one that backup jobs mean. */
-  private static boolean returnsToItsJobs(Step step, Cluster cluster) {
+  /** A guest that is restored from its own backup is the one that jobs and HA mean. */
+  private static boolean returnsToItsJobs(Step step) {
     if (!(step.operation() instanceof Operation.Create create) || !create.restores()) {
       return false;
     }
     Map<String, String> values = Setting.values(create.parameters());
     String backup = values.getOrDefault("archive", values.getOrDefault("ostemplate", ""));
-    return Objects.equals(BackupName.owner(backup), step.vmid())
-        && cluster.withoutHaAndReplication(step.vmid());
+    return Objects.equals(BackupName.owner(backup), step.vmid());
   }
 
   private static Verdict storages(Step step, String node, ProjectedCluster before) {

@@ -62,7 +62,7 @@ final class LostByStopping {
   private static boolean isDestroyed(Step step, ProjectedCluster before) {
     List<Step> about =
         before.plan().steps().stream().filter(one -> one.vmid() == step.vmid()).toList();
-    return about.stream().anyMatch(one -> one.operation() instanceof Operation.Destroy)
+    return about.stream().anyMatch(one -> one.operation().destroysGuest())
         && about.stream().noneMatch(one -> one.operation() instanceof Operation.HandOver);
   }
 

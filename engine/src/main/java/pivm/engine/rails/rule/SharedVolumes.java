@@ -33,6 +33,7 @@ public final class SharedVolumes {
           Operation.HandOver _,
           Operation.Migrate _ ->
           true;
+      case Operation.Create create -> create.overwrites();
       case Operation.Configure configure ->
           configure.delete().stream().anyMatch(GuestDisk::isUnused);
       default -> false;

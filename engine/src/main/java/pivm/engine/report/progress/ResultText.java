@@ -17,7 +17,7 @@ final class ResultText {
 
   /** {@code created}, {@code restarted}, {@code moved to pve-2}. */
   static String word(List<Operation> done) {
-    boolean destroyed = any(done, Operation.Destroy.class::isInstance);
+    boolean destroyed = any(done, Operation::destroysGuest);
     if (any(done, Operation::makesGuest)) {
       return destroyed ? "re-created" : "created";
     }
@@ -51,7 +51,7 @@ final class ResultText {
 
   /** True if the result is worth a line of its own, even though it was requested. */
   static boolean isNotable(List<Operation> done) {
-    return any(done, Operation.Destroy.class::isInstance)
+    return any(done, Operation::destroysGuest)
         || any(done, RequestedBackup::is)
         || any(done, Downtime::begins);
   }
@@ -74,8 +74,8 @@ final class ResultText {
     boolean made = any(done, Operation::makesGuest);
     boolean images = any(done, Operation.Create.class::isInstance);
     for (Operation one : done) {
-      if (backup != null && one instanceof Operation.Destroy destroyed) {
-        facts.add("backup " + backup + (made ? "" : back(destroyed.vmid())));
+      if (backup != null && one.destroysGuest()) {
+        facts.add("backup " + backup + (made ? "" : back(one.vmid())));
         break;
       }
     }

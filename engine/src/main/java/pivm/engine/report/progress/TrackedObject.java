@@ -69,7 +69,7 @@ final class TrackedObject {
             : CurrentAction.of(step.operation()) + usual(step.operation());
     running.put(
         start.step(), new Running(item.name(), PrintableText.line(doing), null, "", start.at()));
-    destroying |= step != null && step.operation() instanceof Operation.Destroy;
+    destroying |= step != null && step.operation().destroysGuest();
     if (step != null && down == null && Downtime.begins(step.operation())) {
       down = start.at();
     }
@@ -198,8 +198,7 @@ final class TrackedObject {
    * may be gone.
    */
   private String spared() {
-    return item.steps().stream().anyMatch(step -> step.operation() instanceof Operation.Destroy)
-            && !destroying
+    return item.steps().stream().anyMatch(step -> step.operation().destroysGuest()) && !destroying
         ? "; it was not destroyed"
         : "";
   }

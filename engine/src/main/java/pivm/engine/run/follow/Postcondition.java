@@ -39,6 +39,10 @@ public final class Postcondition {
       @Nullable String digestBefore,
       Duration sinceSent,
       @Nullable ObservedGuest now) {
+    if (operation instanceof Operation.Create create && create.overwrites()) {
+      // The restored guest may have the same configuration as before.
+      return Judgement.UNCLEAR;
+    }
     if (now == null) {
       return switch (operation) {
         case Operation.Destroy _ -> Judgement.DONE;

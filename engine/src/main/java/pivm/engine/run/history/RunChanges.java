@@ -99,7 +99,10 @@ public record RunChanges(SortedMap<Integer, DoneToGuest> guests, List<Work> work
 
     void add(Operation.Call call, @Nullable List<FieldChange> changed, String step, boolean done) {
       switch (call) {
-        case Operation.Create create -> made(done, name(create));
+        case Operation.Create create -> {
+          made(done, name(create));
+          destroyed |= done && create.overwrites();
+        }
         case Operation.Clone clone -> made(done, clone.name());
         case Operation.Destroy _ -> {
           destroyed |= done;

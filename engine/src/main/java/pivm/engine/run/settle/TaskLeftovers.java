@@ -125,6 +125,7 @@ public final class TaskLeftovers {
 
     List<String> look() {
       return switch (flight.operation()) {
+        case Operation.Create create when create.overwrites() -> halfOverwritten(create.vmid());
         case Operation.Create create -> halfMade(create.vmid());
         case Operation.Clone clone -> {
           List<String> said = new ArrayList<>(halfMade(clone.vmid()));
@@ -133,6 +134,22 @@ public final class TaskLeftovers {
         }
         default -> staleLock(flight.operation().vmid(), flight.operation(), upid);
       };
+    }
+
+    /** The guest may still have its own disks, or half of the backup's, so it stays locked. */
+    private List<String> halfOverwritten(int vmid) {
+      ObservedGuest guest = guests.find(vmid);
+      return guest == null || !guest.beingMade()
+          ? List.of()
+          : List.of(
+              guest.subject()
+                  + " may be incomplete, so it stays locked; run `"
+                  + guest.type().command()
+                  + " unlock "
+                  + vmid
+                  + "` on "
+                  + guest.node()
+                  + ", then restore it again");
     }
 
     private List<String> halfMade(int vmid) {

@@ -226,7 +226,9 @@ class PreflightReaderTest {
   void aBackupThatIsOlderThanTheContainerIsOfAnEarlierOne() throws Exception {
     FakeProxmox made = with(container(), "vzcreate", 100, 1768640000);
     assertThat(backups(made, GuestType.LXC)).containsExactly("local:backup/new");
-    assertThat(backups(with(made, "vzclone", 1768650000), GuestType.LXC)).isEmpty();
+    // The task of a clone has the VMID of its source.
+    assertThat(backups(with(made, "vzclone", 1768650000), GuestType.LXC))
+        .containsExactly("local:backup/new");
   }
 
   @Test

@@ -36,8 +36,8 @@ import pivm.proxmox.config.GuestConfig;
 
 /**
  * Plans the restore of a guest from a backup, at a user's request. An existing guest is backed up
- * and destroyed first. Unless the restore is live, the guest is left stopped, and is checked for
- * sufficient memory when it is started.
+ * first, then destroyed or, if it has HA or replication, overwritten. Unless the restore is live,
+ * the guest is left stopped, and is checked for sufficient memory when it is started.
  */
 public record RestorePlanner(int vmid, RestoreOptions choices) {
 
@@ -85,14 +85,26 @@ public record RestorePlanner(int vmid, RestoreOptions choices) {
     boolean keepJobs =
         Objects.equals(BackupName.owner(backedUp), vmid)
             && inventory.cluster().withoutHaAndReplication(vmid);
+    // Proxmox only overwrites a guest on its own node, and HA would stop a live restore.
+    boolean overwrite =
+        old != null
+            && inventory.cluster().withHaOrReplication().contains(vmid)
+            && old.node().equals(found.node())
+            && !(choices.isLive() && old.byHa());
     if (problem == null && old != null) {
-      problem = replace(old, keepJobs, chain, fields, inventory, options);
+      problem = makeWay(old, chain, inventory, options);
+      fields.addAll(GuestRemoval.disks(old));
+      if (!overwrite) {
+        chain.add("destroy", new Operation.Destroy(old.type(), vmid, keepJobs), ChangeEffect.NONE);
+      }
     }
     if (problem != null) {
       return refused(problem, desired, inventory);
     }
     TreeMap<String, Setting> parameters = parameters(kind, backedUp, disks.parameters());
-    if (old != null && old.pool() != null) {
+    if (overwrite) {
+      parameters.put("force", Setting.of("1"));
+    } else if (old != null && old.pool() != null) {
       parameters.put("pool", Setting.of(old.pool()));
     }
     long memory = 0;
@@ -112,7 +124,9 @@ public record RestorePlanner(int vmid, RestoreOptions choices) {
         Set.of());
     fields.add(new FieldChange("backup", null, backedUp, ChangeEffect.NONE, ""));
     List<String> notes = new ArrayList<>(List.of("from " + backedUp, disks.note()));
-    if (old != null && !keepJobs) {
+    if (overwrite) {
+      notes.add("it keeps its HA, replication and backup jobs");
+    } else if (old != null && !keepJobs) {
       notes.addAll(purged(old, inventory));
     }
     notes.add(
@@ -140,7 +154,8 @@ public record RestorePlanner(int vmid, RestoreOptions choices) {
       notes.add(LEAVES_JOBS);
     }
     if (inventory.cluster().withHaOrReplication().contains(old.vmid())) {
-      notes.add("it is removed from HA and replication");
+      notes.add(
+          "it is removed from HA and replication; it keeps them if it is restored on its own node, without --live");
     }
     return notes;
   }
@@ -251,17 +266,12 @@ public record RestorePlanner(int vmid, RestoreOptions choices) {
   }
 
   /**
-   * Backs up the existing guest and destroys it.
+   * Backs up the existing guest and shuts it down.
    *
    * @return why that is impossible; null if it is possible
    */
-  private @Nullable String replace(
-      ObservedGuest old,
-      boolean keepJobs,
-      StepChain chain,
-      List<FieldChange> fields,
-      Inventory inventory,
-      PlanOptions options) {
+  private @Nullable String makeWay(
+      ObservedGuest old, StepChain chain, Inventory inventory, PlanOptions options) {
     Map<String, DiskSetting.Attach> left = DataDisks.of(old);
     left.values().removeIf(disk -> isBackedUp(old.type(), disk));
     if (!left.isEmpty()) {
@@ -278,8 +288,6 @@ public record RestorePlanner(int vmid, RestoreOptions choices) {
       var shutdown = new Operation.Shutdown(old.type(), vmid, options.shutdownTimeoutSeconds());
       chain.add("shutdown", shutdown, ChangeEffect.LIVE, -old.maxMemory(), new TreeSet<>());
     }
-    chain.add("destroy", new Operation.Destroy(old.type(), vmid, keepJobs), ChangeEffect.NONE);
-    fields.addAll(GuestRemoval.disks(old));
     return null;
   }
 
