@@ -6,7 +6,7 @@ usage() {
   cat <<'END'
 Usage: proxmox_autoupdate.sh [NODE…] [--updates FILE] [--dry-run] [OPTIONS of pivm update hosts]
 
-Updates the nodes one after the other, the next only when the last is back, healthy and in quorum.
+Updates the nodes one after the other, the next only when the last is back, healthy and part of the quorum.
 
   NODE…            only these nodes (default: every node)
   --updates FILE   the manifest (default: proxmox_autoupdate.json beside this)

@@ -60,7 +60,7 @@ final class ArgumentSchemas {
     List<Json> elements = value.elements();
     if (elements.size() < schema.integer("minItems", 0)
         || elements.size() > schema.integer("maxItems", 100)) {
-      return name + " has " + elements.size() + " items, which is too few or too many.";
+      return name + " has " + elements.size() + " items, which is outside the allowed range.";
     }
     for (Json element : elements) {
       String flaw = flaw(schema.get("items").asObject(), element, "an item of " + name);

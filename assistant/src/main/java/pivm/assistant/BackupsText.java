@@ -79,7 +79,7 @@ record BackupsText(ToolContext scene) {
         found.isEmpty()
             ? BackupStatus.isListed(scene.seen(), vmid) && unread.isEmpty()
                 ? "No backups."
-                : "No backups that this account can see."
+                : "This account can't see any backups."
             : "Backups: "
                 + found.stream()
                     .limit(MOST_SHOWN)

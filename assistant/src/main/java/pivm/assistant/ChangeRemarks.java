@@ -142,7 +142,7 @@ record ChangeRemarks(PlanningResult planned) {
             .findFirst()
             .map(volume -> " of " + dates.moment(Instant.ofEpochSecond(volume.created())))
             .orElse("");
-    return "it is replaced by its backup" + when + ", and loses everything written since";
+    return "it is replaced by its backup" + when + ", and all data written since is lost";
   }
 
   private static List<String> snapshots(Preflight check) {
@@ -164,7 +164,7 @@ record ChangeRemarks(PlanningResult planned) {
     }
     List<String> remarks = new ArrayList<>();
     if (!entry.settings().containsKey("onboot") && entry.ha() == null) {
-      remarks.add("without options.onboot=1 it stays off after a power cut");
+      remarks.add("without options.onboot=1 it won't start after a power cut");
     }
     if (entry.type() == GuestType.QEMU && !entry.settings().containsKey("agent")) {
       remarks.add("without options.agent=1 and qemu-guest-agent in it, PIVM can't update it");
@@ -200,7 +200,7 @@ record ChangeRemarks(PlanningResult planned) {
     List<String> losses = new ArrayList<>();
     losses.add(
         switch (check.backup()) {
-          case Preflight.Reading.Unreadable(String reason) -> "backups are not known: " + reason;
+          case Preflight.Reading.Unreadable(String reason) -> "its backups are unknown: " + reason;
           case Preflight.Reading.Known(var all) ->
               all.stream()
                   .max(Comparator.comparing(Preflight.Backup::taken))
@@ -208,8 +208,8 @@ record ChangeRemarks(PlanningResult planned) {
                       "its last backup is "
                           + SpelledNumbers.age(Duration.between(last.taken(), check.at()))
                           + " old"
-                          + (last.certain() ? "" : ", and may be of an earlier guest"))
-                  .orElse("no backup was found: its data is lost for good");
+                          + (last.certain() ? "" : ", and may be from an earlier guest"))
+                  .orElse("no backup was found, so its data will be lost permanently");
         });
     if (check.dependents() instanceof Preflight.Reading.Known(var all) && !all.isEmpty()) {
       losses.add("needed by " + String.join(", ", all));

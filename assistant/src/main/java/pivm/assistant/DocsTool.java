@@ -32,9 +32,9 @@ final class DocsTool {
                 : fields(kind.format().fields(), "", find);
     return lines.isEmpty()
         ? ToolAnswer.of(
-            "Nothing about "
+            "Nothing was found for "
                 + UntrustedText.value(find)
-                + " found. Leave out find to see everything.")
+                + ". Leave out find to see everything.")
         : ToolAnswer.of(AnswerPages.of(lines, cursor));
   }
 

@@ -40,7 +40,7 @@ record GitPlans(ToolContext scene, ManagerCaller caller, PlanRecords records, Ti
     }
     if (AssistantPolicy.of(records.store()).stopped()) {
       return ToolAnswer.of(
-              "needs: person\nA person has stopped all assistants and has to allow them again.")
+              "needs: person\nA person has stopped all assistants and must allow them again.")
           .with(PlanData.needs(Needs.PERSON));
     }
     var git = new GitPlanRecords(settings, records, caller, time);
@@ -114,12 +114,12 @@ record GitPlans(ToolContext scene, ManagerCaller caller, PlanRecords records, Ti
     return switch (state) {
       case APPLIED, DIFFERS -> " and applied";
       case NEEDS_APPROVAL ->
-          ", needs: person\n"
-              + "A part of it needs approval. The user can see it with: pivm gitops status";
+          ", needs: person\nPart of it needs approval. The user can see it with: pivm"
+              + " gitops status";
       case SCHEDULED -> ", needs: window\nThe rest waits for the maintenance window.";
       case WAITS, UNREACHABLE ->
-          ", and not applied yet\n"
-              + "The agent applies it automatically; show_plan with wait follows it.";
+          ", and not applied yet\nThe agent applies it automatically; to follow it, use"
+              + " show_plan with wait.";
       case SUSPENDED ->
           ", needs: person\nA person has suspended the agent to make changes manually.";
       case FAILED, REFUSED ->

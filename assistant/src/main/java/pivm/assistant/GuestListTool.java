@@ -106,7 +106,8 @@ record GuestListTool(ToolContext scene) {
     List<String> lines = new ArrayList<>();
     alike.forEach((place, names) -> lines.addAll(rows(place, names)));
     lines.add(
-        "Each node starts its own guests in this order. Change: options.onboot=1, options.startup=order=N,up=SECONDS; equal orders go by VMID.");
+        "Each node starts its own guests in this order. Change: options.onboot=1,"
+            + " options.startup=order=N,up=SECONDS; guests with the same order start by VMID.");
     return lines;
   }
 

@@ -41,7 +41,9 @@ record GuestTools(ToolContext scene) {
     ObservedGuest known = scene.seen().guest(vmid);
     if (known == null) {
       return ToolAnswer.error(
-          "There is no guest " + vmid + " that you can see. For all guests: list_guests.");
+          "There is no guest "
+              + vmid
+              + ", or you can't see it. To list all guests, use list_guests.");
     }
     ObservedGuest fresh = scene.manager().connection().observer().guest(vmid);
     ObservedGuest guest = fresh == null ? known : fresh;
@@ -220,7 +222,7 @@ record GuestTools(ToolContext scene) {
       }
     }
     return lines.isEmpty()
-        ? List.of("PIVM hasn't changed it yet. For all changes: list_changes.")
+        ? List.of("PIVM hasn't changed it yet. To see all changes, use list_changes.")
         : lines;
   }
 }

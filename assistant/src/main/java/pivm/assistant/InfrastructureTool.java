@@ -283,7 +283,7 @@ record InfrastructureTool(ToolContext scene) {
         lines.add(node + ": " + waiting(node));
       }
     }
-    lines.add("These counts can be outdated; planning an update checks again.");
+    lines.add("These counts may be out of date; planning an update checks again.");
     lines.add(NextSteps.reboots(said));
     lines.add(
         "Change: plan_change, kind host_updates. Now: plan_task update, targets all_nodes, or all with guests.");

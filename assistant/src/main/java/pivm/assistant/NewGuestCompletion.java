@@ -74,11 +74,11 @@ record NewGuestCompletion(ToolContext scene, Set<Integer> planned) {
     int vmid = id.matches("[1-9]\\d{2,8}") ? Integer.parseInt(id) : free();
     if (!id.isEmpty() && !id.equals(String.valueOf(vmid))) {
       throw RequestCompletion.refused(
-          "The id of a new guest must be a VMID. Leave it out for the next free one.");
+          "The id of a new guest must be a VMID. Leave it out to get the next free one.");
     }
     if (scene.seen().guest(vmid) != null) {
       throw RequestCompletion.refused(
-          "VMID " + vmid + " is taken. Leave out id for the next free one.");
+          "VMID " + vmid + " is taken. Leave out id to get the next free one.");
     }
     String service = set.getOrDefault(SERVICE, "guest");
     if (!service.matches("[a-z][a-z0-9-]{0,30}")) {
@@ -129,7 +129,8 @@ record NewGuestCompletion(ToolContext scene, Set<Integer> planned) {
     }
     DesiredGuest model = scene.manager().declared().guests().guest(scene.manager().guest(like));
     if (model == null) {
-      throw RequestCompletion.refused("like needs a guest that is in git; update_git adds it.");
+      throw RequestCompletion.refused(
+          "like requires a guest that is in git; add it with update_git.");
     }
     Map<String, String> fields = GuestLikeness.of(model);
     if (set.containsKey(IMAGE)) {
@@ -202,7 +203,7 @@ record NewGuestCompletion(ToolContext scene, Set<Integer> planned) {
       }
       return names;
     } catch (IOException unreadable) {
-      throw new UncheckedIOException("the guests' manifest can't be read", unreadable);
+      throw new UncheckedIOException("the guest manifest can't be read", unreadable);
     }
   }
 

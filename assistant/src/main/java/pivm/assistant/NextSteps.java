@@ -25,13 +25,16 @@ record NextSteps(Workspace site) {
     List<String> lines = new ArrayList<>();
     String task = resolved.text("task", "");
     if (task.equals("restore")) {
-      lines.add("To keep the guest as it is, and get the backup beside it: restore_copy.");
+      lines.add(
+          "To keep the guest unchanged and restore the backup as a separate copy, use"
+              + " restore_copy.");
     }
     if (task.equals("update")
         && resolved.list("targets").stream()
             .anyMatch(one -> EVERYTHING.contains(String.valueOf(one.asText())))) {
       lines.add(
-          "It starts when it is applied. For a later time, apply it then, or set schedule in host_updates and container_updates (plan_change).");
+          "It starts as soon as it is applied. To run it later, apply it later, or set"
+              + " schedule in host_updates and container_updates (plan_change).");
     }
     if (resolved.get("changes").objects().stream()
         .anyMatch(change -> change.text("kind", "").equals("host_updates"))) {
@@ -58,7 +61,7 @@ record NextSteps(Workspace site) {
     }
     return (manifest.rebootSaid()
             ? "Scheduled updates reboot nodes without asking."
-            : "Reboots need a person's approval, until reboot is set.")
+            : "Reboots need a person's approval unless reboot is set.")
         + " For updates without reboots: reboot=never.";
   }
 
@@ -68,7 +71,7 @@ record NextSteps(Workspace site) {
     switch (resolved.text("task", "")) {
       case "snapshot" ->
           lines.add(
-              "To go back, losing everything since: plan_task roll_back, to "
+              "To roll back and lose all later changes: plan_task roll_back, to "
                   + name
                   + "; or in a shell: pivm rollback "
                   + guest(resolved)
@@ -76,7 +79,9 @@ record NextSteps(Workspace site) {
                   + name);
       case "empty_node" ->
           lines.add(
-              "Stopped guests stay on the node (plan_task move takes them). It is out of service until plan_task bring_back_node, which returns the others.");
+              "Stopped guests stay on the node (use plan_task move to move them). It is out"
+                  + " of service until plan_task bring_back_node, which moves the other guests"
+                  + " back.");
       default -> {}
     }
     resolved.get("changes").objects().stream()
@@ -107,9 +112,10 @@ record NextSteps(Workspace site) {
     boolean on = new TimerPart(Path.of(InstallLayout.UNITS), timer, Systemd.none()).isOn();
     return List.of(
         on
-            ? timer + " is enabled here. It takes a changed schedule when root runs: pivm setup"
+            ? timer + " is enabled here. A changed schedule takes effect when root runs: pivm setup"
             : timer
-                + " is not enabled on this machine, so nothing here runs the schedule. Root on a node enables it: pivm setup && systemctl enable --now "
+                + " is not enabled on this machine, so nothing here runs the schedule. To"
+                + " enable it, run as root on a node: pivm setup && systemctl enable --now "
                 + timer);
   }
 }

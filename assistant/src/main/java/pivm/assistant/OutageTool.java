@@ -27,7 +27,7 @@ record OutageTool(ToolContext scene) {
     Outage outage = down.equalsIgnoreCase("all") ? forecast.powerCut() : forecast.failure(down);
     if (outage == null) {
       return ToolAnswer.error(
-          "if_down takes all, or a node that is online: "
+          "if_down must be all or an online node: "
               + String.join(", ", seen.nodes().keySet().stream().filter(seen::online).toList())
               + ".");
     }

@@ -46,7 +46,7 @@ record PlacementWarnings(ToolContext scene) {
         lines.add(
             "warning: "
                 + load.node()
-                + " is struggling: "
+                + " is overloaded: "
                 + UntrustedText.sentence(String.join("; ", problems), seen)
                 + ". Tell the user; cluster_status shows the other nodes.");
       }

@@ -88,7 +88,7 @@ final class PlanStatus {
       case FAILED ->
           ToolAnswer.error(
                   head
-                      + "needs: retry, not all of it was done\n"
+                      + "needs: retry, it was only partly applied\n"
                       + UntrustedText.sentence(kept.told(), scene.seen()).replace("↵", "\n")
                       + (kept.run().isEmpty()
                           ? ""
@@ -99,7 +99,8 @@ final class PlanStatus {
                   head
                       + "needs: retry\n"
                       + kept.told()
-                      + "\nThis plan can't be applied any more. If it is still wanted, plan again.")
+                      + "\nThis plan can no longer be applied. If it is still wanted, plan"
+                      + " again.")
               .with(data(kept, Needs.RETRY));
       case PROPOSED -> git.show(kept, wait);
       case DECLINED ->

@@ -89,7 +89,8 @@ final class PlanTools {
     if (source != null && source.pauseAt(now()) == null) {
       if (arguments.flag("one_by_one")) {
         throw RequestCompletion.refused(
-            "This cluster follows git, which applies a commit at once. Plan a change for each guest, and the next one when it is applied.");
+            "This cluster follows git, which applies a whole commit at once. Plan one"
+                + " change per guest, and wait until it is applied before you plan the next.");
       }
       ToolAnswer refusal = refusal();
       return same != null
@@ -158,8 +159,9 @@ final class PlanTools {
               + (done
                   ? ": withdrawn"
                   : kept.state() == State.PROPOSED
-                      ? " is a proposal in git; a person closes it there: " + kept.told()
-                      : " can't be withdrawn: only your own plans that haven't started can"));
+                      ? " is a proposal in git; a person has to close it there: " + kept.told()
+                      : " can't be withdrawn: you can only withdraw your own plans that"
+                          + " haven't started"));
     }
     return ToolAnswer.of(String.join("\n", lines)).with(PlanData.needs(Needs.NOTHING));
   }

@@ -159,7 +159,7 @@ record RequestCompletion(ToolContext scene, Set<Integer> planned) {
   private Json.Obj meant(Json.Obj change, String action) throws InterruptedException {
     String id = change.text("id", "");
     if (id.isEmpty()) {
-      throw refused("The guest is missing: set id to its VMID.");
+      throw refused("No guest was specified: set id to its VMID.");
     }
     var vmids = scene.manager().guests(List.of(id));
     Json.Obj meant =

@@ -115,7 +115,7 @@ public final class ServedAssistants implements AssistantProvider {
             ToolAnswer.error(
                     "needs: retry\n"
                         + MOST_CALLS
-                        + " of your calls are still running. Wait for their answers, then try"
+                        + " of your calls are still running. Wait for their results, then try"
                         + " again.")
                 .with(PlanData.needs(Needs.RETRY)));
       }
@@ -187,7 +187,7 @@ public final class ServedAssistants implements AssistantProvider {
         return own;
       } catch (ProxmoxException gone) {
         throw new AccessRefused(
-            true, "Proxmox doesn't return the permissions of " + user + ": " + gone.getMessage());
+            true, "Proxmox didn't return the permissions of " + user + ": " + gone.getMessage());
       }
     }
 

@@ -103,7 +103,7 @@ record StatusTool(ToolContext scene) {
             }
           });
     } catch (ProxmoxException untold) {
-      return List.of("Not known: the load of guests.");
+      return List.of("The load of the guests is unknown.");
     }
     return busy.isEmpty() ? List.of() : List.of("Busy: " + NameList.some(busy, MOST_PLANS) + ".");
   }

@@ -100,7 +100,7 @@ final class ToolPlanText {
 
   static String next(String id, Needs needs, String link) {
     return switch (needs) {
-      case NOTHING -> "Show the user the plan, then apply_plan.";
+      case NOTHING -> "Show the user the plan, then call apply_plan.";
       case PERSON ->
           "The user approves it "
               + (link.isEmpty() ? "in their own shell: " : "at " + link + " or with: ")
@@ -108,8 +108,8 @@ final class ToolPlanText {
               + id
               + "\nThen apply_plan.";
       case WINDOW -> "It can be applied in the maintenance window.";
-      case RIGHT -> "Tell the user: no other call gets around it.";
-      case RETRY -> "Remove what blocks it, then plan again.";
+      case RIGHT -> "Tell the user: no other call can bypass it.";
+      case RETRY -> "Resolve what blocks it, then plan again.";
     };
   }
 
@@ -127,7 +127,7 @@ final class ToolPlanText {
   }
 
   static String merging(PlanRecord proposed) {
-    return "It is proposed in git. It is applied when the user merges it: "
+    return "It is proposed in git. It will be applied when the user merges it: "
         + proposed.told()
         + "\nThen show_plan shows the result.";
   }

@@ -58,7 +58,8 @@ record UntrustedTool(ToolContext scene) {
     ObservedGuest guest = scene.manager().connection().observer().guest(vmid);
     if (guest == null || guest.config() == null) {
       throw new PivmException(
-          ExitCode.FAILED, "There is no guest " + UntrustedText.value(id) + " that can be read.");
+          ExitCode.FAILED,
+          "There is no guest " + UntrustedText.value(id) + ", or it can't be read.");
     }
     String text = guest.config().value("description");
     return text == null ? "" : text;
@@ -67,7 +68,7 @@ record UntrustedTool(ToolContext scene) {
   private String log(String task) {
     if (!task.matches(TASK)) {
       throw new PivmException(
-          ExitCode.FAILED, "A task's id starts with UPID: and ends with a colon.");
+          ExitCode.FAILED, "A task id starts with UPID: and ends with a colon.");
     }
     String node = task.replaceFirst(TASK, "$1");
     ApiCall call = ApiCall.get("/nodes/" + node + "/tasks/" + task + "/log").with("limit", 2000);
@@ -86,7 +87,7 @@ record UntrustedTool(ToolContext scene) {
           ExitCode.FAILED,
           "There is no manifest "
               + UntrustedText.value(kind)
-              + "; there is "
+              + "; the manifests are "
               + String.join(", ", ResourceKinds.ALL.stream().map(one -> one.entry()).toList())
               + ".");
     }
@@ -110,7 +111,7 @@ record UntrustedTool(ToolContext scene) {
             .run(name)
             .orElseThrow(() ->
                 new PivmException(
-                    ExitCode.FAILED, "There is no run of " + UntrustedText.value(id) + "."));
+                    ExitCode.FAILED, "No run was found for " + UntrustedText.value(id) + "."));
     var text = new ArrayList<String>();
     for (Run.StepRecord step : run.steps()) {
       JournalRecord.Outcome outcome = step.outcome();

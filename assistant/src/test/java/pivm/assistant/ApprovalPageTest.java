@@ -175,7 +175,7 @@ class ApprovalPageTest {
     answer(link, page, "do=decline");
     assertThat(tool("show_plan", apply(link).replace("}", ", 'wait': true}")))
         .contains("declined", "root@pam");
-    assertThat(answer(link, page, "do=approve")).contains("can&#39;t be approved any more");
+    assertThat(answer(link, page, "do=approve")).contains("can no longer be approved");
     assertThat(tool("apply_plan", apply(link))).contains("declined");
     assertThat(place.runs(102)).isFalse();
   }
@@ -238,14 +238,15 @@ class ApprovalPageTest {
         .doesNotContainPattern("(?<![0-9a-f])104(?![0-9a-f])")
         .doesNotContain("ct100");
     assertThat(get(both))
-        .contains("you may not see all")
+        .contains("you don't have permission to see everything")
         .doesNotContainPattern("(?<![0-9a-f])104(?![0-9a-f])")
         .doesNotContain("ct102");
     assertThat(get(server.root() + "/"))
         .contains(own.replaceFirst(".*/", ""))
         .doesNotContain(both.replaceFirst(".*/", ""));
     assertThat(answer(own, page, "do=approve")).contains("mara@pve has approved it");
-    assertThat(answer(both, page, "do=decline")).contains("you may not see all");
+    assertThat(answer(both, page, "do=decline"))
+        .contains("you don't have permission to see everything");
     assertThat(tool("apply_plan", apply(own))).contains("done");
   }
 
@@ -319,7 +320,7 @@ class ApprovalPageTest {
             "assistant-plans",
             before -> JsonText.read(JsonText.write(before).replace("OPEN", "RUNNING"))));
     assertThat(login(link, "root@pam", "simulated"))
-        .contains("nothing is being applied now")
+        .contains("but is no longer being applied")
         .doesNotContain("It is being applied");
   }
 

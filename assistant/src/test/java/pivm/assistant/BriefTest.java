@@ -39,7 +39,7 @@ class BriefTest {
 
       place.approve(id);
       assertThat(place.apply(id).text())
-          .contains("done", "106 works: port 80 answers", "Planning again finds no differences");
+          .contains("done", "106 works: port 80 answers", "A new plan finds no differences");
       assertThat(place.runs(106)).isTrue();
       assertThat(place.manifestText()).contains("auto-web-106", "pivm-auto", "nginx");
     }
@@ -207,14 +207,15 @@ class BriefTest {
           "{'changes': [{'action': 'change', 'kind': 'guest', 'id': 'ct104', 'set':"
               + " ['restart=allowed', 'memory=768']}]}";
       ToolAnswer plan = place.call("plan_change", change);
-      assertThat(plan.text()).contains("needs: person", "It sets for good: 104 restart=allowed.");
+      assertThat(plan.text())
+          .contains("needs: person", "It permanently sets: 104 restart=allowed.");
       place.approve(Place.plan(plan));
       assertThat(place.apply(Place.plan(plan)).text()).contains("done");
       assertThat(place.call("plan_task", "{'task': 'undo', 'targets': ['last']}").text())
           .contains("memory 768 MiB → 512 MiB");
       place.allow(Mode.OPERATE);
       assertThat(place.call("plan_task", "{'task': 'undo', 'targets': ['last']}").text())
-          .contains("needs: person", "what a person did or approved");
+          .contains("needs: person", "reverts something that a person did or approved");
     }
   }
 
@@ -264,7 +265,7 @@ class BriefTest {
               "'kind': 'container_updates', 'set': ['schedule=Sat 02:00']")) {
         String all = "{'changes': [{'action': 'change', " + change + "}]}";
         assertThat(place.call("plan_change", all).text())
-            .contains("needs: right", "assistants only reach what is on pve-1");
+            .contains("needs: right", "assistants are limited to what is on pve-1");
       }
     }
   }
@@ -277,7 +278,7 @@ class BriefTest {
           "{'changes': [{'action': 'change', 'kind': 'guest', 'id': '102', 'set':"
               + " ['options.features=nesting=1,mount=nfs']}]}";
       assertThat(place.call("plan_change", features).text())
-          .contains("needs: person", "options.features is for people to decide");
+          .contains("needs: person", "options.features needs a person's decision");
     }
   }
 

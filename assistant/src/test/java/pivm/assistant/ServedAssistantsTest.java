@@ -262,7 +262,7 @@ class ServedAssistantsTest {
     assertThat(relayed(token("root@pam", Duration.ofDays(1)), said)).contains("6 guests");
     String whole = request("tools/call", "'name': 'list_guests', 'arguments': {}, " + WHOLE) + "\n";
     assertThat(relayed(token("root@pam", Duration.ofDays(1)), whole)).contains("6 guests");
-    assertThat(relayed("pivm_x", said)).contains("rejects this token");
+    assertThat(relayed("pivm_x", said)).contains("rejected this token");
   }
 
   @Test

@@ -111,7 +111,7 @@ final class AllClusters {
           throw call.parsed()
               .usage(
                   option
-                      + " is for one cluster, so it can't be used with "
+                      + " selects one cluster, so it can't be used with "
                       + CommandOptions.ALL_CLUSTERS);
         });
     List<ManagedCluster> clusters = new ManagedClusters(call.workspace()).all();
@@ -137,7 +137,7 @@ final class AllClusters {
           cluster.name(),
           new PivmException(
               ExitCode.UNREACHABLE,
-              "No answer within "
+              "No response within "
                   + limit.toSeconds()
                   + " s. To wait longer: "
                   + CommandOptions.CLUSTER_TIMEOUT));

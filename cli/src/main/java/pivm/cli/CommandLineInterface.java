@@ -75,7 +75,7 @@ public final class CommandLineInterface {
                   .tell(
                       new PivmException(
                           ExitCode.FAILED,
-                          "Writing to standard output failed: the results are incomplete."))));
+                          "Writing to standard output failed, so the results are incomplete."))));
     }
     return exit;
   }

@@ -69,16 +69,16 @@ final class Commands {
         CommandEntry.of(
             "assistant allow",
             "what assistants may do: observe, propose, operate",
-            "If an assistant has read untrusted text, all its plans need approval; setting a"
-                + " mode ends that.",
+            "If an assistant has read untrusted text, all its plans need approval; setting"
+                + " a mode resets this.",
             () -> new AssistantPolicyCommand(Verb.ALLOW),
             "pivm assistant allow operate",
-            "they may apply changes that need no approval",
+            "they can apply changes that need no approval",
             "pivm assistant allow --pool test --per-hour 5",
             "and only for guests in this pool"),
         CommandEntry.of(
             "assistant log",
-            "requests by assistants, with the answers",
+            "requests from assistants, with PIVM's responses",
             "For their changes, see pivm history --by assistant.",
             AssistantLogCommand::new,
             "pivm assistant log --client gemini",
@@ -89,7 +89,7 @@ final class Commands {
             "Stays in effect until a person lifts it, even after a restart.",
             () -> new AssistantPolicyCommand(Verb.STOP),
             "pivm assistant stop",
-            "no plan by an assistant starts"),
+            "assistants can't start any plan"),
         CommandEntry.of(
             "assistant resume",
             "lift the emergency stop",
@@ -99,7 +99,7 @@ final class Commands {
             "assistants can continue"),
         CommandEntry.of(
             "mcp",
-            "MCP server for AI clients, which start it themselves",
+            "run the MCP server; AI clients start it automatically",
             "Speaks the Model Context Protocol over standard input and output.",
             McpCommand::new,
             "pivm mcp",
@@ -153,7 +153,7 @@ final class Commands {
         CommandEntry.of(
             "uninstall",
             "remove what setup installed",
-            "Manifests and history stay; --purge removes them too, after asking.",
+            "Manifests and history are kept; --purge removes them too, after asking.",
             UninstallCommand::new,
             "pivm uninstall",
             "timers, user, role, token",
@@ -169,7 +169,7 @@ final class Commands {
         CommandEntry.of(
             "sim",
             "simulate a cluster with the Proxmox VE API",
-            "Runs until you stop it. All changes are lost then.",
+            "Runs until you stop it. All changes are then lost.",
             SimCommand::new,
             "pivm sim",
             "three nodes and 40 guests on port 8006 of this machine",
@@ -181,7 +181,7 @@ final class Commands {
             "Set PIVM_ENDPOINT, PIVM_TOKEN and PIVM_FINGERPRINT as printed by pivm sim.",
             SimFaultCommand::new,
             "pivm sim fault node-off pve-2 --for 120",
-            "the node has no power for two minutes",
+            "the node loses power for two minutes",
             "pivm sim fault lock 104",
             "the guest is locked until you end the fault",
             "pivm sim fault",

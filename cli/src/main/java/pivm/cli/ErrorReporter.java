@@ -57,7 +57,7 @@ final class ErrorReporter {
               ExitCode.FAILED,
               List.of(
                   file.getMessage() + " (" + cause.getFile() + ": " + SafeFile.why(cause) + ").",
-                  "Records are kept in setup.STATE_DIR (or PIVM_SETUP_STATE_DIR): use a"
+                  "Records are stored in setup.STATE_DIR (or PIVM_SETUP_STATE_DIR): use a"
                       + " writable folder with free space."),
               file);
       case UncheckedIOException file ->

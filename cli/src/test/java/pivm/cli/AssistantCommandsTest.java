@@ -99,7 +99,7 @@ class AssistantCommandsTest {
   @Test
   void whoSaysNoIsNotAskedAgain() throws Exception {
     String id = plan();
-    assertThat(person("no").run("approve", id).err()).contains("the assistant is notified");
+    assertThat(person("no").run("approve", id).err()).contains("the assistant will be notified");
     assertThat(person("yes").run("approve", id).exit()).isEqualTo(ExitCode.FAILED);
   }
 

@@ -102,7 +102,7 @@ class BackupAnswerTest {
   @Test
   void anOptionAnswersWhereNobodyIsAsked() {
     String asked = run(Terminal.none(), "", "apply").err();
-    assertThat(asked).contains("With --backup-first, what is destroyed is backed up before");
+    assertThat(asked).contains("Add --backup-first to make a backup before anything is destroyed");
     Matcher id = Pattern.compile("--confirm (\\w+)").matcher(asked);
     assertThat(id.find()).as(asked).isTrue();
     InProcess.Result apply =

@@ -71,7 +71,7 @@ class BackupsCommandTest {
       for (String command : List.of("status", "health")) {
         assertThat(pivm.run(command).out())
             .contains(
-                "1 guest didn't come back in the last rehearsal: ct102",
+                "1 guest failed to come back in the last rehearsal: ct102",
                 "1 guest is in no backup job: ct104",
                 "1 backup is older than the job allows: vm101",
                 "1 guest has no backup yet: vm103",
@@ -109,7 +109,7 @@ class BackupsCommandTest {
       InProcess pivm = InProcess.in(folder).with(InProcess.over(simulation));
       assertThat(pivm.run("backups").out())
           .startsWith("0 of 6 guests have a current backup. No backup job is enabled.")
-          .contains("no backup, and in no job");
+          .contains("no backup, and not in any job");
 
       simulation
           .cluster()

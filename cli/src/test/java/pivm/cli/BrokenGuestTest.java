@@ -83,8 +83,8 @@ class BrokenGuestTest {
   void aChangeThatBreaksItIsTakenBackAndNotTriedAgain() throws IOException {
     InProcess.Result broken = apply("2s", "\"agent\": \"0\", \"tags\": \"new\"");
     assertThat(broken.err())
-        .contains("vm 101 vm101 worked before its change and doesn't now: No QEMU guest agent")
-        .contains("It reverts to its previous");
+        .contains("vm 101 vm101 worked before the change, but no longer does: No QEMU guest agent")
+        .contains("It is being reverted to its previous");
     assertThat(broken.exit()).isNotEqualTo(ExitCode.DONE);
     assertThat(value("agent")).isEqualTo("1");
     assertThat(value("tags")).isEqualTo("unset");
@@ -148,9 +148,9 @@ class BrokenGuestTest {
     killedAfter("\"agent\": \"0\"");
     assertThat(pivm.run("status").out()).contains("pivm resume");
     InProcess.Result resumed = pivm.run("resume", "--yes");
-    assertThat(resumed.err()).contains("It reverts to its previous");
+    assertThat(resumed.err()).contains("It is being reverted to its previous");
     assertThat(value("agent")).isEqualTo("1");
-    assertThat(pivm.run("status").out()).doesNotContain("yet to be looked at");
+    assertThat(pivm.run("status").out()).doesNotContain("still need their health check");
   }
 
   @Test
@@ -182,9 +182,9 @@ class BrokenGuestTest {
     }
 
     InProcess.Result resumed = pivm.run("resume", "--yes");
-    assertThat(resumed.err()).contains("Look at it yourself");
+    assertThat(resumed.err()).contains("Check it yourself");
     assertThat(value("agent")).isEqualTo("0");
-    assertThat(pivm.run("status").out()).doesNotContain("yet to be looked at");
+    assertThat(pivm.run("status").out()).doesNotContain("still need their health check");
   }
 
   @Test

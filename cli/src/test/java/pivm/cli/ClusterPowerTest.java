@@ -178,7 +178,8 @@ class ClusterPowerTest {
         });
     InProcess.Result down = pivm.run("cluster", "shutdown", "--unattended");
     assertThat(down.toString())
-        .contains("needs of guests are ignored", "vm 103 is left to the shutdown of its node");
+        .contains(
+            "Dependencies between guests are ignored", "vm 103 will be stopped when its node");
     powerReturns("pve-1", "pve-2", "pve-3");
     InProcess.Result forgotten = pivm.run("cluster", "start", "--yes", "--forget");
     assertThat(forgotten.exit()).as(forgotten.toString()).isEqualTo(ExitCode.DONE);

@@ -349,21 +349,21 @@ class CollectionsTest {
           """
           storages    | {'id': 'local', 'path': '/elsewhere'}                 | path is /var/lib/vz, which Proxmox can't change
           storages    | {'id': 'shared', 'server': 'other'}                   | server is 10.213.8.5, which Proxmox can't change
-          storages    | {'id': 'nas', 'type': 'nfs', 'server': 'a'}           | creating it needs the field export
+          storages    | {'id': 'nas', 'type': 'nfs', 'server': 'a'}           | creating it requires the field export
           storages    | {'id': 'local', 'content': 'iso'}                     | content of the type backup
           storages    | {'id': 'local', 'nodes': ['pve-1']}                   | volumes unusable on pve-2
           storages    | {'id': 'local', 'content': ['ISO']}                   | content has 'ISO', which is not one of
           storages    | {'id': 'local', 'prune_backups': 'keep-last=1'}       | did you mean prune-backups?
-          storages    | {'id': 'local', 'password': 'hunter2'}                | password must not be in a manifest
+          storages    | {'id': 'local', 'password': 'hunter2'}                | password must not be stored in a manifest
           storages    | {'id': '../access/users'}                             | id is '../access/users'
           pools       | {'id': 'pivm-lock-1', 'state': 'absent'}              | PIVM uses this name itself
-          pools       | {'id': 'a/b'}                                         | there is no pool a
+          pools       | {'id': 'a/b'}                                         | the parent pool a doesn't exist
           pools       | {'id': 'a'}, {'id': 'a'}                              | declared twice
-          backup-jobs | {'id': 'j1', 'all': true, 'vmid': 101}                | selects guests in several ways
-          backup-jobs | {'id': 'j1', 'vmid': ['web']}                         | 'web', which is no VMID
-          backup-jobs | {'id': 'j1', 'schedule': '02:00', 'vmid': 999}        | would back up no existing guest
+          backup-jobs | {'id': 'j1', 'all': true, 'vmid': 101}                | selects guests in more than one way
+          backup-jobs | {'id': 'j1', 'vmid': ['web']}                         | 'web', which is not a VMID
+          backup-jobs | {'id': 'j1', 'schedule': '02:00', 'vmid': 999}        | would not back up any existing guest
           backup-jobs | {'id': 'j1', 'schedule': '02:00', 'all': 1, 'script': '/x'}    | only root@pam may set script
-          backup-jobs | {'id': 'j1', 'schedule': '02:00', 'all': 1, 'storage': 'ceph'} | doesn't have backup in its content
+          backup-jobs | {'id': 'j1', 'schedule': '02:00', 'all': 1, 'storage ': 'ceph'} | doesn't allow the content type backup
           """)
   void thePlanNamesTheProblem(String word, String entries, String message) throws IOException {
     declare(word, entries);

@@ -292,7 +292,7 @@ class CommandsOnAClusterTest {
     check(
         here("PIVM_FINGERPRINT", "AA".repeat(32)),
         ExitCode.UNREACHABLE,
-        "shows another certificate");
+        "presented a different certificate");
     check(here("PIVM_ENDPOINT", "https://127.0.0.1:1"), ExitCode.UNREACHABLE, "127.0.0.1:1");
     check(here("PIVM_ENDPOINT", ""), ExitCode.WRONG_USAGE, "PIVM_ENDPOINT");
     check(here("PIVM_TOKEN", ""), ExitCode.WRONG_USAGE, "PIVM_TOKEN");

@@ -41,7 +41,7 @@ class CommitErrorsTest extends FollowedScene {
   void aWrongValueHoldsBackAllOfItsCommit(String wrong) throws Exception {
     commit("Half wrong", CONTAINER.formatted(100, wrong), memory(102, 768));
     assertThat(look(ExitCode.BAD_MANIFEST).out())
-        .contains("\"Half wrong\" by Anna is not applied", "proxmox_dsc_state.json:1:");
+        .contains("\"Half wrong\" by Anna was not applied", "proxmox_dsc_state.json:1:");
     assertThat(memoryOf(102)).isEqualTo("640");
 
     commit("Mended", memory(100, 640), memory(102, 768));
@@ -55,7 +55,7 @@ class CommitErrorsTest extends FollowedScene {
     git.write(kind.path(), "{\"no_such_field\": 1}");
     commit("Half wrong", memory(100, 640), memory(102, 768));
     assertThat(look(ExitCode.BAD_MANIFEST).out())
-        .contains("\"Half wrong\" by Anna is not applied", kind.path());
+        .contains("\"Half wrong\" by Anna was not applied", kind.path());
     assertThat(memoryOf(102)).isEqualTo("640");
   }
 

@@ -110,7 +110,7 @@ class EverydayGuestsTest {
   void aSearchNamesTheGuestsThatMayHaveTheAddressToo() {
     InProcess.Result none = done("guest", "list", "10.0.20.70");
     assertThat(none.out()).contains("No guest matches");
-    assertThat(none.err()).contains("guests 101, 103: they run, but report no address");
+    assertThat(none.err()).contains("guests 101, 103: they are running, but report no address");
   }
 
   @Test
@@ -168,7 +168,7 @@ class EverydayGuestsTest {
     done("apply", "--yes");
     assertThat(value(100, "net0")).contains("tag=30", "ip=10.0.20.7/24", "BC:24:11:00:64:01");
     assertThat(pivm.run("guest", "set", "100", "net0.vlan=30").err())
-        .contains("not one part of net0");
+        .contains("not a part of net0");
     assertThat(pivm.run("guest", "set", "100", "net1.tag=30").err()).contains("declares no net1");
   }
 

@@ -195,7 +195,7 @@ class FirstStartTest {
     assertThat(exists()).isFalse();
     Path outside = Files.createTempFile("outside", ".sh");
     Files.createSymbolicLink(folder.resolve("setup/web.sh"), outside);
-    assertThat(pivm("validate").toString()).contains("is outside the folder of manifests");
+    assertThat(pivm("validate").toString()).contains("is outside the manifest folder");
     Files.delete(outside);
   }
 }

@@ -82,6 +82,6 @@ class FoundFilesTest {
     InProcess.Result result =
         InProcess.in(folder).with(Map.of("PIVM_SETUP_STATE_DIR", "state")).run("history");
     assertThat(result.exit()).isEqualTo(ExitCode.NOT_PERMITTED);
-    assertThat(result.err()).contains("since it holds approvals");
+    assertThat(result.err()).contains("can't be trusted with approvals");
   }
 }

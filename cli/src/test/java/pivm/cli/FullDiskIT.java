@@ -70,7 +70,7 @@ class FullDiskIT {
     Launched.Ended full = apply(2);
 
     assertThat(full.ends(ExitCode.FAILED).err())
-        .contains("the journal cannot be written", "make room in the state folder");
+        .contains("the journal cannot be written", "free some space in the state folder");
     assertThat(changed()).isLessThan(DECLARED.size());
 
     assertThat(apply(0).ends(ExitCode.DONE).said()).contains("Verified");

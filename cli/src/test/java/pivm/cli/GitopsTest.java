@@ -148,7 +148,7 @@ class GitopsTest extends FollowedScene {
     assertThat(memoryOf(102)).isEqualTo("900");
 
     assertThat(look(ExitCode.DIFFERENCES).out())
-        .contains("pivm gitops reset 102", "memory", "900", "(not known by whom, seen since")
+        .contains("pivm gitops reset 102", "memory", "900", "(by an unknown user, seen since")
         .containsPattern("seen since \\d+ \\w{3} \\d\\d:\\d\\d\\)");
     assertThat(memoryOf(102)).isEqualTo("900");
     git.commit("Nothing of this cluster");
@@ -206,7 +206,7 @@ class GitopsTest extends FollowedScene {
     byHand(100, 900);
     commit("Wrong", memory(100, 640), "{\"type\": \"lxc\"}");
     assertThat(look(ExitCode.BAD_MANIFEST).out())
-        .contains("\"Wrong\" by Anna is not applied", "1 guest differs from git");
+        .contains("\"Wrong\" by Anna was not applied", "1 guest differs from git");
   }
 
   @Test
@@ -223,9 +223,9 @@ class GitopsTest extends FollowedScene {
         .contains("\"Bad\"", "proxmox_dsc_state.json:", error);
     // The most urgent problem comes first, with the same text for everyone.
     assertThat(pivm().run("gitops", "status").out().lines().findFirst().orElse(""))
-        .contains("\"Bad\" by Anna is not applied", error);
+        .contains("\"Bad\" by Anna was not applied", error);
     assertThat(pivm().run("status").out().lines().findFirst().orElse(""))
-        .contains("\"Bad\" by Anna is not applied", error);
+        .contains("\"Bad\" by Anna was not applied", error);
     assertThat(memoryOf(100)).isEqualTo("640");
     commit("Mended", memory(100, 768));
     look(ExitCode.DONE);
@@ -287,7 +287,7 @@ class GitopsTest extends FollowedScene {
     commit("Next", memory(100, 768));
     look(ExitCode.BAD_MANIFEST);
     assertThat(pivm().run("gitops", "resume", "1234567").err())
-        .contains("not a commit of branch main");
+        .contains("not a commit on branch main");
     assertThat(pivm().run("gitops", "resume", rewritten.substring(0, 7)).exit())
         .isEqualTo(ExitCode.DONE);
     look(ExitCode.DONE);
@@ -330,7 +330,7 @@ class GitopsTest extends FollowedScene {
     InProcess root = pivm().with(Map.copyOf(node));
     InProcess.Result enabled = root.run("gitops", "enable", git.folder().toString(), "--yes");
     assertThat(enabled.exit()).isEqualTo(ExitCode.WRONG_USAGE);
-    assertThat(enabled.err()).contains("as root it could do everything");
+    assertThat(enabled.err()).contains("as root, a commit could do anything");
     assertThat(root.run("gitops", "run", "--once").exit()).isNotEqualTo(ExitCode.DONE);
     assertThat(memoryOf(100)).isEqualTo("512");
   }

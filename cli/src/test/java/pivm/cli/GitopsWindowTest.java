@@ -55,7 +55,7 @@ class GitopsWindowTest extends GitScene {
     InProcess.Result waits = pivm().run("gitops", "run", "--once");
     assertThat(waits.exit()).as(waits.toString()).isEqualTo(ExitCode.PARTLY_DONE);
     assertThat(waits.out())
-        .contains("waits for the maintenance window", "1 change needs approval until then");
+        .contains("is waiting for the maintenance window", "1 change needs approval until then");
     assertThat(runs(100, "512")).isTrue();
     assertThat(runs(102, "512")).isTrue();
     assertThat(pivm().run("gitops", "status").out()).containsPattern("Applied +nothing yet");
@@ -64,7 +64,7 @@ class GitopsWindowTest extends GitScene {
     assertThat(id.find()).isTrue();
     assertThat(person("approve", id.group(1)).exit()).isEqualTo(ExitCode.DONE);
     assertThat(pivm().run("gitops", "run", "--once").out())
-        .contains("waits for the maintenance window")
+        .contains("is waiting for the maintenance window")
         .doesNotContain("approval");
     assertThat(runs(100, "512")).isTrue();
 
@@ -79,6 +79,6 @@ class GitopsWindowTest extends GitScene {
     follow(ENTRY.formatted(102, "\"memory\": 512"));
     InProcess.Result looked = pivm().run("gitops", "run", "--once");
     assertThat(looked.exit()).as(looked.toString()).isEqualTo(ExitCode.DONE);
-    assertThat(looked.out()).contains("nothing had to be changed");
+    assertThat(looked.out()).contains("no changes were needed");
   }
 }

@@ -69,9 +69,9 @@ class GuestsInGitTest extends GitScene {
     run(ExitCode.DONE, "gitops", "run", "--once");
     assertThat(memory(100)).isEqualTo("768");
     assertThat(run(ExitCode.FAILED, "guest", "set", "101", "memory=768").err())
-        .contains("Guest 101 is in no manifest", "pivm import 101", "--direct");
+        .contains("Guest 101 is not in any manifest", "pivm import 101", "--direct");
     assertThat(run(ExitCode.FAILED, "guest", "set", "100", "memory=900", "--direct").err())
-        .contains("Git declares guest 100");
+        .contains("Guest 100 is declared in git");
   }
 
   @Test
@@ -117,7 +117,8 @@ class GuestsInGitTest extends GitScene {
         Files.readString(settings)
             .replaceFirst("\"gitops\": \\{", "\"gitops\": {\"correct\": \"all\","));
     InProcess.Result stopped = stopped(100);
-    assertThat(stopped.err()).contains("Git declares lxc 100 ct100 otherwise", "guest release 100");
+    assertThat(stopped.err())
+        .contains("Git declares lxc 100 ct100 differently", "guest release 100");
     assertThat(stopped.out()).contains("\"state\": \"stopped\"");
 
     pivm().run("gitops", "run", "--once");
@@ -205,7 +206,7 @@ class GuestsInGitTest extends GitScene {
         .contains("Guest 100 is held", "Guest 102 is held");
     run(ExitCode.DONE, "guest", "hold", "102");
     assertThat(run(ExitCode.DONE, "guest", "hold", "all", "--for", "1h").out())
-        .contains("Guest 100 is already held for longer", "Guest 102 is already held for longer");
+        .contains("Guest 100 already has a longer", "Guest 102 already has a longer");
     assertThat(pivm().run("status").out()).doesNotContain("approval");
     assertThat(run(ExitCode.DONE, "guest", "release", "all").out())
         .contains("Guest 100 is released", "Guest 102 is released");

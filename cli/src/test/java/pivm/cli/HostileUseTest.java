@@ -143,7 +143,7 @@ class HostileUseTest {
           cluster.node("pve-2").kernels().add("6.17.10-1-pve");
         });
     assertThat(check(auditor, ExitCode.DIFFERENCES, "health").out())
-        .contains("| Subject", "failed: pvestatd", "the kernel 6.17.10-1-pve is installed");
+        .contains("| Subject", "failed: pvestatd", "kernel 6.17.10-1-pve is installed");
     assertThat(exists(210)).isFalse();
   }
 
@@ -160,7 +160,7 @@ class HostileUseTest {
         .contains("Not known", "node pve-1");
     for (String command : List.of("import", "status")) {
       assertThat(check(blind, ExitCode.DONE, command).err())
-          .contains("not every guest can be seen");
+          .contains("some guests may not be visible");
     }
     assertThat(check(blind, ExitCode.DONE, "guest", "list").err()).contains("VM.Audit on /vms");
     assertThat(exists(210)).isFalse();

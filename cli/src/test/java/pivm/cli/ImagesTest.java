@@ -249,7 +249,7 @@ class ImagesTest {
         found(", \"node\": \"pve-1\""));
     InProcess.Result synced = here().run("images", "sync", "--yes");
     assertThat(synced.exit()).as(synced.toString()).isEqualTo(ExitCode.PARTLY_DONE);
-    assertThat(synced.out()).contains("image silent", "does not answer within");
+    assertThat(synced.out()).contains("image silent", "did not respond within");
     assertThat(stored("pve-1", "local:iso/debian-13.0-netinst.iso")).isEqualTo(DEBIAN);
   }
 

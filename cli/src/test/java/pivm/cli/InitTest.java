@@ -51,7 +51,7 @@ class InitTest {
   void thePersonTakesTheSuggestedStorage() throws IOException {
     InProcess.Result made = typing("\n").run("init", "--no-git");
     assertThat(made.exit()).as(made.toString()).isEqualTo(ExitCode.DONE);
-    assertThat(made.err()).contains("thin with snapshots", "[ceph]");
+    assertThat(made.err()).contains("thin provisioning and snapshots", "[ceph]");
     assertThat(manifest()).containsIgnoringWhitespaces("\"defaults\": {\"storage\": \"ceph\"}");
     assertThat(nobody().run("validate").exit()).isEqualTo(ExitCode.DONE);
     assertThat(nobody().run("fmt", "--check").exit()).isEqualTo(ExitCode.DONE);
@@ -80,7 +80,7 @@ class InitTest {
   @Test
   void aProgramIsOnlyToldTheSuggestion() throws IOException {
     InProcess.Result made = nobody().run("init", "--no-git");
-    assertThat(made.err()).contains("new guests' disks could go to ceph");
+    assertThat(made.err()).contains("new guests could go on ceph");
     assertThat(manifest()).doesNotContain("defaults");
     assertThat(nobody().run("init", "--no-git").err()).doesNotContain("could go");
   }

@@ -50,7 +50,8 @@ class LoadCommandsTest {
     pivm.run("sim", "fault", "full-disk", "100");
     assertThat(pivm.run("guest", "show", "100").out())
         .contains("/ is 100 % full")
-        .contains("pivm guest set --direct 100 storage=local-lvm:10. The file system grows along.");
+        .contains(
+            "pivm guest set --direct 100 storage=local-lvm:10. The file system grows with it.");
   }
 
   @Test

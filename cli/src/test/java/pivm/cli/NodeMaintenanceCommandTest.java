@@ -82,7 +82,8 @@ class NodeMaintenanceCommandTest {
 
     simulation.cluster().advance(Duration.ofSeconds(15));
     InProcess.Result applied = pivm.run("apply", "--yes");
-    assertThat(applied.out() + applied.err()).contains("waits for pve-1, which is out of service");
+    assertThat(applied.out() + applied.err())
+        .contains("is waiting for pve-1, which is out of service");
     assertThat(runs(103)).isFalse();
 
     InProcess.Result back = pivm.confirmed("node", "maintenance", "pve-1", "--end", "--yes");
@@ -99,7 +100,7 @@ class NodeMaintenanceCommandTest {
             pivm.run("node", "maintenance", "pve-1", "--shutdown", "vm103", "--stay", "103").err())
         .contains("contradict");
     assertThat(pivm.run("node", "maintenance", "pve-1", "--shutdown", "103,101").out())
-        .contains("101 is not one of its guests");
+        .contains("101 is not on this node");
     assertThat(pivm.run("node", "maintenance", "pve-1", "--shutdown", "103", "--window").out())
         .contains("set rails.maintenanceWindow");
     assertThat(pivm.run("node", "maintenance", "pve-1", "--end").out())

@@ -75,7 +75,7 @@ class OwnSourcesTest {
           "guest add web-1 --image debian-13 --yes"
         }) {
       assertThat(run(elsewhere, ExitCode.BAD_MANIFEST, line))
-          .contains("There is no folder for manifests here", "pivm init infra");
+          .contains("There is no manifest folder here", "pivm init infra");
     }
     assertThat(Files.readString(guests)).isEqualTo("[]\n");
     assertThat(sources.resolve(ResourceKinds.IMAGES.path())).hasContent("[]\n");

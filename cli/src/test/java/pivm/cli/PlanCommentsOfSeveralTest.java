@@ -101,7 +101,7 @@ class PlanCommentsOfSeveralTest {
     Objects.requireNonNull(clusters.get("hamburg")).close();
     run("gitops", "run", "--once");
     assertThat(comment())
-        .contains("### berlin", "memory 640 → 768 MiB", "### hamburg", "can't be asked now")
+        .contains("### berlin", "memory 640 → 768 MiB", "### hamburg", "can't be reached right now")
         .doesNotContain("bremen");
     // An incomplete result must not mark the pull request as ready.
     assertThat(gitea.statuses).isEmpty();

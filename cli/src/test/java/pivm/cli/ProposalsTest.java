@@ -159,16 +159,16 @@ class ProposalsTest extends GitScene {
   void aTokenThatCouldChangeTheClusterAloneIsRefused() throws Exception {
     try (var gitea = new GiteaStandIn(folder.resolve("gitea"), git)) {
       follow(gitea.address() + GiteaStandIn.NAME + ".git");
-      assertThat(refused("maintainer")).contains("administers the repository");
-      assertThat(refused("stranger")).contains("may not write");
+      assertThat(refused("maintainer")).contains("is an administrator of the repository");
+      assertThat(refused("stranger")).contains("can't write");
       assertThat(refused("nobody")).contains("invalid username, password or token");
       gitea.approvals = 0;
-      assertThat(refused("deploy-bot")).contains("without anybody's approval");
+      assertThat(refused("deploy-bot")).contains("without approval");
       gitea.approvals = 1;
       run(ExitCode.DONE, "gitops", "connect", "--forge-token", token("deploy-bot"));
       gitea.guarded = false;
       assertThat(run(ExitCode.NOT_PERMITTED, "gitops", "propose", "100", "memory=768").err())
-          .contains("deploy-bot may push to main", "branch main protected");
+          .contains("deploy-bot can push to main", "branch main protected");
       assertThat(gitea.pulls).isEmpty();
       assertThat(gitea.git().run("for-each-ref", "refs/heads/pivm")).isEmpty();
     }

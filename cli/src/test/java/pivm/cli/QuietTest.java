@@ -34,7 +34,7 @@ class QuietTest {
       quiet(simulation, ExitCode.DONE, "import");
       quiet(simulation, ExitCode.DONE, "guest set 100 options.tags=web");
       assertThat(quiet(simulation, ExitCode.UNCONFIRMED, "apply").err())
-          .isEqualTo("Nothing was changed: without a terminal to ask at, this needs --yes.\n");
+          .isEqualTo("Nothing was changed: without a terminal, this needs --yes.\n");
       assertThat(quiet(simulation, ExitCode.UNCONFIRMED, "guest remove 100").err())
           .matches("Nothing was changed: this needs approval: pivm approve [0-9a-f]+\n");
       assertThat(quiet(simulation, ExitCode.DONE, "apply --yes").err()).isEmpty();

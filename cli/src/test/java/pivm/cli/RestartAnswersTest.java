@@ -73,7 +73,7 @@ class RestartAnswersTest {
   @Test
   void laterChangesItAndLeavesItRunning() {
     InProcess.Result apply = answer("later\n", "apply");
-    assertThat(apply.out()).contains("vm101  is restarted later: pivm guest reboot 101");
+    assertThat(apply.out()).contains("vm101  needs a restart later: pivm guest reboot 101");
     assertThat(memory()).isEqualTo("2048 true");
   }
 

@@ -100,7 +100,7 @@ class RingsTest {
     assertThat(look(ExitCode.PARTLY_DONE, "live").out()).contains("waits for staging");
     look(ExitCode.DONE, "staging");
     assertThat(look(ExitCode.PARTLY_DONE, "live").out())
-        .contains("waits for staging, where it rests until")
+        .contains("waits for staging, where its waiting period lasts until")
         .contains("pivm gitops resume " + git.head().substring(0, 7) + " --cluster live");
     assertThat(tags(staging)).isEqualTo("one");
     assertThat(tags(live)).isEqualTo("none");
@@ -160,7 +160,7 @@ class RingsTest {
     enable("staging", staging);
     enable("live", live, "--after", "staging");
     assertThat(after(ExitCode.WRONG_USAGE, "staging", "live").err())
-        .contains("gitops.after is a loop");
+        .contains("gitops.after forms a loop");
     assertThat(after(ExitCode.WRONG_USAGE, "staging", "lab").err())
         .contains("lab doesn't follow git");
     look(ExitCode.DONE, "staging");

@@ -179,7 +179,7 @@ class SameQuestionsTest {
             page.plans()
                 .apply(visitor, PageRequest.ALL, shown.id(), List.of(ticked), false)
                 .sentence())
-        .contains("is not the name ct102");
+        .contains("doesn't match the name ct102");
 
     assertThat(run(PERSON, "ct102\nn\n", "approve", plan).exit()).isEqualTo(ExitCode.DONE);
   }

@@ -120,7 +120,7 @@ class ScreensTest {
             pve-2  ██··················░░░░░  N %  46 GiB  64 GiB  N %  2 of 2
             pve-3  ██··················░░░░░  N %  48 GiB  64 GiB  N %  0 of 2
             $ pivm storages
-            No storage is fuller than 90 %.
+            No storage is more than 90 % full.
 
             Storage    Node    Used     Free     Total  Type     Holds
             ceph       shared  N %  3.9 TiB   3.9 TiB  rbd      disks

@@ -103,7 +103,7 @@ class SetupCommandTest {
   private void purge() {
     InProcess.Result asked = elsewhere().run("uninstall", "--root", "machine", "--purge");
     assertThat(asked.exit()).as(asked.toString()).isEqualTo(ExitCode.UNCONFIRMED);
-    assertThat(asked.out()).contains("Pre-flight check: this is deleted permanently");
+    assertThat(asked.out()).contains("Pre-flight check: this will be deleted permanently");
     String id = asked.err().replaceAll("(?s).*--confirm ([0-9a-f]{8}).*", "$1");
     InProcess.Result gone =
         elsewhere().run("uninstall", "--root", "machine", "--purge", "--confirm", id);
@@ -313,7 +313,7 @@ class SetupCommandTest {
       assertThat(said.exit()).isEqualTo(ExitCode.FAILED);
       // the machine that runs this test has no installed units
       assertThat(said.out())
-          .contains("pivm setup fixes that", "which affects schedules and maintenance windows");
+          .contains("pivm setup to fix this", "which affects schedules and maintenance windows");
     }
   }
 

@@ -214,7 +214,8 @@ class SeveralClustersTest {
     git.commit("The same once more");
     assertThat(enable(ExitCode.WRONG_USAGE, "again", berlin).err())
         .contains("already follows git as berlin");
-    assertThat(enable(ExitCode.WRONG_USAGE, "Berlin!", berlin).err()).contains("is no name");
+    assertThat(enable(ExitCode.WRONG_USAGE, "Berlin!", berlin).err())
+        .contains("is not a valid cluster name");
     // A single cluster needs no name.
     assertThat(run(ExitCode.DONE, "gitops", "run", "--once").out()).doesNotContain("berlin: ");
     run(ExitCode.DONE, "gitops", "suspend");
@@ -274,7 +275,7 @@ class SeveralClustersTest {
           .allMatch(one -> one.text("error") == null && one.has("result"));
     }
     assertThat(run(ExitCode.WRONG_USAGE, "nodes", "--all-clusters", "--cluster", "berlin").err())
-        .contains("--cluster is for one cluster");
+        .contains("--cluster selects one cluster");
     run(ExitCode.WRONG_USAGE, "apply", "--all-clusters");
 
     berlin.close();
@@ -297,7 +298,7 @@ class SeveralClustersTest {
     try {
       assertThat(
               run(ExitCode.UNREACHABLE, "nodes", "--all-clusters", "--cluster-timeout", "1s").err())
-          .contains("error: berlin: No answer within 1 s.");
+          .contains("error: berlin: No response within 1 s.");
       // Berlin, the first by name, only answers once Hamburg has been asked.
       hamburg
           .cluster()

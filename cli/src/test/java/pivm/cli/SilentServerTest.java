@@ -62,7 +62,7 @@ class SilentServerTest {
     InProcess.Result history = here.run("history");
     assertThat(history.exit()).isEqualTo(ExitCode.UNREACHABLE);
     assertThat(history.out()).contains("ct100");
-    assertThat(history.err()).contains("cannot be reached", "kept here earlier");
+    assertThat(history.err()).contains("cannot be reached", "recorded here earlier");
     for (String last : List.of("update hosts --last", "update containers --last")) {
       assertThat(here.run(last.split(" ")).exit()).as(last).isEqualTo(ExitCode.UNREACHABLE);
     }
@@ -94,7 +94,7 @@ class SilentServerTest {
                 .run("sim", "fault", "no-quorum");
         assertThat(result.exit()).isEqualTo(ExitCode.UNREACHABLE);
         assertThat(result.err())
-            .contains("answers 596, which is not the answer of a simulated cluster")
+            .contains("returned 596, so it is not a simulated cluster")
             .doesNotContain("null");
       }
     }

@@ -36,7 +36,7 @@ class SimFaultTest {
     assertThat(pivm.run("sim", "fault").out()).isEqualTo("1  no-quorum\n2  lock 100\n");
     assertThat(pivm.run("sim", "fault", "end", "1").out()).isEqualTo("Fault 1 has ended.\n");
     assertThat(pivm.run("sim", "fault", "end").out()).isEqualTo("All faults have ended.\n");
-    assertThat(pivm.run("sim", "fault").out()).startsWith("No fault is in effect.");
+    assertThat(pivm.run("sim", "fault").out()).startsWith("No fault is active.");
   }
 
   @Test

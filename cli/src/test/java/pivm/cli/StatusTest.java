@@ -86,7 +86,8 @@ class StatusTest {
         .satisfies(line ->
             assertThat(line)
                 .matches(
-                    "network of pve-1 goes back in \\d+ s unless: pivm network confirm pve-1"));
+                    "network of pve-1 reverts in \\d+ s unless you run: pivm network"
+                        + " confirm pve-1"));
     assertThat(json(node).list("waits")).hasSize(1);
   }
 
@@ -99,7 +100,7 @@ class StatusTest {
     assertThat(lines(elsewhere, "Open"))
         .containsExactly(
             "network of pve-1: PIVM's pending changes are not applied, and a restart would"
-                + " activate them; pivm network apply");
+                + " activate them; run pivm network apply");
   }
 
   @Test

@@ -92,7 +92,7 @@ class TerraformHandoverTest {
             "terraform state rm 'module.db[\"a\"].proxmox_virtual_environment_vm.db'",
             "terraform state rm proxmox_vm_qemu.old");
     assertThat(taken.err())
-        .contains("web[1]: the state has lxc 102 other, and there is lxc 102 ct102")
+        .contains("web[1]: the state has lxc 102 other, but the cluster has lxc 102 ct102")
         .contains("no differences", "Still managed by Terraform: proxmox_virtual_environment_file")
         .doesNotContain("hunter2");
     InProcess.Result plan = run("plan", "--detailed-exitcode");
@@ -164,7 +164,7 @@ class TerraformHandoverTest {
   void theStateOfAnotherClusterTakesNothing() throws IOException {
     InProcess.Result other = handOver(STATE.replaceAll("(ct|vm)(\\d{3})\"", "elsewhere$2\""));
     assertThat(other.exit()).as(other.toString()).isEqualTo(ExitCode.FAILED);
-    assertThat(other.err()).contains("No guest of the state is on this cluster");
+    assertThat(other.err()).contains("None of the guests in the state are on this cluster");
     assertThat(folder.resolve("compute")).doesNotExist();
   }
 

@@ -119,7 +119,7 @@ class TokenSetupTest {
     environment.put("WRONG", "hunter2");
     InProcess.Result wrong = run("setup", "--token-only", "--yes", "--password", "env:WRONG");
     assertThat(wrong.exit()).isEqualTo(ExitCode.NOT_PERMITTED);
-    assertThat(wrong.err()).contains("refuses the login of root@pam").doesNotContain("hunter2");
+    assertThat(wrong.err()).contains("rejected the login of root@pam").doesNotContain("hunter2");
 
     InProcess.Result open = run("setup", "--token-only", "--yes", "--password", "hunter2");
     assertThat(open.exit()).isEqualTo(ExitCode.WRONG_USAGE);

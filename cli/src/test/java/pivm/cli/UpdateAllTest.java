@@ -54,7 +54,7 @@ class UpdateAllTest {
       simulation.cluster().change(state -> state.node("pve-3").system().trouble(Trouble.NONE));
       InProcess.Result rest = pivm.run("update", "all", "--continue", "--yes");
       assertThat(rest.out()).contains("lxc 100", "lxc 104", "vm 101", "pve-1", "pve-2", "pve-3");
-      assertThat(rest.err()).contains("to try it again: pivm update containers 100");
+      assertThat(rest.err()).contains("to retry: pivm update containers 100");
       simulation
           .cluster()
           .change(state -> {

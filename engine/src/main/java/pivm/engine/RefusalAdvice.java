@@ -9,28 +9,30 @@ public final class RefusalAdvice {
   public static String on(ProxmoxException refusal) {
     return switch (refusal) {
       case ProxmoxException.Unreachable _ ->
-          "Check the address (pivm config), and if port 8006 is reachable from here.";
+          "Check the address (pivm config), and that port 8006 is reachable from here.";
       case ProxmoxException.NotProxmox _ ->
           "Use the address of a node, usually with port 8006: PIVM_ENDPOINT=https://NODE:8006.";
       case ProxmoxException.Unauthenticated _ ->
-          "It is wrong, expired or deleted. Look under Datacenter > Permissions > API Tokens, then"
-              + " set PIVM_TOKEN; or create two new ones: pivm setup --token-only --new-token";
+          "The token is wrong, has expired or was deleted. Check Datacenter > Permissions"
+              + " > API Tokens, then set PIVM_TOKEN; or create two new ones: pivm setup"
+              + " --token-only --new-token";
       case ProxmoxException.Forbidden forbidden when forbidden.rootOnly() ->
-          "Only root@pam may do this, and no role is sufficient: run PIVM as root on a node.";
+          "Only root@pam may do this, whatever the token's role: run PIVM as root on a node.";
       case ProxmoxException.Forbidden _ ->
-          "Grant the token this privilege: Datacenter, Permissions (or pveum acl modify).";
+          "Grant the token this privilege under Datacenter > Permissions, or with pveum acl"
+              + " modify.";
       case ProxmoxException.NodeUnreachable _ ->
           "Check that node; the rest of the cluster is reachable.";
       case ProxmoxException.NoQuorum _ ->
-          "Nothing can be changed until the cluster has quorum again. To check, on a node: pvecm"
-              + " status";
-      case ProxmoxException.Locked _ -> "Run it again when the other task has ended.";
+          "Nothing can be changed until the cluster has quorum again. To check, run on a"
+              + " node: pvecm status";
+      case ProxmoxException.Locked _ -> "Run it again when the other task has finished.";
       case ProxmoxException.DigestMismatch _ ->
           "It was changed manually in the meantime. Next: pivm plan";
       default ->
           switch (refusal.remedy()) {
             case PERSON -> "Correct this, then plan again.";
-            case WAIT -> "Run it again when the other task has ended.";
+            case WAIT -> "Run it again when the other task has finished.";
             case RETRY -> "Run it again.";
             case BUG -> "This looks like a bug in PIVM; please report it.";
           };

@@ -281,7 +281,7 @@ class LessonsTest {
                 manager.proxmox.call(ApiCall.delete("/nodes/pve-01/qemu/310")).asText()));
 
     assertThatThrownBy(() -> applied(vm("\"state\": \"stopped\"")))
-        .hasMessageContaining("existed and is gone")
+        .hasMessageContaining("no longer exists")
         .hasMessageContaining("pivm guest recreate 310");
   }
 

@@ -128,6 +128,6 @@ class CertificateTest {
         made("a.example.org", algorithm).certificate() + made("b.example.org", algorithm).key();
     assertThatThrownBy(() -> PemKeys.read(mixed))
         .isInstanceOf(GeneralSecurityException.class)
-        .hasMessageContaining("doesn't belong to the certificate");
+        .hasMessageContaining("doesn't match the certificate");
   }
 }

@@ -99,8 +99,7 @@ class GuestPageTest {
     Site.Person root = site.root();
     assertThat(root.get("/guests/100").body())
         .contains("Git declares ct100 as running. Keep it off");
-    assertThat(root.order(100, "shutdown", "").body())
-        .contains("choose how long it stays like this");
+    assertThat(root.order(100, "shutdown", "").body()).contains("choose how long to keep it this");
     String plan = root.order(100, "shutdown", "4h").headers().firstValue("Location").orElse("");
     assertThat(root.get(plan).body()).contains("Shut down ct100", ">stops</span>");
     assertThat(site.runs(100)).isTrue();
@@ -178,7 +177,9 @@ class GuestPageTest {
         .doesNotContain("Reset to git", "Hold</a>");
     for (String verb : new String[] {"power-off", "snapshot", "roll-back", "update-containers"}) {
       String plan = "/plan?do=" + verb + "&of=100&with=before";
-      assertThat(viewer.get(plan).body()).as(verb).contains("you may not do that: it needs VM.");
+      assertThat(viewer.get(plan).body())
+          .as(verb)
+          .contains("you don't have permission to do that: this requires VM.");
       assertThat(viewer.order(100, verb, "before").statusCode()).as(verb).isEqualTo(403);
     }
     assertThat(site.root().get("/plan?do=update-nodes&of=pve-1/../pve-2").statusCode())

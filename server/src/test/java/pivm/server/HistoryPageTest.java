@@ -123,7 +123,7 @@ class HistoryPageTest {
     assertThat(viewer.get("/").body()).doesNotContain("AI assistants");
     String form = viewer.form("/");
     assertThat(viewer.post("/assistants", form + "&do=stop").statusCode()).isEqualTo(303);
-    assertThat(viewer.get("/").body()).contains("All are stopped", "Let them go on");
+    assertThat(viewer.get("/").body()).contains("All are stopped", "Let them continue");
     assertThat(viewer.post("/assistants", form + "&do=resume").body()).contains("Sys.Modify");
     Site.Person root = site.root();
     assertThat(root.post("/assistants", root.form("/") + "&do=resume").statusCode()).isEqualTo(303);

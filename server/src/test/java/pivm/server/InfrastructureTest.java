@@ -54,7 +54,8 @@ class InfrastructureTest {
       String form = root.form("/networks/pve-1") + "&of=pve-1&do=keep";
       assertThat(root.post("/settle", form).statusCode()).isEqualTo(303);
       site.await(() -> root.get("/networks").body().contains("are in sync with git"));
-      assertThat(root.post("/settle", form).body()).contains("No network change waits on pve-1");
+      assertThat(root.post("/settle", form).body())
+          .contains("No network change is pending on pve-1");
     }
   }
 

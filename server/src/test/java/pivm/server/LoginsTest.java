@@ -94,11 +94,12 @@ class LoginsTest {
   void aCodeCountsOnceAndAfterEightWrongOnesOnlyARecoveryKeyDoes() throws Exception {
     user("mara@pve", "totp:111111", "totp:222222", "totp:333333", "recovery:" + KEY);
     assertThat(login("mara@pve", "right", "111111").statusCode()).isEqualTo(303);
-    assertThat(login("mara@pve", "right", "111111").body()).contains("Each code counts once");
+    assertThat(login("mara@pve", "right", "111111").body()).contains("Each code works only once");
     for (int i = 0; i < 7; i++) {
       wrongElsewhere("mara@pve");
     }
-    assertThat(login("mara@pve", "right", "222222").body()).contains("only a recovery key does");
+    assertThat(login("mara@pve", "right", "222222").body())
+        .contains("codes, you need a recovery key");
     assertThat(login("mara@pve", "right", KEY).statusCode()).isEqualTo(303);
     assertThat(login("mara@pve", "right", "333333").statusCode()).isEqualTo(303);
   }
@@ -118,7 +119,7 @@ class LoginsTest {
   void whoHasOnlyAPasskeyIsToldWhereItWorks() throws Exception {
     user("mara@pve", "webauthn:x");
     assertThat(login("mara@pve", "right", "").body())
-        .contains("only show to Proxmox&#39;s own page", "recovery key");
+        .contains("only works on Proxmox&#39;s own login page", "recovery key");
   }
 
   @Test
@@ -184,11 +185,11 @@ class LoginsTest {
             + code
             + "&state="
             + Site.encoded(String.valueOf(query(there).get("state")));
-    assertThat(site.new Person().get(back).body()).contains("not begun in this browser");
+    assertThat(site.new Person().get(back).body()).contains("not started in this browser");
     assertThat(anna.get(back).statusCode()).isEqualTo(303);
     assertThat(anna.get("/").body()).contains("anna@example.org@sso");
     assertThat(site.new Person().get("/openid/begin?realm=pam").body())
-        .contains("no such way to log in");
+        .contains("This login method doesn't exist");
   }
 
   @Test
@@ -206,8 +207,8 @@ class LoginsTest {
     String there = begin(anna);
     String state = "/openid?state=" + Site.encoded(String.valueOf(query(there).get("state")));
     assertThat(anna.get(state + "&error=access_denied&error_description=Not+today").body())
-        .contains("Your provider didn&#39;t let you in: Not today");
-    assertThat(anna.get(state + "&code=guessed").body()).contains("doesn&#39;t accept that login");
+        .contains("Your provider rejected the login: Not today");
+    assertThat(anna.get(state + "&code=guessed").body()).contains("rejected that login");
   }
 
   /** Browsers send a cookie to every port of a host. */

@@ -71,7 +71,7 @@ class OutagePageTest {
     assertThat(root.get("/plan").body()).contains(" has been unreachable since ");
     HttpResponse<String> networks = root.get("/networks");
     assertThat(networks.statusCode()).isEqualTo(503);
-    assertThat(title(networks)).contains("be reached since ");
+    assertThat(title(networks)).contains("has been unreachable since ");
     HttpResponse<String> order = root.post("/do", form);
     assertThat(order.body()).contains("Nothing was done").doesNotContain("session has expired");
     assertThat(title(root.get("/"))).contains(" has been unreachable since ");

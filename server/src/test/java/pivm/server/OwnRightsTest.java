@@ -40,11 +40,12 @@ class OwnRightsTest {
       Site.Person mara = mara(site, "/vms/101", "PVEVMUser");
       String plan = "/plan?do=apply&of=101";
       String page = mara.get(plan).body();
-      assertThat(page).contains("You may not", "VM.Config.Memory");
+      assertThat(page).contains("You don't have permission to", "VM.Config.Memory");
       String question = site.root().get(plan).body();
       String name = question.replaceFirst("(?s).*?name=\"(restart-[^\"]+)\".*", "$1");
       HttpResponse<String> answer = mara.post("/apply", mara.answers(plan) + "&" + name + "=now");
-      assertThat(answer.body()).contains("You may not", "VM.Config.Memory", "Nothing was done");
+      assertThat(answer.body())
+          .contains("You don't have permission to", "VM.Config.Memory", "Nothing was done");
       assertThat(site.value(101, "memory")).isEqualTo("2048");
     }
   }
@@ -68,7 +69,8 @@ class OwnRightsTest {
       String question = site.root().get(plan).body();
       String name = question.replaceFirst("(?s).*?name=\"(restart-[^\"]+)\".*", "$1");
       String form = mara.answers(plan) + "&" + name + "=later&when=window";
-      assertThat(mara.post("/apply", form).body()).contains("You may not", "VM.PowerMgmt");
+      assertThat(mara.post("/apply", form).body())
+          .contains("You don't have permission to", "VM.PowerMgmt");
     }
   }
 
@@ -89,9 +91,9 @@ class OwnRightsTest {
       site.write("compute/host/proxmox_autoupdate.json", "{\"reboot\": \"never\"}");
       Site.Person mara = mara(site, "/", "PVEAuditor");
       String plan = "/plan?do=update-nodes&of=pve-1";
-      assertThat(mara.get(plan).body()).contains("it needs Sys.Modify");
+      assertThat(mara.get(plan).body()).contains("so this requires Sys.Modify");
       String form = mara.form("/updates") + "&do=update-nodes&of=pve-1&plan=guessed";
-      assertThat(mara.post("/apply", form).body()).contains("it needs Sys.Modify");
+      assertThat(mara.post("/apply", form).body()).contains("so this requires Sys.Modify");
     }
   }
 
@@ -102,7 +104,7 @@ class OwnRightsTest {
       assertThat(site.root().get("/").body()).contains("1 guest differs from git");
       Site.Person mara = mara(site, "/vms/100", "PVEAuditor");
       assertThat(mara.get("/").body())
-          .contains("1 managed guest that you may see is in sync")
+          .contains("1 managed guest that you can see is in sync")
           .doesNotContain("All 2 managed guests");
     }
   }
@@ -118,7 +120,9 @@ class OwnRightsTest {
       site.hears(new RunEvent.RunStarted(Instant.now(), "another", "plan", 1));
       assertThat(root.get("/run/" + id).body()).contains("ct104");
       Site.Person mara = mara(site, "/vms/100", "PVEAuditor");
-      assertThat(mara.get("/run/" + id).body()).contains("you may not see").doesNotContain("ct104");
+      assertThat(mara.get("/run/" + id).body())
+          .contains("you don't have permission to see")
+          .doesNotContain("ct104");
     }
   }
 
@@ -129,7 +133,7 @@ class OwnRightsTest {
       site.hears(new RunEvent.RunStarted(Instant.now(), "20261223-0001", "plan", 2));
       site.hears(new RunEvent.StepStarted(Instant.now(), "100/start", "pve-1", ""));
       assertThat(mara.post("/stop", mara.form("/guests/100")).body())
-          .contains("You may not stop this run");
+          .contains("You don't have permission to stop this run");
       Site.Person root = site.root();
       assertThat(root.post("/stop", root.form("/guests/100")).body()).contains("Nothing runs");
     }
@@ -170,7 +174,7 @@ class OwnRightsTest {
           });
       Site.Person mara = mara(site, "/", "PVEAdmin");
       assertThat(mara.get("/guests").body()).contains("/guests/101").doesNotContain("/guests/104");
-      assertThat(mara.get("/guests/100").body()).contains("you may not see it");
+      assertThat(mara.get("/guests/100").body()).contains("you don't have permission to see it");
     }
   }
 }

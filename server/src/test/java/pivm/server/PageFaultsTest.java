@@ -107,7 +107,7 @@ class PageFaultsTest {
     assertThat(form).contains("plan=");
     site.simulation.cluster().change(cluster -> cluster.access().revoke(ADMIN));
     assertThat(mara.post("/apply", form).body())
-        .contains("You may not see or change these guests any more. Nothing was done.");
+        .contains("You no longer have permission to see or change these guests. Nothing was done.");
     assertNothingWasDone();
   }
 
@@ -230,7 +230,9 @@ class PageFaultsTest {
           new String[][] {
             {"Origin", "https://evil.example"}, {"Origin", "null"}, {"Sec-Fetch-Site", "same-site"}
           }) {
-        assertThat(root.post(path, form, from).body()).as(path).contains("sent by another site");
+        assertThat(root.post(path, form, from).body())
+            .as(path)
+            .contains("request came from another site");
       }
       String forged = form.replaceFirst("token=[^&]*", "token=guessed");
       assertThat(root.post(path, forged).body()).as(path).contains("This form has expired");

@@ -142,7 +142,8 @@ class PagesTest {
     Site.Person mara = site.new Person();
     mara.login("mara@pve", "mara");
     String form = mara.answers();
-    assertThat(mara.post("/apply", form).body()).contains("You may not", "VM.Backup");
+    assertThat(mara.post("/apply", form).body())
+        .contains("You don't have permission to", "VM.Backup");
     assertThat(mara.post("/apply", form.replaceAll("&backup-[^&]*", "")).statusCode())
         .isEqualTo(303);
     awaitMemory(102, "gone");
@@ -169,9 +170,9 @@ class PagesTest {
             "destroyed <b>");
     String form = root.answers();
     assertThat(root.post("/apply", form.replaceAll("(&type-\\w+)=ct102", "$1=ct100")).body())
-        .contains("not the name ct102. Nothing was done");
+        .contains("doesn't match the name ct102. Nothing was done");
     assertThat(root.post("/apply", form.replaceAll("type-(\\w+)=ct102", "approve=$1")).body())
-        .contains("not the name ct102. Nothing was done");
+        .contains("doesn't match the name ct102. Nothing was done");
     assertThat(site.value(102, "memory")).isEqualTo("512");
   }
 
@@ -267,7 +268,7 @@ class PagesTest {
     assertThat(viewer.get("/guests").body()).contains("ct100").doesNotContain("vm101");
     assertThat(viewer.get("/guests/101").statusCode()).isEqualTo(403);
     HttpResponse<String> refused = viewer.post("/apply", viewer.answers());
-    assertThat(refused.body()).contains("You may not", "VM.Config.Memory");
+    assertThat(refused.body()).contains("You don't have permission to", "VM.Config.Memory");
     assertThat(site.value(100, "memory")).isEqualTo("512");
   }
 

@@ -239,7 +239,7 @@ class ProposalPageTest {
     for (String what : new String[] {"set&f.memory=768", "as-it-runs", "ignore", "add"}) {
       assertThat(viewer.post("/propose", token + "&of=100&what=" + what).body())
           .as(what)
-          .contains("You may not propose");
+          .contains("You don't have permission to propose");
     }
     for (String field : new String[] {"options.hookscript", "setup.script", "password", "ignore"}) {
       String form = root.form("/new") + "&what=set&of=100&f." + field + "=x";

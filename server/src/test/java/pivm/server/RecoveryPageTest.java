@@ -35,7 +35,7 @@ class RecoveryPageTest {
           .contains("to approve", "vzdump-lxc-100-");
       assertThat(root.get("/plan?do=restore-copy&of=100").body()).contains("ct100-copy-");
       assertThat(root.get("/plan?do=restore&of=100&with=local:backup/vzdump-lxc-102-1.tar").body())
-          .contains("no backup of this guest");
+          .contains("not a backup of this guest");
     }
   }
 

@@ -129,7 +129,7 @@ class RunOriginTest {
       run(site, root, undo);
       assertThat(site.value(100, "memory")).isEqualTo("512");
       assertThat(folder.resolve(MANIFEST)).content().contains("\"memory\": 512");
-      assertThat(root.get(undo).body()).contains("Nothing of this run is left to undo");
+      assertThat(root.get(undo).body()).contains("There is nothing left to undo");
     }
   }
 
@@ -176,10 +176,10 @@ class RunOriginTest {
       String undo = run(site, root, "/plan?do=apply&of=100");
       assertThat(root.get("/run").body()).contains("by root@pam for commit " + id + MERGED);
 
-      assertThat(root.get(undo).body()).contains("Proposed for git afterwards");
+      assertThat(root.get(undo).body()).contains("Proposed in git afterwards");
       run(site, root, undo);
       assertThat(root.get("/run").body())
-          .contains("The old values are proposed for git")
+          .contains("The old values are proposed in git")
           .doesNotContain("for commit");
       assertThat(site.value(100, "memory")).isEqualTo("512");
       String branch =

@@ -280,7 +280,7 @@ class SeveralClustersPageTest {
             "its disk is on the local storage local-lvm",
             "/clusters/berlin/guests/100");
     assertThat(get("/clusters/hamburg/outages"))
-        .contains("takes Sys.Audit")
+        .contains("this requires Sys.Audit")
         .doesNotContain("ct100");
     assertThat(get("/clusters"))
         .contains("berlin is at risk.", "href=\"/clusters/berlin/outages\"", "3 nodes, 1 guest<")

@@ -58,7 +58,8 @@ final class StdioRelay implements StdioServer.Answerer {
     if (!ClientTokens.isSafe(address.toString())) {
       throw new PivmException(
           ExitCode.WRONG_USAGE,
-          URL + " must start with https://, because the token would be sent unencrypted.");
+          URL
+              + " must start with https://, because the token would otherwise be sent unencrypted.");
     }
     this.token = environment.getOrDefault(TOKEN, "");
     String print = environment.getOrDefault(FINGERPRINT, "");
@@ -96,14 +97,13 @@ final class StdioRelay implements StdioServer.Answerer {
           : refusal(
               message,
               reply.statusCode() == 401
-                  ? "PIVM's server rejects this token. A person can create a new one: pivm"
+                  ? "PIVM's server rejected this token. A person can create a new one: pivm"
                       + " assistant connect"
                   : address + " answers with " + reply.statusCode());
     } catch (IllegalArgumentException odd) {
       return refusal(message, "This message can't be forwarded: " + odd.getMessage());
     } catch (UncheckedIOException cut) {
-      return refusal(
-          message, address + " closed the connection before the end: " + cut.getMessage());
+      return refusal(message, address + " closed the connection too early: " + cut.getMessage());
     } catch (IOException away) {
       return refusal(message, address + " can't be reached: " + away.getMessage());
     }

@@ -45,7 +45,7 @@ public final class StdioServer implements StreamServer {
                           new ToolCalls.From(lines.client, PageAddress.of(site)),
                           lines::write));
     } catch (IOException gone) {
-      throw new UncheckedIOException("the connection to the client is lost", gone);
+      throw new UncheckedIOException("the connection to the client was lost", gone);
     }
   }
 
@@ -89,7 +89,7 @@ public final class StdioServer implements StreamServer {
       var lines = new Lines(out);
       lines.serve(in, new StdioRelay(site.environment(), structured, lines::write));
     } catch (IOException gone) {
-      throw new UncheckedIOException("the connection to the client is lost", gone);
+      throw new UncheckedIOException("the connection to the client was lost", gone);
     }
   }
 

@@ -68,13 +68,14 @@ public final class AssistantConnectCommand implements Command {
   public void declare(CommandOptions options) {
     options
         .parameters("CLIENT", 1, 1, "gemini, agy, claude or vscode")
-        .flag("--dry-run", "print the settings, write nothing")
-        .value("--extension", "FOLDER", "for gemini: create an extension for all folders there")
+        .flag("--dry-run", "print the settings without writing them")
+        .value(
+            "--extension",
+            "FOLDER",
+            "for gemini: create an extension in this folder, for use in all folders")
         .value("--server", "URL", "connect to a running pivm serve, with a separate token")
         .value(
-            "--user",
-            "USER@REALM",
-            "Proxmox user whose permissions the token has (default:" + " you)")
+            "--user", "USER@REALM", "Proxmox user whose permissions the token has (default: you)")
         .value("--days", "N", "how many days the token is valid (default 30)")
         .connection();
   }
@@ -129,10 +130,11 @@ public final class AssistantConnectCommand implements Command {
     }
     call.say(
         (extension != null || client.equals(PASSING)
-                ? "Start the client where these variables are set."
-                : "Start the client in this folder, and trust the folder when it asks.")
-            + " A person approves each of its plans: pivm approve ID."
-            + " If it shares your shell, the rails guard against mistakes, not against intent.");
+                ? "Start the client in an environment where these variables are set."
+                : "Start the client in this folder, and mark the folder as trusted when it"
+                    + " asks.")
+            + " A person must approve each of its plans: pivm approve ID. If it shares your"
+            + " shell, the safety rails catch mistakes, but not deliberate misuse.");
     return ExitCode.DONE;
   }
 
@@ -150,12 +152,12 @@ public final class AssistantConnectCommand implements Command {
               .give(client, user, call.caller().actor(), until);
       call.output().line("export " + token(call) + "=" + token);
       call.say(
-          "Set this variable where the client is started; it is not shown again. The token has the"
-              + " rights of "
+          "Set this variable in the client's environment; it won't be shown again. The"
+              + " token has the permissions of "
               + user
               + " until "
               + call.output().dates().moment(until)
-              + ". End it earlier: "
+              + ". To revoke it earlier: "
               + call.workspace().command("assistant disconnect " + client));
       if (!seesAll(manager, user)) {
         call.say(
@@ -319,7 +321,7 @@ public final class AssistantConnectCommand implements Command {
           ExitCode.FAILED,
           List.of(
               file + " is not plain JSON, so it was not changed.",
-              "To see what belongs in it: --dry-run"),
+              "To see the settings that it needs, add --dry-run"),
           commented);
     }
   }

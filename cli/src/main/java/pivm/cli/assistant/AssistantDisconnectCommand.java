@@ -24,7 +24,7 @@ public final class AssistantDisconnectCommand implements Command {
       throw new PivmException(ExitCode.FAILED, client + " has no token here.");
     }
     passes.end(client);
-    call.output().line("The token of " + client + " has ended.");
+    call.output().line("The token of " + client + " was revoked.");
     return ExitCode.DONE;
   }
 }

@@ -18,7 +18,7 @@ public final class AssistantLogCommand implements Command {
   public void declare(CommandOptions options) {
     options
         .value("--client", "NAME", "only requests by this assistant")
-        .value("--last", "N", "how many requests (default 20; PIVM keeps 500)")
+        .value("--last", "N", "number of requests to show (default 20; PIVM keeps 500)")
         .connection();
   }
 

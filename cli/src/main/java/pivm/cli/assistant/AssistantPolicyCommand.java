@@ -44,18 +44,18 @@ public final class AssistantPolicyCommand implements Command {
           "MODE",
           0,
           1,
-          "observe: read-only; propose: a person approves each plan (default); operate: apply what"
-              + " needs no approval. Without it: show the current mode");
+          "observe: read-only; propose: a person approves each plan (default); operate:"
+              + " apply what needs no approval. If omitted, shows the current mode");
       options
           .values("--pool", "NAME", "limit them to guests in this pool")
           .values("--tag", "NAME", "limit them to guests with this tag")
           .values("--node", "NAME", "limit them to this node")
           .values(
-              "--kind", "KIND", "they reach only that: " + String.join(", ", AssistantLimits.KINDS))
+              "--kind", "KIND", "they are limited to: " + String.join(", ", AssistantLimits.KINDS))
           .value(
               "--per-hour",
               "N",
-              "how many plans they may apply per hour without approval" + " (default 20)")
+              "how many plans they may apply per hour without approval (default 20)")
           .flag("--everywhere", "remove all these limits");
     }
     options.connection();
@@ -68,8 +68,8 @@ public final class AssistantPolicyCommand implements Command {
       AssistantPolicy.stop(KeptStore.of(call).store(), true);
       call.output()
           .line(
-              "Stopped: assistants can't start plans, and their runs end after the steps in"
-                  + " progress. Lift it with: pivm assistant resume");
+              "Stopped: assistants can't start plans, and their runs end after the steps"
+                  + " in progress. To allow them again: pivm assistant resume");
       return ExitCode.DONE;
     }
     if (verb == Verb.RESUME) {
@@ -136,9 +136,9 @@ public final class AssistantPolicyCommand implements Command {
     call.output()
         .line(
             switch (policy.mode()) {
-              case OBSERVE -> "Assistants may only look.";
+              case OBSERVE -> "Assistants have read-only access.";
               case PROPOSE -> "Assistants may plan; a person approves each plan.";
-              case OPERATE -> "Assistants may apply what needs no approval.";
+              case OPERATE -> "Assistants may apply changes that need no approval.";
             });
     AssistantLimits limits = policy.limits();
     if (!limits.words().isEmpty()) {
@@ -146,7 +146,7 @@ public final class AssistantPolicyCommand implements Command {
     }
     if (policy.mode() == Mode.OPERATE) {
       call.output()
-          .line("At most " + limits.perHour() + " plans an hour are applied without a person.");
+          .line("At most " + limits.perHour() + " plans an hour are applied without approval.");
     }
     if (policy.hasRead()) {
       call.output()

@@ -25,10 +25,9 @@ public final class McpCommand implements Command {
             .findFirst()
             .orElseThrow(() ->
                 new PivmException(
-                    ExitCode.FAILED,
-                    "The libraries for AI clients are not there: install PIVM again."));
+                    ExitCode.FAILED, "The libraries for AI clients are missing; reinstall PIVM."));
     if (call.shell().terminal().in()) {
-      call.say("AI clients start this themselves. Connect one: pivm assistant connect");
+      call.say("AI clients start this command themselves. To connect one: pivm assistant connect");
     }
     tools.serve(
         call.workspace(),

@@ -21,7 +21,7 @@ public final class DemoCommand implements Command {
   @Override
   public void declare(CommandOptions options) {
     options
-        .flag("--end", "exit at the end, even at a terminal")
+        .flag("--end", "exit at the end, even in a terminal")
         .flag("--serve", "show the web page, and a cluster that follows git");
   }
 

@@ -45,14 +45,14 @@ final class DemoScript {
   }
 
   private void begin() throws IOException {
-    stage.tell("A simulated cluster. PIVM adopts its guests, and changes nothing");
+    stage.tell("A simulated cluster. PIVM imports its guests without changing them");
     SafeFile.write(stage.manifest(), "[]\n");
     stage.type(ExitCode.DONE, "import");
     stage.type(ExitCode.DONE, "nodes");
   }
 
   private void create() throws IOException {
-    stage.tell("One more entry in the manifest is one more container");
+    stage.tell("Adding an entry to the manifest creates a container");
     SafeFile.write(
         stage.manifest(),
         ManifestEditor.add(Files.readString(stage.manifest()), JsonText.read(ENTRY).asObject()));
@@ -68,7 +68,7 @@ final class DemoScript {
   }
 
   private void destroy() {
-    stage.tell("Nothing is destroyed without an approval");
+    stage.tell("Nothing is destroyed without approval");
     stage.type(ExitCode.UNCONFIRMED, "guest", "remove", VMID);
     stage.type(ExitCode.DONE, "guest", "remove", VMID, "--confirm", stage.askedFor());
   }

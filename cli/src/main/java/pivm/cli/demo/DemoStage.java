@@ -144,11 +144,11 @@ final class DemoStage {
           List.of(
               "The demo ended early: pivm "
                   + String.join(" ", words)
-                  + " gave exit code "
+                  + " exited with "
                   + exit.code()
-                  + " where "
+                  + " instead of "
                   + expected.code()
-                  + " was expected."
+                  + "."
                   + output),
           null);
     }
@@ -207,7 +207,7 @@ final class DemoStage {
 
   /** Shows how to continue in another shell. */
   void invite() {
-    tell("The cluster is yours until Ctrl-C. In another shell:");
+    tell("The cluster keeps running until you press Ctrl-C. In another shell:");
     show(
         "  export PIVM_ENDPOINT="
             + simulation.endpoint()

@@ -148,7 +148,7 @@ final class ServedDemo {
     }
     if (result.exitCode() != 0) {
       throw new PivmException(
-          ExitCode.FAILED, "git can't make a repository: " + result.errors().strip());
+          ExitCode.FAILED, "git can't create a repository: " + result.errors().strip());
     }
     return result.output();
   }

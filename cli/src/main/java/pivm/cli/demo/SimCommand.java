@@ -27,13 +27,13 @@ public final class SimCommand implements Command {
         .value(
             "--listen",
             "HOST:PORT",
-            "address to listen on; port 0 picks a free one (default" + " 127.0.0.1:8006)")
+            "address to listen on; port 0 picks a free one (default 127.0.0.1:8006)")
         .value("--nodes", "N", "number of nodes (default 3)")
         .value("--guests", "N", "number of guests (default 40)")
         .value("--seed", "N", "the same seed gives the same cluster (default 7)")
         .value("--speed", "N", "simulated seconds per real second (default 1)")
         .value("--files", "DIR", "write the cluster's files to DIR, as in /etc/pve")
-        .flag("--paced", "answer no faster than a real node, 1,400 calls a second");
+        .flag("--paced", "respond no faster than a real node (1,400 calls a second)");
   }
 
   @Override
@@ -78,7 +78,7 @@ public final class SimCommand implements Command {
           ExitCode.FAILED,
           List.of(
               "Can't listen on " + listen + ": " + taken.getMessage() + ".",
-              "--listen 127.0.0.1:0 takes any free port."),
+              "--listen 127.0.0.1:0 picks a free port."),
           taken);
     }
   }
@@ -116,7 +116,9 @@ public final class SimCommand implements Command {
               .build());
     } else {
       output.line(
-          "A simulated cluster is at " + simulation.endpoint() + ". To use it, in another shell:");
+          "A simulated cluster is running at "
+              + simulation.endpoint()
+              + ". To use it, in another shell:");
       output.line("  export PIVM_ENDPOINT=" + simulation.endpoint());
       output.line("  export PIVM_TOKEN='" + simulation.token() + "'");
       output.line("  export PIVM_FINGERPRINT=" + simulation.fingerprint());

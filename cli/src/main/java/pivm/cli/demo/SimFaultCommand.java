@@ -81,7 +81,7 @@ public final class SimFaultCommand implements Command {
       List<Json> faults = answer.elements();
       faults.forEach(fault -> output.line(line(fault)));
       if (faults.isEmpty()) {
-        output.line("No fault is in effect. All faults: pivm sim fault --help");
+        output.line("No fault is active. To list all faults: pivm sim fault --help");
       }
     } else {
       output.line(line(answer) + ". To end it: pivm sim fault end " + number(answer));
@@ -104,7 +104,7 @@ public final class SimFaultCommand implements Command {
     if (!(settings.credentials() instanceof Credentials.ApiToken token)
         || endpoint.trusted().size() != 1) {
       throw call.parsed()
-          .usage("endpoint, token and fingerprint must be those that pivm sim printed");
+          .usage("endpoint, token and fingerprint must be the ones printed by pivm sim");
     }
     var client =
         new FaultClient(
@@ -120,15 +120,12 @@ public final class SimFaultCommand implements Command {
       String refusal = body == null ? null : refusal(body);
       throw refusal == null
           ? silent(
-              endpoint
-                  + " answers "
-                  + reply.status()
-                  + ", which is not the answer of a simulated cluster.",
+              endpoint + " returned " + reply.status() + ", so it is not a simulated cluster.",
               null)
           : failed(refusal);
     } catch (IOException unreachable) {
       throw silent(
-          "No simulated cluster answers at " + endpoint + ": " + unreachable.getMessage() + ".",
+          "No simulated cluster responds at " + endpoint + ": " + unreachable.getMessage() + ".",
           unreachable);
     }
   }
@@ -155,7 +152,7 @@ public final class SimFaultCommand implements Command {
 
   private static PivmException failed(String sentence) {
     return new PivmException(
-        ExitCode.FAILED, List.of(sentence, "All faults: pivm sim fault --help"), null);
+        ExitCode.FAILED, List.of(sentence, "To list all faults: pivm sim fault --help"), null);
   }
 
   private static PivmException silent(String sentence, @Nullable Throwable why) {

@@ -69,10 +69,10 @@ public final class FollowedRepository implements pivm.cli.plan.FollowedCluster {
           List.of(
               "Commit "
                   + applied.commit().title()
-                  + " would have root run: "
+                  + " would run this as root: "
                   + String.join("; ", added)
                   + ". Nothing was done.",
-              "To allow that, write the same into the manifest in "
+              "To allow that, add the same setting to the manifest in "
                   + call.workspace().manifests()
                   + "."),
           null);

@@ -27,7 +27,8 @@ public final class GitopsCommands {
         CommandEntry.of(
             "serve",
             "a web page for the cluster: state, plans, approvals, runs",
-            "People log in with their Proxmox account and have the same permissions as there.",
+            "Users log in with their Proxmox account and have the same permissions as in"
+                + " Proxmox.",
             ServeCommand::new,
             "pivm serve",
             "on this machine: http://127.0.0.1:8007",
@@ -54,7 +55,7 @@ public final class GitopsCommands {
             "",
             GitopsResetCommand::new,
             "pivm gitops reset web-1",
-            "back to the state in the applied commit"),
+            "reset guests to the state in the applied commit"),
         CommandEntry.of(
             "gitops propose",
             "propose a change to the manifests",
@@ -69,12 +70,12 @@ public final class GitopsCommands {
             "The account must be able to push branches, but not to the one that PIVM applies.",
             GitopsConnectCommand::new,
             "pivm gitops connect --forge-token file:/root/forge-token",
-            "a token of Gitea, Forgejo, GitHub or GitLab",
+            "a token for Gitea, Forgejo, GitHub or GitLab",
             "pivm gitops connect",
             "over ssh, with a key that PIVM creates and shows"),
         CommandEntry.of(
             "gitops update",
-            "propose adopting manual changes",
+            "propose adding manual changes to git",
             "Writes the actual state into the manifests; an undeclared guest gets an entry.",
             () -> new GitopsDriftAnswerCommand(true),
             "pivm gitops update web-1",
@@ -85,7 +86,8 @@ public final class GitopsCommands {
             "",
             () -> new GitopsDriftAnswerCommand(false),
             "pivm gitops ignore web-1 memory",
-            "its memory can then be changed freely; a new guest still gets the declared one"),
+            "its memory can then be changed freely; the declared value is only used to"
+                + " create it"),
         CommandEntry.of(
             "gitops suspend",
             "pause applying commits, to work manually",
@@ -99,7 +101,7 @@ public final class GitopsCommands {
             "",
             () -> new GitopsPauseCommand(false),
             "pivm gitops resume",
-            "from the newest commit on",
+            "continue with the newest commit",
             "pivm gitops resume 3f2a91c",
             "even if the branch was rewritten or no longer declares anything"),
         CommandEntry.of(

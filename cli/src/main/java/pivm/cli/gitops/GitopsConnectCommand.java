@@ -46,7 +46,7 @@ public final class GitopsConnectCommand implements Command {
     RepositoryAddress address = RepositorySettings.of(cluster.settings()).address();
     if (address.host().isEmpty()) {
       call.output()
-          .line("There is nothing to do: PIVM can already write to " + address.path() + " itself.");
+          .line("There is nothing to do: PIVM can already write to " + address.path() + ".");
       return ExitCode.DONE;
     }
     Map<SettingKey, String> given = new HashMap<>();
@@ -66,7 +66,7 @@ public final class GitopsConnectCommand implements Command {
     settings.take(draft);
     call.output().line("PIVM can create proposals in " + address.name() + " from now on.");
     if (delivery.forge() == null) {
-      call.say("It sends them as branches; people open the pull request.");
+      call.say("It pushes them as branches; you open the pull requests yourself.");
     }
     call.say("Next: pivm gitops propose GUEST memory=2048");
     return ExitCode.DONE;
@@ -92,7 +92,7 @@ public final class GitopsConnectCommand implements Command {
           throw new PivmException(
               ExitCode.FAILED,
               List.of(
-                  "No supported forge answers at https://" + repository.address().host() + ".",
+                  "No supported forge responds at https://" + repository.address().host() + ".",
                   "If its web interface has another address, add --forge https://HOST:PORT"),
               null);
         }
@@ -114,7 +114,7 @@ public final class GitopsConnectCommand implements Command {
             List.of(
                 "PIVM can't write to "
                     + repository.address().name()
-                    + " yet. Add this key there as a deploy key that can write:",
+                    + " yet. Add this key there as a deploy key with write access:",
                 "",
                 "  " + key,
                 "",
@@ -123,7 +123,7 @@ public final class GitopsConnectCommand implements Command {
           throw new PivmException(ExitCode.NOT_PERMITTED, lines, refused);
         }
         lines.forEach(call::say);
-        if (prompt.answer("\nPress Enter once it is there. ") == null) {
+        if (prompt.answer("\nPress Enter when you have added it. ") == null) {
           throw new PivmException(ExitCode.UNCONFIRMED, "Nothing was changed.");
         }
       }

@@ -31,7 +31,7 @@ public final class GitopsDriftAnswerCommand implements Command {
       options.parameters("GUEST", 1, Integer.MAX_VALUE, "web-1, 401-410, tag:web");
     } else {
       options.parameters(
-          "GUEST FIELD", 2, Integer.MAX_VALUE, "fields as pivm drift names them: memory, power");
+          "GUEST FIELD", 2, Integer.MAX_VALUE, "fields as shown by pivm drift: memory, power");
     }
     options.connection();
   }

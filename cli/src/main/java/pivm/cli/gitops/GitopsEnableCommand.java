@@ -44,12 +44,12 @@ public final class GitopsEnableCommand implements Command {
         .value(
             "--folder",
             "DIR",
-            "folder of the manifests in the repository (default: the top, or clusters/NAME)")
+            "manifest folder in the repository (default: its root, or clusters/NAME)")
         .value("--git-token", "WHERE", "token to read it over https: file:PATH or env:NAME")
         .value(
             "--look-token",
             "WHERE",
-            "token for reading; the other one is only used for" + " changes")
+            "read-only token; the main token is then only used for changes")
         .value("--signers", "FILE", "only apply commits signed with an ssh key in this file")
         .value("--keyring", "DIR", "only apply commits signed with a GPG key in this folder")
         .value("--after", "NAMES", "only apply commits that succeeded on these clusters; or none")
@@ -88,7 +88,7 @@ public final class GitopsEnableCommand implements Command {
       PlanPrinter.ofMerge(call, planned);
       call.say("\nNewest commit: " + preview.commit().title());
       if (!prompt.agreed(
-          "Have this cluster follow "
+          "Let this cluster follow "
               + repository.address().name()
               + " from now on, starting with this plan?")) {
         return ExitCode.UNCONFIRMED;
@@ -106,8 +106,9 @@ public final class GitopsEnableCommand implements Command {
               null);
       if (!manager.follow(source)) {
         call.say(
-            "note: PIVM on other machines doesn't know about this, because the token may not create"
-                + " pools (Pool.Allocate on /pool). Don't apply manifests from there.");
+            "note: PIVM on other machines doesn't know about this, because the token isn't"
+                + " allowed to create pools (Pool.Allocate on /pool). Don't apply manifests from"
+                + " there.");
       }
     }
     begin(call, repository, clusters.find(name));
@@ -219,7 +220,7 @@ public final class GitopsEnableCommand implements Command {
         List<String> lines =
             List.of(
                 address.name()
-                    + " can't be read yet. Add this key there as a deploy key, read-only:",
+                    + " can't be read yet. Add this key there as a read-only deploy key:",
                 "",
                 "  " + key,
                 "",
@@ -228,7 +229,7 @@ public final class GitopsEnableCommand implements Command {
           throw new PivmException(ExitCode.NOT_PERMITTED, lines, refused);
         }
         lines.forEach(call::say);
-        if (prompt.answer("\nPress Enter once it is there. ") == null) {
+        if (prompt.answer("\nPress Enter when you have added it. ") == null) {
           throw new PivmException(ExitCode.UNCONFIRMED, "Nothing was changed.");
         }
       }
@@ -243,7 +244,7 @@ public final class GitopsEnableCommand implements Command {
             + repository.address().name()
             + " from now on";
     if (!AgentService.fits(call)) {
-      call.output().line(follows + ", as long as the agent runs.");
+      call.output().line(follows + ", as long as the agent is running.");
       call.say("Next: pivm gitops run");
       return;
     }
@@ -253,7 +254,7 @@ public final class GitopsEnableCommand implements Command {
     List<String> off = AgentService.of(call).begin(own);
     call.output().line(follows + ".");
     if (!off.isEmpty()) {
-      call.say("Disabled, since the agent does this now: " + String.join(", ", off));
+      call.say("Disabled, because the agent now does this: " + String.join(", ", off));
     }
     call.say("Next: pivm gitops status");
   }

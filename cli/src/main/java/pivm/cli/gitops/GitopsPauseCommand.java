@@ -60,7 +60,7 @@ public final class GitopsPauseCommand implements Command {
     call.output()
         .line(
             cluster.sentence(
-                "Commits are not applied until "
+                "Commits won't be applied until "
                     + (time == null ? "" : call.output().dates().moment(until) + ", or ")
                     + cluster.settings().command("gitops resume")
                     + "."));
@@ -80,7 +80,8 @@ public final class GitopsPauseCommand implements Command {
     call.output()
         .line(
             cluster.sentence(
-                "Commits are applied again" + (words.isEmpty() ? "." : ", from that one on.")));
+                "Commits are applied again"
+                    + (words.isEmpty() ? "." : ", starting with that one.")));
     return ExitCode.DONE;
   }
 }

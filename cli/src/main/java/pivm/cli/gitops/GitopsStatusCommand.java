@@ -51,7 +51,7 @@ public final class GitopsStatusCommand implements Command {
 
     SyncStatus status() {
       return state == null
-          ? SyncStatus.of(SyncStatus.State.UNREACHABLE, "Never reached so far.", Instant.EPOCH)
+          ? SyncStatus.of(SyncStatus.State.UNREACHABLE, "Not reached yet.", Instant.EPOCH)
           : state.status();
     }
   }

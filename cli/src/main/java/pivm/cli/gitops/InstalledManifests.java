@@ -44,8 +44,8 @@ final class InstalledManifests {
     } catch (PivmException unreadable) {
       return "warning: the manifests in "
           + installed
-          + " are from before this cluster followed git, and timers will read them. Compare first:"
-          + " pivm plan";
+          + " date from before this cluster followed git, and timers will read them. Compare"
+          + " them first: pivm plan";
     }
     String name = "replaced-" + now.format(DateTimeFormatter.ofPattern("yyyyMMdd-HHmmss"));
     Path before = StateFolder.of(call.workspace()).resolve("gitops").resolve(name);
@@ -66,9 +66,9 @@ final class InstalledManifests {
           StandardCopyOption.REPLACE_EXISTING);
     }
     return installed
-        + " has the manifests of commit "
+        + " now has the manifests of commit "
         + applied.commit().title()
-        + " now."
+        + "."
         + (replaced ? " Those from before: " + before : "");
   }
 

@@ -58,16 +58,15 @@ final class ServerKeys {
       throw new PivmException(
           ExitCode.UNREACHABLE,
           List.of(
-              address.host() + " doesn't answer on port " + port + ". Nothing was changed.",
-              "Check the address, and if it is reachable by ssh from here."),
+              address.host() + " doesn't respond on port " + port + ". Nothing was changed.",
+              "Check the address, and that it is reachable over ssh from here."),
           null);
     }
-    call.say("The git server " + address.host() + " shows these keys:\n");
+    call.say("The git server " + address.host() + " has these host keys:\n");
     run(keys, "ssh-keygen", "-l", "-f", "-")
         .lines()
         .forEach(line -> call.say("  " + PrintableText.line(line)));
-    if (!prompt.agreed(
-        "Are these correct? Compare them with the list on the server's web pages.")) {
+    if (!prompt.agreed("Are these correct? Compare them with the list on the server's website.")) {
       return false;
     }
     OwnerOnly.makeFolder(known.toAbsolutePath().resolveSibling(""));

@@ -57,7 +57,7 @@ public final class ConsoleCommand implements Command {
                   + guest.node());
     }
     call.say(
-        "Open that address, or type on "
+        "Open that address, or run this on "
             + guest.node()
             + ": "
             + (vm ? "qm terminal " : "pct enter ")

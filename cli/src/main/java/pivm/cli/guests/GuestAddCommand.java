@@ -33,8 +33,8 @@ import pivm.gitops.proposal.Proposals;
  */
 public final class GuestAddCommand implements Command {
   public static final String FIELDS =
-      "fields as in the manifest: memory=2048 storage=local-lvm:12 options.onboot=1; memory=+256"
-          + " adds to what is declared; FIELD= removes one";
+      "fields as in the manifest: memory=2048 storage=local-lvm:12 options.onboot=1;"
+          + " memory=+256 adds to the declared value; FIELD= removes one";
 
   private final boolean add;
   private final FollowedCluster followed;
@@ -127,7 +127,7 @@ public final class GuestAddCommand implements Command {
                 + ". Next: pivm plan, then "
                 + (followed.repository(call) == null
                     ? "pivm apply."
-                    : "commit and push it, since the cluster follows git."));
+                    : "commit and push it, because the cluster follows git."));
     DesiredGuest entry =
         ManifestReader.read(file.toString(), Files.readString(file)).value().guest(vmid);
     boolean moves = fields(call).stream().anyMatch(field -> field.startsWith("node="));

@@ -60,7 +60,7 @@ public final class GuestApproveCommand implements Command {
         show(call, entry(desired, vmid), planned);
       }
       if (!prompt.said(
-          "Remove what these entries leave out, with the next apply and from now on?")) {
+          "Remove the values that these entries leave out, starting with the next apply?")) {
         return ExitCode.UNCONFIRMED;
       }
       manager.approvals().approveOmissions(vmids);
@@ -76,7 +76,8 @@ public final class GuestApproveCommand implements Command {
         .orElseThrow(() ->
             new PivmException(
                 ExitCode.FAILED,
-                List.of("Guest " + vmid + " is in no manifest, so PIVM doesn't change it anyway."),
+                List.of(
+                    "Guest " + vmid + " is not in any manifest, so PIVM doesn't change it anyway."),
                 null));
   }
 

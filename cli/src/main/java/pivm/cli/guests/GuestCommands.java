@@ -22,7 +22,7 @@ public final class GuestCommands {
             "pivm guest list",
             "all of them",
             "pivm guest list 10.0.20.7",
-            "who has this address; also a MAC address, or vlan:20",
+            "the guest with this address; also works with a MAC address or vlan:20",
             "pivm guest list --show start",
             "the order in which each node starts its guests",
             "pivm guest list nextcloud --all-clusters",
@@ -86,27 +86,30 @@ public final class GuestCommands {
         CommandEntry.of(
             "guest restore",
             "restore a guest from a backup",
-            "An existing guest is backed up and destroyed first, after your approval. With --as, it stays as it is, and a disconnected copy is made.",
+            "An existing guest is backed up and destroyed first, after your approval. With"
+                + " --as, it is left unchanged, and a disconnected copy is created.",
             () -> new GuestRestoreCommand(followed),
             "pivm guest restore 210",
             "from its latest backup",
             "pivm guest restore 210 --from yesterday --as next",
-            "a copy beside it, to fetch a file",
+            "a separate copy, to recover a file",
             "pivm guest restore 310 --to pve-2 --live",
-            "on another node, running at once",
+            "on another node, with live restore",
             "pivm guest restore 210 --backup nas:backup/vzdump-lxc-210-2026_11_24-12_00_00.tar.zst",
             "from this backup"),
         CommandEntry.of(
             "rehearse",
-            "prove that backups come back, on temporary copies",
-            "Restores the latest backups as copies without a network, together with the guests that they need, asks their declared health from inside, and removes them. The guests themselves aren't touched. Run as root on a node.",
+            "test backups by restoring temporary copies",
+            "Restores the latest backups as copies without a network, together with the"
+                + " guests they depend on. Then runs their health checks inside the copies, and"
+                + " removes the copies. The original guests aren't touched. Run as root on a node.",
             () -> new RehearseCommand(followed),
             "pivm rehearse web-1",
-            "web-1, with the guests that it needs",
+            "web-1, with the guests it depends on",
             "pivm rehearse --share 15",
-            "those that have waited longest, as the timer does",
+            "the guests that were tested longest ago, as the timer does",
             "pivm rehearse --last",
-            "the last results, with what failed guests said"),
+            "the last results, with the output of failed guests"),
         CommandEntry.of(
             "guest recreate",
             "re-create a guest from its manifest, keeping its data disks",
@@ -120,7 +123,7 @@ public final class GuestCommands {
         CommandEntry.of(
             "guest setup",
             "run the first-start setup of a guest's entry again",
-            "New guests run it once, automatically. Use this command if it failed, was"
+            "New guests run it once automatically. Use this command if it failed, was"
                 + " interrupted, or has changed since.",
             () -> new GuestSetupCommand(followed),
             "pivm guest setup 210",
@@ -151,7 +154,7 @@ public final class GuestCommands {
                 + " Updates the node in the manifest, if declared.",
             () -> new GuestMigrateCommand(followed),
             "pivm guest migrate build-06 pve-2",
-            "keeps running if its disks allow it"),
+            "stays running if its disks allow it"),
         CommandEntry.of(
             "guest console",
             "open a guest's console",
@@ -206,7 +209,7 @@ public final class GuestCommands {
                 + " hold.",
             () -> new RollbackCommand(followed),
             "pivm rollback 210",
-            "to the snapshot taken before the last change",
+            "to the snapshot from before the last change",
             "pivm rollback 210 --to before-upgrade",
             "to another snapshot"),
         CommandEntry.of(

@@ -55,7 +55,8 @@ public final class GuestListCommand implements Command {
         "WORD",
         0,
         Integer.MAX_VALUE,
-        "only guests that match all: a part of a name or tag, tag:NAME, pool:NAME, node:NAME, an IP or MAC address, a network, vlan:20, bridge:NAME");
+        "only guests that match all of these: part of a name or tag, tag:NAME, pool:NAME,"
+            + " node:NAME, an IP or MAC address, a network, vlan:20, bridge:NAME");
     options.value("--show", "FACT", "network, load (busiest first), or start (order at boot)");
     options.flag("--declared", "only guests that are in a manifest");
     options.flag("--foreign", "only guests that aren't in a manifest");
@@ -151,7 +152,8 @@ public final class GuestListCommand implements Command {
       if (wrong.exit() != ExitCode.BAD_MANIFEST) {
         throw wrong;
       }
-      call.say("warning: states are not shown, since the manifests have errors: pivm validate");
+      call.say(
+          "warning: states are not shown, because the manifests have errors; run pivm validate");
       return null;
     }
   }

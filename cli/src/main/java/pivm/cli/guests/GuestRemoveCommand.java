@@ -73,8 +73,8 @@ public final class GuestRemoveCommand implements Command {
             : new ManifestChange.SetFields(vmid, List.of("state=absent"));
     call.say(
         gone
-            ? "Guest " + vmid + " no longer exists. The removal of its entry is proposed in git:"
-            : "Git declares guest " + vmid + ", so that its removal is proposed there:");
+            ? "Guest " + vmid + " no longer exists. A proposal in git removes its entry:"
+            : "Guest " + vmid + " is declared in git, so its removal is proposed there:");
     ExitCode exit =
         new ProposalPrinter(call)
             .send(git, git.draft(List.of(change), "Remove guest " + vmid, Actors.of(call.shell())));
@@ -92,7 +92,7 @@ public final class GuestRemoveCommand implements Command {
       return false;
     }
     VisibilityNote.demand(
-        seen, manager.connection().user(), "It is unknown if " + vmid + " exists");
+        seen, manager.connection().user(), "It is unknown whether " + vmid + " exists");
     return true;
   }
 

@@ -27,11 +27,11 @@ public final class GuestRestoreCommand implements Command {
     options
         .parameters("GUEST", 1, 1, "its VMID or name")
         .value("--backup", "VOLUME", "the backup (default: the latest)")
-        .value("--from", "DATE", "the latest backup up to then: 2026-12-24, yesterday, 3d")
+        .value("--from", "DATE", "the latest backup up to this date: 2026-12-24, yesterday, 3d")
         .value("--as", "NEW", "restore a copy instead: a free VMID, a name, or next")
-        .value("--to", "NODE", "the node to restore it on (default: its own)")
-        .flag("--live", "start a VM while its data arrive; needs a Proxmox Backup Server")
-        .value("--storage", "ID", "storage for its disks (default: where they were)");
+        .value("--to", "NODE", "the node to restore it on (default: its current node)")
+        .flag("--live", "start a VM while it is being restored; requires a Proxmox Backup Server")
+        .value("--storage", "ID", "storage for its disks (default: their previous storage)");
     ApplyFlow.declare(options).manifest();
   }
 
@@ -62,7 +62,7 @@ public final class GuestRestoreCommand implements Command {
         call.say(
             "Guest "
                 + vmid
-                + " is restored, and "
+                + " was restored, and "
                 + state
                 + ". Next: "
                 + (declared

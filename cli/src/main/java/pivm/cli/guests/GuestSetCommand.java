@@ -93,7 +93,7 @@ public final class GuestSetCommand implements Command {
       throw new PivmException(
           ExitCode.FAILED,
           List.of(
-              "Guest " + vmid + " is in no manifest, so there is no secret to send.",
+              "Guest " + vmid + " is not in any manifest, so there is no secret to send.",
               "Adopt it first: " + GuestAddCommand.adopting(followed.proposals(call), vmid)),
           null);
     }
@@ -110,7 +110,8 @@ public final class GuestSetCommand implements Command {
       throw call.parsed()
           .usage(
               field
-                  + " is not a secret; only cloud_init.password and cloud_init.sshkeys of VMs are");
+                  + " is not a secret; only a VM's cloud_init.password and cloud_init.sshkeys"
+                  + " can be secrets");
     }
     if (guest.type() == GuestType.LXC) {
       throw new PivmException(
@@ -138,7 +139,7 @@ public final class GuestSetCommand implements Command {
             setting == null
                 ? "Add it as a reference: \"cloud_init\": {\"password\": {\"secret\":"
                     + " \"env:NAME\"}}"
-                : "What differs: pivm plan"),
+                : "To see the differences: pivm plan"),
         null);
   }
 
@@ -150,7 +151,9 @@ public final class GuestSetCommand implements Command {
       throw new PivmException(
           ExitCode.FAILED,
           List.of(
-              "Git declares guest " + vmid + ", and would undo a change that is not in its entry.",
+              "Guest "
+                  + vmid
+                  + " is declared in git, so a change that is not in its entry would be reverted.",
               "Leave out " + DIRECT + " to propose it."),
           null);
     }
@@ -159,13 +162,13 @@ public final class GuestSetCommand implements Command {
           ExitCode.FAILED,
           List.of(
               "Guest " + vmid + " is declared in " + call.shell().relative(declaring) + ".",
-              "The next plan would undo a change that is not in its entry; leave out " + DIRECT),
+              "The next plan would revert a change that is not in its entry; leave out " + DIRECT),
           null);
     }
     call.say(
         "Guest "
             + vmid
-            + " is in no manifest: this changes it once. To declare it: "
+            + " is not in any manifest, so this is a one-time change. To declare it: "
             + GuestAddCommand.adopting(git, vmid));
     try (ClusterManager manager = followed.acting(call)) {
       var once = new Request.ChangeOnce(vmid, GuestAddCommand.fields(call));

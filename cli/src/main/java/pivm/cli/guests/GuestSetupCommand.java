@@ -36,7 +36,7 @@ public final class GuestSetupCommand implements Command {
         throw new PivmException(
             ExitCode.FAILED,
             List.of(
-                "No entry has a setup for guest " + vmid + ". Nothing was changed.",
+                "Guest " + vmid + " has no setup in its entry. Nothing was changed.",
                 "An example: \"setup\": {\"packages\": [\"nginx\"]}"),
             null);
       }

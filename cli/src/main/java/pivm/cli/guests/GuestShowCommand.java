@@ -208,7 +208,8 @@ public final class GuestShowCommand implements Command {
       DiskGrowth.all(guest, load, set).forEach(line -> output.line("          " + line));
       if (declared && load.full().stream().anyMatch(one -> DiskGrowth.of(guest, one).byAgent())) {
         output.line(
-            "          Or let PIVM do that with the disk: pivm apply --grow-filesystems "
+            "          Or let PIVM do it when the disk grows: pivm apply"
+                + " --grow-filesystems "
                 + guest.vmid());
       }
     }
@@ -263,8 +264,8 @@ public final class GuestShowCommand implements Command {
       throw new PivmException(
           ExitCode.FAILED,
           List.of(
-              "There is no guest " + vmid + " that PIVM can see at " + connection.place() + ".",
-              "All guests: pivm guest list"),
+              "There is no guest " + vmid + " at " + connection.place() + ", or PIVM can't see it.",
+              "To list all guests: pivm guest list"),
           null);
     }
     return guest;

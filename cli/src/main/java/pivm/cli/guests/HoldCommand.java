@@ -84,7 +84,7 @@ public final class HoldCommand implements Command {
   }
 
   private static String undeclared(int vmid) {
-    return "Guest " + vmid + " is in no manifest, so PIVM doesn't change it anyway.";
+    return "Guest " + vmid + " is not in any manifest, so PIVM doesn't change it anyway.";
   }
 
   /**
@@ -104,7 +104,7 @@ public final class HoldCommand implements Command {
         && before != null
         && before.stands(entry, now)
         && (before.until() == null || before.until().isAfter(until))) {
-      return "Guest " + vmid + " is already held for longer: " + before.reason() + ".";
+      return "Guest " + vmid + " already has a longer hold: " + before.reason() + ".";
     }
     consents.hold(
         new Hold(

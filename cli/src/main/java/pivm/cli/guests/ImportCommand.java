@@ -67,7 +67,7 @@ public final class ImportCommand implements Command {
             "also import "
                 + String.join(
                     ", ", ClusterCollections.ALL.stream().map(ClusterCollection::word).toList()))
-        .flag("--minimal", "only write identity and sizes")
+        .flag("--minimal", "only write names, VMIDs and sizes")
         .flag("--print", "only print the entries")
         .value(
             TerraformHandover.OPTION,
@@ -257,7 +257,8 @@ public final class ImportCommand implements Command {
     }
     int ward = DiskKeeper.ward(guest);
     if (ward != 0) {
-      return "it remains from an interrupted re-creation; to finish that: pivm guest recreate "
+      return "it is left over from an interrupted re-creation; to finish that: pivm guest"
+          + " recreate "
           + ward;
     }
     return guest.config() == null ? "its configuration could not be read" : null;
@@ -277,7 +278,8 @@ public final class ImportCommand implements Command {
         throw new PivmException(
             ExitCode.FAILED,
             List.of(
-                "There is no guest " + vmid + " that PIVM can see.", "All guests: pivm guest list"),
+                "There is no guest " + vmid + ", or PIVM can't see it.",
+                "To list all guests: pivm guest list"),
             null);
       }
       chosen.add(guest);
@@ -314,7 +316,7 @@ public final class ImportCommand implements Command {
           adoption.readBack(Files.readString(file), NewerKeys.of(call.workspace()));
       result.kept().forEach(line -> call.say("warning: " + line));
       result.differing().forEach(line -> call.say("warning: " + line));
-      next = result.differing().isEmpty() ? next : "pivm plan, which shows what differs";
+      next = result.differing().isEmpty() ? next : "pivm plan, which shows the differences";
     }
     report.imported(file, adoption.guests());
     if (!call.output().json()) {

@@ -52,7 +52,7 @@ final class KeptBackups {
     if (kept.isEmpty()) {
       return;
     }
-    call.say("Backups of the earlier " + guest.vmid() + ", kept until you delete them:");
+    call.say("Backups of the earlier " + guest.vmid() + ", which are kept until you delete them:");
     for (Storage.Volume backup : kept) {
       call.say("  " + backup.id() + ", " + DisplayUnits.size(backup.size()));
     }

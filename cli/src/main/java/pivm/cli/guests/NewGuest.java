@@ -89,7 +89,8 @@ final class NewGuest {
     String image = call.parsed().text("--image");
     String like = call.parsed().text("--like");
     if (image == null && like == null) {
-      throw call.parsed().usage("a guest by name needs --image, such as --image debian-13");
+      throw call.parsed()
+          .usage("adding a guest by name requires --image, such as --image debian-13");
     }
     int vmid;
     FoundImage found;
@@ -108,7 +109,10 @@ final class NewGuest {
         found = new FoundImage(template, null);
       } else {
         throw call.parsed()
-            .usage("the entry of " + like + " names no image; add one, such as --image debian-13");
+            .usage(
+                "the entry of "
+                    + like
+                    + " doesn't specify an image; add one, such as --image debian-13");
       }
     }
     if (git != null) {
@@ -130,7 +134,8 @@ final class NewGuest {
   private @Nullable String copy(ClusterManager manager, String like) {
     DesiredGuest model = manager.declared().guests().guest(manager.guest(like));
     if (model == null) {
-      throw call.parsed().usage(like + " is in no manifest; adopt it first: pivm import " + like);
+      throw call.parsed()
+          .usage(like + " is not in any manifest; import it first: pivm import " + like);
     }
     type = model.type();
     copied.putAll(GuestLikeness.of(model));
@@ -175,7 +180,7 @@ final class NewGuest {
             ? "Its manifest entry was removed too."
             : "warning: "
                 + call.shell().relative(left.getFirst())
-                + " has changed since, and still declares it");
+                + " has been edited since and still declares it");
   }
 
   private static Inventory seen(ClusterManager manager) {

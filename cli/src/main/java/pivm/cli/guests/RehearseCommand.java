@@ -41,11 +41,12 @@ public final class RehearseCommand implements Command {
             0,
             Integer.MAX_VALUE,
             "VMIDs, ranges, names, tag:NAME or pool:NAME (default: all)")
-        .value("--share", "PERCENT", "only this share of them, those that have waited longest")
-        .value("--storage", "ID", "storage for the copies (default: where the originals are)")
+        .value(
+            "--share", "PERCENT", "only this share of them, starting with those tested longest ago")
+        .value("--storage", "ID", "storage for the copies (default: the same as the originals)")
         .flag("--dry-run", "only show the plan")
         .flag("--last", "only show each guest's last result")
-        .flag("--clean", "only remove copies that an interrupted rehearsal has left");
+        .flag("--clean", "only remove copies left over from an interrupted rehearsal");
     ApplyFlow.declare(options).manifest();
   }
 

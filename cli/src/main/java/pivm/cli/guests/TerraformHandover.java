@@ -55,13 +55,14 @@ final class TerraformHandover {
       return null;
     }
     if (!call.parsed().parameters().isEmpty()) {
-      throw call.parsed().usage(OPTION + " takes the guests from the state; name none");
+      throw call.parsed().usage(OPTION + " takes the guests from the state; don't list any");
     }
     Path path = call.shell().directory().resolve(file);
     try {
       TerraformState state = TerraformState.read(Files.readString(path));
       if (state.guests().isEmpty()) {
-        throw new IllegalArgumentException("it has no guest of bpg/proxmox or Telmate/proxmox");
+        throw new IllegalArgumentException(
+            "it has no guests from the providers bpg/proxmox or Telmate/proxmox");
       }
       return new TerraformHandover(call, state);
     } catch (IllegalArgumentException | java.nio.charset.CharacterCodingException unusable) {
@@ -94,7 +95,7 @@ final class TerraformHandover {
       throw new PivmException(
           ExitCode.FAILED,
           List.of(
-              "No guest of the state is on this cluster. Nothing was changed.",
+              "None of the guests in the state are on this cluster. Nothing was changed.",
               "To see which cluster PIVM uses: pivm config proxmox"),
           null);
     }
@@ -160,7 +161,8 @@ final class TerraformHandover {
       }
     }
     call.say(
-        "\nOnly then delete their resource blocks from the configuration. The other way round, "
+        "\nOnly then delete their resource blocks from the configuration. In the opposite"
+            + " order, "
             + state.program()
             + " apply would destroy the guests; if the blocks remain, it would create new ones.");
     if (!state.others().isEmpty()) {

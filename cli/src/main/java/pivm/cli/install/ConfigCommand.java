@@ -35,7 +35,7 @@ public final class ConfigCommand implements Command {
           .usage(
               "there is no section "
                   + sections.getFirst()
-                  + "; there are "
+                  + "; the sections are "
                   + String.join(", ", SettingKeys.SECTIONS));
     }
     Settings settings = call.workspace().uncheckedSettings();

@@ -82,7 +82,7 @@ final class DoctorAccess {
           privilege,
           "missing on "
               + path
-              + ", so PIVM can't see everything; grant it: "
+              + ", so PIVM can't see everything; to grant it: "
               + grant(path, List.of(privilege)));
     }
   }
@@ -101,7 +101,7 @@ final class DoctorAccess {
           "privileges",
           "to change guests, PIVM also needs "
               + String.join("; ", wanted)
-              + "; grant them: "
+              + "; to grant them: "
               + grants.command(byPath));
     }
   }
@@ -156,8 +156,8 @@ final class DoctorAccess {
       } else {
         report.note(
             "tag " + TAG,
-            "may not be set, so assistants can't create guests; Datacenter, Options, User Tag"
-                + " Access (now: "
+            "isn't allowed, so assistants can't create guests; Datacenter > Options > User"
+                + " Tag Access (now: "
                 + allowed
                 + ") must allow it");
       }
@@ -174,8 +174,9 @@ final class DoctorAccess {
           .forEach(realm ->
               report.note(
                   "realm " + realm.text("realm", ""),
-                  "for logins on PIVM's page, register https://PAGE:8007/openid as a redirect"
-                      + " address with its OpenID provider, with PAGE as in the page's URL"));
+                  "for logins on PIVM's page, register https://PAGE:8007/openid as a"
+                      + " redirect address with its OpenID provider, where PAGE is the host name"
+                      + " in the page's URL"));
     } catch (ProxmoxException refused) {
       report.note("realms", "not known: " + refused.getMessage());
     }
@@ -237,7 +238,8 @@ final class DoctorAccess {
           || CertificateFingerprint.parse(now).equals(CertificateFingerprint.parse(pinned))) {
         report.fine("fingerprint", "is that of " + node.node());
       } else {
-        report.bad("fingerprint", node.node() + " has a new certificate; pivm setup records it");
+        report.bad(
+            "fingerprint", node.node() + " has a new certificate; run pivm setup to record it");
       }
     } catch (ProxmoxException refused) {
       report.note("fingerprint", "not known: " + refused.getMessage());

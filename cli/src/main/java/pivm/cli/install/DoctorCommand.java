@@ -77,7 +77,7 @@ public final class DoctorCommand implements Command {
     if (free < LEAST_SPACE) {
       report.bad(
           "state folder",
-          folder + " has only " + (free >> 20) + " MiB free; make room for records");
+          folder + " has only " + (free >> 20) + " MiB free; free some space for PIVM's records");
     } else {
       report.fine("state folder", folder + ", " + DisplayUnits.size(free) + " free");
     }
@@ -117,7 +117,7 @@ public final class DoctorCommand implements Command {
 
   private void quorum(@Nullable Boolean quorate) {
     if (Boolean.FALSE.equals(quorate)) {
-      report.bad("quorum", "the cluster has none; nothing can be changed");
+      report.bad("quorum", "the cluster has no quorum; nothing can be changed");
     } else if (quorate == null) {
       report.note("quorum", "not known");
     } else {

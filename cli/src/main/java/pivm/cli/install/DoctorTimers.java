@@ -56,7 +56,8 @@ final class DoctorTimers {
     if (stale.isEmpty()) {
       report.fine("units", "match settings and schedules");
     } else {
-      report.bad("units", "out of date: " + String.join(", ", stale) + "; pivm setup fixes that");
+      report.bad(
+          "units", "out of date: " + String.join(", ", stale) + "; run pivm setup to fix this");
     }
   }
 

@@ -81,8 +81,7 @@ public record Machine(
           List.of(
               "pivm "
                   + call.parsed().command()
-                  + " requires root: it changes /etc and Proxmox VE's"
-                  + " users.",
+                  + " requires root, because it changes /etc and Proxmox VE users.",
               "As root: pivm " + call.parsed().command()),
           null);
     }
@@ -91,9 +90,9 @@ public record Machine(
       throw new PivmException(
           ExitCode.FAILED,
           List.of(
-              "PIVM is not installed: there is no "
+              "PIVM is not installed: "
                   + InstallLayout.PROGRAM
-                  + ", which timers would run.",
+                  + ", which the timers run, doesn't exist.",
               "setup.sh installs the package and does the rest."),
           null);
     }
@@ -111,7 +110,7 @@ public record Machine(
     }
     String fault = SettingKeys.LOG_FILE.value().fault(named);
     if (fault != null) {
-      throw call.parsed().usage("the folder of manifests is " + named + "; " + fault);
+      throw call.parsed().usage("the manifest folder is " + named + "; " + fault);
     }
     return named;
   }

@@ -27,8 +27,8 @@ public final class NotifyCommand implements Command {
           ExitCode.FAILED,
           List.of(
               "No notifications are set up yet.",
-              "Name an address: notifications.mail or notifications.webhook in variables.json, or"
-                  + " PIVM_NOTIFICATIONS_MAIL."),
+              "Set an address in notifications.mail or notifications.webhook in"
+                  + " variables.json, or in PIVM_NOTIFICATIONS_MAIL."),
           null);
     }
     var notice =

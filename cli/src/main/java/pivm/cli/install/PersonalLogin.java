@@ -62,7 +62,7 @@ final class PersonalLogin {
       throw new PivmException(
           ExitCode.NOT_PERMITTED,
           List.of(
-              "Proxmox VE refuses the login of " + user + ".",
+              "Proxmox VE rejected the login of " + user + ".",
               "Check the user (--login USER@REALM), the password, and the second factor if there is"
                   + " one."),
           refused);
@@ -79,13 +79,15 @@ final class PersonalLogin {
     if (!ticket.needsCode()) {
       return ticket.text();
     }
-    String code = prompt.answer("Code of " + user + "'s authenticator app: ");
+    String code = prompt.answer("Code from " + user + "'s authenticator app: ");
     if (code == null) {
       throw new PivmException(
           ExitCode.NOT_PERMITTED,
           List.of(
-              user + " uses two-factor authentication, and there is no terminal to enter the code.",
-              "Run it at a terminal, or name another user: --login USER@REALM"),
+              user
+                  + " uses two-factor authentication, but there is no terminal to enter the code"
+                  + " in.",
+              "Run it in a terminal, or log in as another user: --login USER@REALM"),
           null);
     }
     return ticket.with(door, user, code).text();
@@ -99,7 +101,7 @@ final class PersonalLogin {
     @Nullable String typed = prompt.secret("Password of " + user + ": ");
     if (typed == null) {
       throw call.parsed()
-          .usage("there is no terminal to enter the password; provide it with --password");
+          .usage("there is no terminal to ask for the password; provide it with --password");
     }
     return typed;
   }

@@ -49,7 +49,7 @@ final class PurgePreflight {
   }
 
   String text() throws IOException {
-    var text = new StringBuilder("Pre-flight check: this is deleted permanently\n");
+    var text = new StringBuilder("Pre-flight check: this will be deleted permanently\n");
     for (Path folder : folders()) {
       List<String> files = files(folder);
       text.append("  ")
@@ -136,14 +136,17 @@ final class PurgePreflight {
     String typed =
         new Prompt(call)
             .answer(
-                "\nType " + layout.install() + " to remove all of it, anything else to decline: ");
+                "\nType "
+                    + layout.install()
+                    + " to remove all of it, or anything else to decline: ");
     if (layout.install().equals(typed)) {
       return true;
     }
     call.say(
         typed != null
             ? "Declined. Nothing was changed."
-            : "\nNothing was changed: this needs your approval: the same command with --confirm "
+            : "\nNothing was changed: this needs your approval. Run the same command with"
+                + " --confirm "
                 + id);
     return false;
   }

@@ -33,21 +33,24 @@ public final class SetupCommand implements Command {
   @Override
   public void declare(CommandOptions options) {
     options
-        .value("--storage", "ID", "where new guests' disks go (defaults.storage of the manifest)")
+        .value(
+            "--storage",
+            "ID",
+            "storage for the disks of new guests (defaults.storage in the manifest)")
         .value("--repo", "URL", "clone the manifests from this git repository")
         .value("--user", "USER", "Proxmox user for PIVM (default: pivm@pve)")
         .value("--role", "ROLE", "role for PIVM (default: PIVM)")
         .value("--token-name", "NAME", "name of the token (default: pivm- and the node's name)")
         .values(
-            "--also",
-            "PRIVILEGE",
-            "add a privilege to the role; pivm doctor lists missing" + " ones")
+            "--also", "PRIVILEGE", "add a privilege to the role; pivm doctor lists missing ones")
         .flag("--new-token", "replace the token; the old one stops working")
         .flag("--no-proxmox", "don't create a user, role and token")
         .value("--serve", "HOST:PORT", "also start the web page, such as on 0.0.0.0:8007")
         .flag("--enable-timers", "enable the timers that change something")
-        .flag("--upgrade", "only update units and scripts from an earlier version")
-        .flag("--token-only", "only create two API tokens, from a login: read-only and read-write");
+        .flag("--upgrade", "only update units and scripts that an earlier version installed")
+        .flag(
+            "--token-only",
+            "only create two API tokens, read-only and read-write, after logging in");
     PersonalLogin.declare(options);
     Machine.declare(options);
   }
@@ -159,8 +162,8 @@ public final class SetupCommand implements Command {
   private static void notes(CommandCall call, Machine machine) {
     if (machine.node() == null && !call.parsed().has("--no-proxmox")) {
       call.say(
-          "\nnote: this is not a Proxmox VE node, so no user and token can be created; set the"
-              + " cluster in section proxmox of "
+          "\nnote: this is not a Proxmox VE node, so no user and token can be created;"
+              + " configure the cluster in the proxmox section of "
               + machine.layout().install()
               + "/variables.json");
     }
@@ -182,8 +185,8 @@ public final class SetupCommand implements Command {
           ExitCode.FAILED,
           List.of(
               failed.getMessage() + ".",
-              "The completed steps are recorded: the same command continues from there, and pivm"
-                  + " uninstall removes it."),
+              "The completed steps were recorded. Run the same command to continue, or"
+                  + " pivm uninstall to remove them."),
           failed);
     }
   }
@@ -214,8 +217,8 @@ public final class SetupCommand implements Command {
       call.say(
           "\nThe timers that change something are off: "
               + names
-              + ".\nLook at pivm plan first; then pivm setup --enable-timers, or systemctl enable"
-              + " --now for single ones.");
+              + ".\nCheck pivm plan first. Then run pivm setup --enable-timers, or systemctl"
+              + " enable --now for individual timers.");
     }
   }
 

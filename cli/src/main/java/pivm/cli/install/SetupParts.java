@@ -136,8 +136,8 @@ final class SetupParts {
     if (asked != null && machine.node() == null && call.parsed().given("--root") == null) {
       throw call.parsed()
           .usage(
-              "--serve needs a Proxmox VE node, whose certificate the page uses; elsewhere: pivm"
-                  + " serve --cert FILE --key FILE");
+              "--serve only works on a Proxmox VE node, because it uses the node's"
+                  + " certificate; elsewhere, run: pivm serve --cert FILE --key FILE");
     }
     Path unit = layout.at(layout.unit(PAGE));
     return asked != null || !Files.isRegularFile(unit)

@@ -77,7 +77,7 @@ final class TokenSetup {
       return ExitCode.DONE;
     }
     if (!makes) {
-      call.say("\nNothing to do. New secrets: pivm setup --token-only --new-token");
+      call.say("\nNothing to do. To create new secrets: pivm setup --token-only --new-token");
       return ExitCode.DONE;
     }
     if (!prompt.agreed("Do this?")) {
@@ -90,8 +90,7 @@ final class TokenSetup {
           ExitCode.FAILED,
           List.of(
               failed.getMessage() + ".",
-              "The same command continues from there; a token that already exists needs"
-                  + " --new-token."),
+              "Run the same command to continue; add --new-token if a token already exists."),
           failed);
     } finally {
       print(tokens.stream().filter(token -> token.secret() != null).toList());
@@ -151,7 +150,7 @@ final class TokenSetup {
                   .build());
       return;
     }
-    call.say("\nThe secrets are shown only once: store them with your passwords.\n");
+    call.say("\nThe secrets are shown only once: store them in your password manager.\n");
     export("PIVM_ENDPOINT", endpoint);
     export("PIVM_FINGERPRINT", fingerprint);
     for (ShownTokenPart token : tokens) {

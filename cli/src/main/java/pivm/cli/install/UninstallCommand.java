@@ -59,7 +59,7 @@ public final class UninstallCommand implements Command {
     }
     if (purge
         ? !purging.confirmed(call)
-        : !new Prompt(call).agreed("Remove this? Manifests and history stay.")) {
+        : !new Prompt(call).agreed("Remove this? Manifests and history are kept.")) {
       return ExitCode.UNCONFIRMED;
     }
     return carryOut(call, machine, remover, plan, purge ? purging.folders() : List.of());
@@ -103,10 +103,11 @@ public final class UninstallCommand implements Command {
       deleteAll(state);
     }
     if (failed) {
-      call.say("\nSome of it could not be removed, see above. To retry, run the same command.");
+      call.say("\nSome of it could not be removed; see above. To retry, run the same command.");
       return ExitCode.PARTLY_DONE;
     }
-    call.say(folders.isEmpty() ? "\nManifests and history stay: " + kept(machine.layout()) : "");
+    call.say(
+        folders.isEmpty() ? "\nManifests and history are kept: " + kept(machine.layout()) : "");
     return ExitCode.DONE;
   }
 

@@ -19,7 +19,10 @@ public final class InitCommand implements Command {
   public void declare(CommandOptions options) {
     options
         .parameters("FOLDER", 0, 1, "the folder (default: the current one)")
-        .value("--storage", "ID", "where new guests' disks go (defaults.storage of the manifest)")
+        .value(
+            "--storage",
+            "ID",
+            "storage for the disks of new guests (defaults.storage in the manifest)")
         .flag("--import", "also import all guests of the cluster")
         .flag("--no-git", "don't create a git repository")
         .connection();
@@ -81,7 +84,7 @@ public final class InitCommand implements Command {
         made.add("a git repository");
       }
     } catch (IOException absent) {
-      made.add("no git repository, since git is not installed");
+      made.add("no git repository, because git is not installed");
     }
   }
 }

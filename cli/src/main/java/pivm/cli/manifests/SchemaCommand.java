@@ -25,7 +25,7 @@ public final class SchemaCommand implements Command {
       }
     }
     throw call.parsed()
-        .usage("there is no schema " + kind + "; there is " + String.join(", ", names()));
+        .usage("there is no schema " + kind + "; the schemas are " + String.join(", ", names()));
   }
 
   private static List<String> names() {

@@ -45,15 +45,16 @@ public final class StorageQuestion {
     List<String> good = DefaultStorage.suggestions(inventory);
     if (good.isEmpty()) {
       call.say(
-          "note: no storage of this cluster is thin with snapshots for both VMs and containers, so"
-              + " none is suggested for defaults.storage");
+          "note: no storage in this cluster supports thin provisioning and snapshots for"
+              + " both VMs and containers, so none is suggested for defaults.storage");
       return null;
     }
     String suggested = good.getFirst();
     String typed =
         new Prompt(call)
             .answer(
-                "Storage for new guests' disks, thin with snapshots ("
+                "Storage for the disks of new guests, with thin provisioning and snapshots"
+                    + " ("
                     + String.join(", ", good)
                     + ", or "
                     + NONE
@@ -62,9 +63,9 @@ public final class StorageQuestion {
                     + "]: ");
     if (typed == null) {
       call.say(
-          "note: new guests' disks could go to "
+          "note: the disks of new guests could go on "
               + suggested
-              + ", which is thin with snapshots: \"defaults\": {\"storage\": \""
+              + ", which supports thin provisioning and snapshots: \"defaults\": {\"storage\": \""
               + suggested
               + "\"}");
       return null;

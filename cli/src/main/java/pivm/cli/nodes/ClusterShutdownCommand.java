@@ -17,11 +17,12 @@ final class ClusterShutdownCommand implements Command {
   public void declare(CommandOptions options) {
     options
         .flag("--dry-run", "only show the order and how long it takes")
-        .flag("--unattended", "approve it now and ask nothing, for a UPS's tools")
+        .flag("--unattended", "approve it without asking, for use by UPS software")
         .value(
             "--timeout",
             "SECONDS",
-            "after which a guest is powered off (default: its startup's down, or 180)");
+            "time after which a guest is powered off (default: down in its startup option,"
+                + " or 180)");
     ApplyFlow.declare(options).manifest();
   }
 

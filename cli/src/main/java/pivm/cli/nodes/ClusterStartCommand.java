@@ -25,7 +25,7 @@ final class ClusterStartCommand implements Command {
     options
         .flag("--dry-run", "only show the order and how long it takes")
         .value("--wait", "SECONDS", "how long to wait for all nodes (default " + WAIT_SECONDS + ")")
-        .flag("--forget", "start no guest; only arm HA and unset Ceph's noout");
+        .flag("--forget", "don't start any guests; only arm HA and unset Ceph's noout");
     ApplyFlow.declare(options).manifest();
   }
 
@@ -37,7 +37,7 @@ final class ClusterStartCommand implements Command {
     awaitNodes(call, TimeSource.system().now().plusSeconds(seconds));
     try (ClusterManager manager = manager(call)) {
       if (manager.power().unfinished() == null) {
-        call.say("No shutdown of the cluster is left to take back; nothing to do.");
+        call.say("There is no cluster shutdown to undo; nothing to do.");
         return ExitCode.DONE;
       }
       var flow = new ApplyFlow(call, manager, new Request.StartCluster(forget));

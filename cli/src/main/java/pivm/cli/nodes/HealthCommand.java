@@ -49,7 +49,7 @@ public final class HealthCommand implements Command {
   public ExitCode run(CommandCall call) {
     if (Stream.of("--if-down", "--power-cut", "--no-outages").filter(call.parsed()::has).count()
         > 1) {
-      throw call.parsed().usage("--if-down, --power-cut and --no-outages exclude each other");
+      throw call.parsed().usage("--if-down, --power-cut and --no-outages can't be combined");
     }
     ClusterHealth health;
     Inventory seen;

@@ -15,10 +15,10 @@ public final class LookCommands {
     return List.of(
         CommandEntry.of(
             "status",
-            "summary of the cluster, and the next command to run",
-            "Same as pivm without a command. In JSON, ages and upcoming times are in seconds;"
-                + " timers is null if PIVM is not set up, otherwise its next lists every enabled"
-                + " timer.",
+            "summary of the cluster, and what to run next",
+            "Same as pivm without a command. In JSON, ages and upcoming times are in"
+                + " seconds. The key timers is null if PIVM is not set up; otherwise timers.next"
+                + " lists every enabled timer.",
             () -> new StatusCommand(new FollowedRepository()),
             "pivm status",
             "cluster, guests, drift, last run",
@@ -36,8 +36,8 @@ public final class LookCommands {
         CommandEntry.of(
             "changes",
             "recent changes on the cluster, made by anyone",
-            "Reads the task lists of all nodes and the cluster's log. As root on a node, also"
-                + " reads the nodes' API logs, which include changes without a task.",
+            "Reads the task lists of all nodes and the cluster log. As root on a node,"
+                + " also reads the nodes' API logs, which include changes without a task.",
             ChangesCommand::new,
             "pivm changes --since 24h",
             "changes since yesterday",
@@ -56,8 +56,8 @@ public final class LookCommands {
         CommandEntry.of(
             "nodes",
             "free memory and CPU on each node",
-            "Free memory is what new guests can use. It doesn't include the part that a safety"
-                + " rail keeps free.",
+            "Free memory is the amount available for new guests. It excludes the reserve"
+                + " that a safety rail keeps free.",
             NodesCommand::new,
             "pivm nodes",
             "memory, CPU and guests of every node"),
@@ -73,9 +73,9 @@ public final class LookCommands {
         CommandEntry.of(
             "backups",
             "the last backup of each guest, and guests without a recent one",
-            "Compares the backups on all storages with the cluster's backup jobs. A guest is"
-                + " overdue 12 hours after a scheduled backup that wasn't made. Templates are left"
-                + " out. Exits with 2 if a guest has no current backup, with 5 if something could"
+            "Compares the backups on all storages with the cluster's backup jobs. A guest"
+                + " is overdue 12 hours after a missed scheduled backup. Templates are left out."
+                + " Exits with 2 if a guest has no current backup, or with 5 if something could"
                 + " not be checked.",
             BackupsCommand::new,
             "pivm backups",
@@ -94,7 +94,8 @@ public final class LookCommands {
         CommandEntry.of(
             "metrics",
             "metrics for Prometheus: differences, approvals, runs",
-            "For the textfile collector of node_exporter; docs/notifications.md has alert rules.",
+            "For the textfile collector of node_exporter; see docs/notifications.md for"
+                + " alert rules.",
             MetricsCommand::new,
             "pivm metrics",
             "print the metrics",
@@ -103,12 +104,14 @@ public final class LookCommands {
         CommandEntry.of(
             "health",
             "problems with nodes and storages, and what an outage would do",
-            "A node is at risk if it is offline, uses more than 80 % of its CPU or at least 90 %"
-                + " of its memory, has more than 80 % of it allocated, has failed services or"
-                + " needs a reboot; also at risk are a storage that is 90 % full, a task running"
-                + " for over 12 hours, and a cluster without quorum. The limits are in"
-                + " variables.json under health. Exits with 2 if anything is at risk, with 5 if"
-                + " something could not be checked. Predicted outages only count for the exit code with --if-down or --power-cut: 2 if a guest stays down or doesn't fit, or quorum is lost.",
+            "A node is at risk if it is offline, uses more than 80 % of its CPU or at"
+                + " least 90 % of its memory, has more than 80 % of it allocated, has failed"
+                + " services or needs a reboot. Other risks are a storage that is 90 % full, a"
+                + " task running for over 12 hours, and loss of quorum. The limits are set under"
+                + " health in variables.json. Exits with 2 if anything is at risk, or with 5 if"
+                + " something could not be checked. Predicted outages only affect the exit code"
+                + " with --if-down or --power-cut: 2 if a guest stays down or doesn't fit, or"
+                + " quorum is lost.",
             HealthCommand::new,
             "pivm health",
             "everything that needs attention",

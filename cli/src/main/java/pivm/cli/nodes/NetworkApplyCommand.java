@@ -35,7 +35,7 @@ final class NetworkApplyCommand implements Command {
                 + " safety rails")
         .flag(
             "--confirm-when-reachable",
-            "confirm automatically once the node answers on a new connection")
+            "confirm automatically once the node is reachable over a new connection")
         .value("--seconds", "N", "time to confirm it (default 90)");
     ApplyFlow.declare(options).manifest();
   }
@@ -100,7 +100,7 @@ final class NetworkApplyCommand implements Command {
             + " revert automatically. The changes are pending on "
             + String.join(", ", nodes)
             + ", and a reboot there would activate them without an automatic revert.");
-    call.say("Next: pivm network apply on the node as root, or to revert them:");
+    call.say("Next: run pivm network apply on the node as root. To revert them instead:");
     nodes.forEach(node -> call.say("  pvesh delete /nodes/" + node + "/network"));
     return ExitCode.NOT_PERMITTED;
   }
@@ -116,7 +116,7 @@ final class NetworkApplyCommand implements Command {
               "Changes to /etc/network/interfaces on " + stage.node(),
               NetworkPreview.of(manager.networkWorker(), stage));
         } catch (ProxmoxException | NetworkPreview.Impossible cannot) {
-          call.say("warning: no diff of " + stage.node() + ": " + cannot.getMessage());
+          call.say("warning: no diff for " + stage.node() + ": " + cannot.getMessage());
         }
       }
     }

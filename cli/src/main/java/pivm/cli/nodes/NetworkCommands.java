@@ -26,11 +26,11 @@ public final class NetworkCommands {
             "pivm network apply",
             "then, on any node: pivm network confirm NODE",
             "pivm network apply --confirm-when-reachable",
-            "confirm automatically once the node answers on a new connection"),
+            "confirm automatically once the node is reachable over a new connection"),
         CommandEntry.of(
             "network confirm",
             "confirm a changed network",
-            "Only works if the node answers on a new connection.",
+            "Only works if the node is reachable over a new connection.",
             () -> new NetworkSettleCommand(true),
             "pivm network confirm pve-01",
             "keep the change on pve-01"),

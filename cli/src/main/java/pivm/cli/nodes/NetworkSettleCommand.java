@@ -37,7 +37,7 @@ final class NetworkSettleCommand implements Command {
     options
         .flag(
             "--confirm-when-reachable",
-            "after a confirmed change: confirm automatically once the node answers")
+            "after a confirmed change: confirm automatically once the node is reachable")
         .value("--seconds", "N", "after a confirmed change: time to confirm the revert");
     ApplyFlow.declare(options);
   }
@@ -50,7 +50,7 @@ final class NetworkSettleCommand implements Command {
         throw new PivmException(
             ExitCode.NOT_PERMITTED,
             List.of(
-                "No root shell on " + node + " from here, but this requires one.",
+                "This requires a root shell on " + node + ", which isn't available from here.",
                 "Run it as root on a node of the cluster: pivm network "
                     + (keep ? "confirm " : "rollback ")
                     + node),
@@ -70,8 +70,8 @@ final class NetworkSettleCommand implements Command {
     ExitCode exit = new ApplyFlow(call, manager, request).apply();
     if (exit == ExitCode.DONE && !call.output().json()) {
       call.say(
-          "The manifest still declares the later network: pivm network apply would bring it back."
-              + " Change "
+          "The manifest still declares the newer network, so pivm network apply would"
+              + " bring it back. Change "
               + ResourceKinds.NETWORK.path()
               + " first.");
     }
@@ -111,7 +111,7 @@ final class NetworkSettleCommand implements Command {
                 + (keep ? "kept: " : "reverted: ")
                 + refused.getMessage()
                 + ".",
-            "Look at the node itself: cat /etc/network/interfaces"),
+            "Check on the node: cat /etc/network/interfaces"),
         refused);
   }
 
@@ -133,7 +133,7 @@ final class NetworkSettleCommand implements Command {
     parts.back().confirm(node, id);
     parts.store().forget(node);
     NetworkRollback.Status now = parts.back().status(node);
-    return told(call, node, now, "The network of " + node + " is kept.", ExitCode.DONE);
+    return told(call, node, now, "The new network of " + node + " is confirmed.", ExitCode.DONE);
   }
 
   private static ExitCode rollBack(CommandCall call, String node, NetworkParts parts)
@@ -145,16 +145,17 @@ final class NetworkSettleCommand implements Command {
         call,
         node,
         now,
-        "The network of " + node + " is as it was before the change.",
+        "The network of " + node + " is back to its state before the change.",
         now.state() == NetworkRollback.State.REVERTED ? ExitCode.DONE : ExitCode.FAILED);
   }
 
   private static String over(String node, NetworkRollback.Status status) {
     return switch (status.state()) {
-      case REVERTED -> "Nothing waits on " + node + ": the last change was already reverted.";
+      case REVERTED -> "Nothing is pending on " + node + ": the last change was already reverted.";
       case REVERTING -> "Too late: the network of " + node + " is being reverted right now.";
-      case CONFIRMED -> "Nothing waits on " + node + ": the last change was already confirmed.";
-      case NONE, ARMED -> "No network change waits on " + node + ".";
+      case CONFIRMED ->
+          "Nothing is pending on " + node + ": the last change was already confirmed.";
+      case NONE, ARMED -> "No network change is pending on " + node + ".";
     };
   }
 

@@ -31,9 +31,9 @@ public final class NodeMaintenanceCommand implements Command {
     options
         .parameters("NODE", 1, 1, "the node")
         .flag("--end", "bring the node back, with its guests")
-        .value("--reason", "TEXT", "why it is out of service, for pivm status and the page")
-        .flag("--window", "ask now, then wait for the maintenance window")
-        .flag("--dry-run", "only show who goes where, and how long it takes");
+        .value("--reason", "TEXT", "the reason, shown by pivm status and the web page")
+        .flag("--window", "ask for approval now, then wait for the maintenance window")
+        .flag("--dry-run", "only show where each guest goes, and how long it takes");
     ApplyFlow.declare(StayingOptions.declare(options)).manifest();
   }
 
@@ -126,7 +126,7 @@ public final class NodeMaintenanceCommand implements Command {
         call.sayWhyNot(
             "\nNothing was changed: this needs approval. Run pivm approve "
                 + shown.planned().plan().id()
-                + " at a terminal, then this command again.");
+                + " in a terminal, then run this command again.");
         return ExitCode.UNCONFIRMED;
       }
       List<Answer> answers = prompt.approve(shown.planned(), false);

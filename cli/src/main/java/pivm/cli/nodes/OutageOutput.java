@@ -36,7 +36,7 @@ record OutageOutput(CommandCall call, OutageForecast forecast) {
 
   void sayUnread() {
     for (UnreadPart unseen : forecast.unread()) {
-      call.say("Not part of the prediction: " + unseen.subject() + ": " + unseen.reason());
+      call.say("Not included in the prediction: " + unseen.subject() + ": " + unseen.reason());
     }
   }
 
@@ -86,7 +86,7 @@ record OutageOutput(CommandCall call, OutageForecast forecast) {
       return outage;
     }
     if (seen.nodes().keySet().stream().anyMatch(node::equalsIgnoreCase)) {
-      throw new PivmException(ExitCode.FAILED, "Node " + node + " is offline already.");
+      throw new PivmException(ExitCode.FAILED, "Node " + node + " is already offline.");
     }
     throw call.parsed()
         .usage(

@@ -10,19 +10,22 @@ public final class PowerCommands {
         CommandEntry.of(
             "cluster shutdown",
             "shut down all guests in order, then the nodes",
-            "Disarms HA and sets Ceph's noout. Guests go down before those that they need, and the node that PIVM uses is the last. pivm cluster start takes it all back.",
+            "Disarms HA and sets Ceph's noout. Guests shut down before the guests they"
+                + " depend on, and the node that PIVM uses goes last. To undo it all, run pivm"
+                + " cluster start.",
             ClusterShutdownCommand::new,
             "pivm cluster shutdown --dry-run",
             "the order, and how long it takes",
             "pivm cluster shutdown --unattended --timeout 60",
-            "from a UPS's tools, such as NUT"),
+            "from UPS software, such as NUT"),
         CommandEntry.of(
             "cluster start",
             "start the guests after a shutdown, and arm HA",
-            "Run it when the nodes are switched on. Waits for them and for Ceph, and starts the guests that ran before. Does nothing if there was no shutdown.",
+            "Run it after switching the nodes on. Waits for them and for Ceph, and starts"
+                + " the guests that were running before. Does nothing if there was no shutdown.",
             ClusterStartCommand::new,
             "pivm cluster start --yes",
-            "also suitable for every boot of a node"));
+            "can also run at every boot of a node"));
   }
 
   private PowerCommands() {}

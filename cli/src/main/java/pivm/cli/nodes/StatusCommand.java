@@ -146,7 +146,7 @@ public final class StatusCommand implements Command {
               + one.words(output.dates())
               + (one.emptied()
                   ? ". To bring it back: " + command + " --end"
-                  : ". Its guests have not all moved: " + command + " [--end]"));
+                  : ". Not all of its guests have moved: " + command + " [--end]"));
     }
     BackupText.coverage(backups).forEach(one -> rows.add("Backups", one));
     waiting.forEach(one -> rows.add("Open", one));
@@ -214,7 +214,7 @@ public final class StatusCommand implements Command {
       return "pivm history " + last.id() + "     what it has done so far";
     }
     if (last != null && last.ended() == null) {
-      return "pivm resume     the last run did not end";
+      return "pivm resume     the last run did not finish";
     }
     Node offline =
         planned.inventory().nodes().values().stream()
@@ -223,7 +223,7 @@ public final class StatusCommand implements Command {
             .findFirst()
             .orElse(null);
     if (offline != null) {
-      return "ssh root@" + offline.name() + "     if it doesn't answer: its console or IPMI";
+      return "ssh root@" + offline.name() + "     if it doesn't respond, use its console or IPMI";
     }
     if (!report.isEmpty() || !report.waiting().isEmpty() || !report.coverage().complete()) {
       return "pivm plan";
@@ -234,7 +234,7 @@ public final class StatusCommand implements Command {
       return others || growth.isEmpty() ? "pivm health" : growth;
     }
     return planned.desired().guests().isEmpty() && !report.foreign().isEmpty()
-        ? "pivm import     adopts existing guests; changes nothing"
+        ? "pivm import     imports existing guests; changes nothing"
         : "";
   }
 
@@ -246,7 +246,7 @@ public final class StatusCommand implements Command {
         String field = DiskGrowth.of(guest, root).field();
         return field.isEmpty() || planned.desired().guest(guest.vmid()) == null
             ? "pivm guest show " + guest.vmid()
-            : "pivm guest set " + guest.vmid() + " " + field + "     grows its full disk";
+            : "pivm guest set " + guest.vmid() + " " + field + "     enlarges its full disk";
       }
     }
     return "";

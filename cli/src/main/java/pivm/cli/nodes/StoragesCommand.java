@@ -103,9 +103,9 @@ public final class StoragesCommand implements Command {
     if (full.isEmpty()) {
       full.add(
           (unknown == 0 ? "No" : "Of those that could be read, no")
-              + " storage is fuller than "
+              + " storage is more than "
               + DisplayUnits.percent(limit)
-              + ".");
+              + " full.");
     }
     return String.join(" ", full);
   }
@@ -152,7 +152,7 @@ public final class StoragesCommand implements Command {
     if (volumes.isEmpty()) {
       throw new PivmException(
           ExitCode.FAILED,
-          List.of("There is no storage " + name + " that is in use.", "All: pivm storages"),
+          List.of("There is no active storage " + name + ".", "All: pivm storages"),
           null);
     }
     return PlanningNeeds.listed(volumes);

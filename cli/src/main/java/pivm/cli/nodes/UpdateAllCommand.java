@@ -33,8 +33,8 @@ final class UpdateAllCommand implements Command {
   public void declare(CommandOptions options) {
     options
         .flag("--dry-run", "only show the plan and the results of the safety rails")
-        .flag("--continue", "do what the last such update has left")
-        .flag("--last", "only show the report of the last such update");
+        .flag("--continue", "continue the last run after an interruption")
+        .flag("--last", "only show the report of the last run");
     ApplyFlow.declare(StayingOptions.declare(options)).manifest();
   }
 

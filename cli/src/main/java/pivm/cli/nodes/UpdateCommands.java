@@ -12,12 +12,14 @@ public final class UpdateCommands {
         CommandEntry.of(
             "update all",
             "update containers, VMs and nodes in one run",
-            "Run as root on a node. Asks all questions first, then updates the guests and the nodes. A container that restarts to move off its node isn't restarted for its packages too.",
+            "Run as root on a node. Asks all questions first, then updates the guests and"
+                + " the nodes. A container that restarts to move off its node isn't restarted"
+                + " again for its package updates.",
             UpdateAllCommand::new,
             "pivm update all --dry-run",
             "show what would be done",
             "pivm update all --continue",
-            "go on after an interruption",
+            "continue after an interruption",
             "pivm update all --last",
             "the report of the last one"),
         CommandEntry.of(
@@ -37,7 +39,9 @@ public final class UpdateCommands {
         CommandEntry.of(
             "update vms",
             "update the packages in Linux VMs, each after a snapshot",
-            "Runs through the guest agent, so an API token is enough. VMs of a group are updated one at a time. Windows isn't covered. The settings are those for containers.",
+            "Runs through the guest agent, so an API token is enough. VMs of a group are"
+                + " updated one at a time. Windows isn't supported. The settings are the same as"
+                + " for containers.",
             () -> new UpdateGuestsCommand(GuestType.QEMU),
             "pivm update vms",
             "the VMs that \"vms\" in proxmox_lxc_autoupdate.json selects",
@@ -48,9 +52,9 @@ public final class UpdateCommands {
         CommandEntry.of(
             "update hosts",
             "update the nodes, one at a time",
-            "Run as root on a node. Continues with the next node when the last one is"
-                + " healthy again. Archives each node's configuration first. Only moves guests and"
-                + " restarts the node if the upgrade needs it.",
+            "Run as root on a node. Continues with the next node when the previous one is"
+                + " healthy again. Archives each node's configuration first. Only moves guests"
+                + " and restarts the node if the upgrade needs it.",
             UpdateHostsCommand::new,
             "pivm update hosts --dry-run",
             "available updates for every node, with security fixes marked",
@@ -61,16 +65,18 @@ public final class UpdateCommands {
         CommandEntry.of(
             "node maintenance",
             "empty a node and take it out of service; --end brings it back",
-            "Moves its running guests to nodes with room; containers restart. Until the end, no guest is placed or started there. After an interruption, run it again.",
+            "Moves its running guests to nodes with room; containers restart. Until"
+                + " maintenance ends, no guest is placed or started there. After an interruption,"
+                + " run it again.",
             NodeMaintenanceCommand::new,
             "pivm node maintenance pve-2 --dry-run",
-            "who goes where, and how long it takes",
+            "where each guest goes, and how long it takes",
             "pivm node maintenance pve-2 --reason \"new memory\"",
             "empty the node",
             "pivm node maintenance pve-2 --shutdown 102",
-            "102 can't move: it is off until the end",
+            "102 can't move, so it is shut down until the node is back",
             "pivm node maintenance pve-2 --end",
-            "the same guests come back"));
+            "the same guests move back"));
   }
 
   private UpdateCommands() {}

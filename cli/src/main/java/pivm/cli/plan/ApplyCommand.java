@@ -69,7 +69,7 @@ public final class ApplyCommand implements Command {
       if (Files.isRegularFile(file)) {
         Saved saved = read(Files.readString(file));
         if (saved == null) {
-          throw call.parsed().usage(words.getFirst() + " is no saved plan");
+          throw call.parsed().usage(words.getFirst() + " is not a saved plan");
         }
         return saved;
       }

@@ -63,14 +63,15 @@ public final class ApplyFlow implements ApplyClient {
         .values("--confirm", "ID", "approve with the id that an earlier run printed")
         .flag(
             Prompt.BACKUP_FIRST,
-            "back up guests and disks before they are destroyed, without" + " asking")
+            "back up guests and disks before they are destroyed, without asking")
         .flag(
             "-y --yes",
-            "don't ask about changes that need no approval; required without a" + " terminal")
+            "don't ask about changes that need no approval; required without a terminal")
         .flag(
-            "--skip-blocked", "skip blocked changes without asking; exits with 5 if there were any")
+            "--skip-blocked",
+            "skip blocked changes without asking; exits with 5 if any were skipped")
         .flag("--atomic", "apply all changes or none")
-        .value("--parallel", "N", "how many steps run at the same time on a node (default 4)")
+        .value("--parallel", "N", "number of steps to run in parallel on a node (default 4)")
         .flag("--commands", "also print the equivalent commands for a node")
         .connection();
   }
@@ -194,17 +195,17 @@ public final class ApplyFlow implements ApplyClient {
     }
     if (reviewed.onlyLooks()) {
       call.sayWhyNot(
-          "\nNothing was changed: this token is read-only.\n"
-              + "Next: the same with PIVM_TOKEN set to the read-write token");
+          "\nNothing was changed: this token is read-only.\nNext: run it again with"
+              + " PIVM_TOKEN set to the read-write token");
       return leave(ExitCode.NOT_PERMITTED);
     }
     boolean nothing = reviewed.runnable().isEmpty() && reviewed.openConfirmations().isEmpty();
     if (reviewed.stopped() || nothing) {
-      return blocked(planned, "Nothing was changed: everything is blocked or waits.");
+      return blocked(planned, "Nothing was changed: everything is blocked or waiting.");
     }
     boolean whole = request.atomic() || call.parsed().has("--atomic");
     if (whole && reviewed.blocked()) {
-      return blocked(planned, "Nothing was changed, since a part of it is blocked.");
+      return blocked(planned, "Nothing was changed, because part of it is blocked.");
     }
     return reviewed.openConfirmations().isEmpty() ? start(planned) : ask(planned, whole);
   }
@@ -236,7 +237,7 @@ public final class ApplyFlow implements ApplyClient {
                   + " is out of date: manifests or guests have changed, and it would now be plan "
                   + id
                   + ". Nothing was changed.",
-              "Look again: pivm plan"),
+              "To plan again: pivm plan"),
           null);
     }
   }
@@ -384,7 +385,7 @@ public final class ApplyFlow implements ApplyClient {
     }
     say(
         CountedNouns.of(open, "difference is left", "differences are left")
-            + ": pivm plan shows them; pivm history "
+            + ": pivm plan shows them, and pivm history "
             + result.run()
             + " shows what was done.");
     return ExitCode.PARTLY_DONE;

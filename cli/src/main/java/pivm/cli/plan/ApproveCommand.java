@@ -29,14 +29,14 @@ public final class ApproveCommand implements Command {
   public void declare(CommandOptions options) {
     options
         .parameters(
-            "ID", 0, 1, "the plan's id, or its first characters; without it, list" + " approvals")
+            "ID", 0, 1, "the plan's id, or its first characters; if omitted, lists approvals")
         .value("--decline", "ID", "decline a plan; PIVM asks again only if the plan changes")
-        .value("--withdraw", "ID", "withdraw a decline, or an approval that wasn't used yet")
+        .value("--withdraw", "ID", "withdraw a decline or an unused approval")
         .flag(
             Prompt.BACKUP_FIRST,
-            "back up guests and disks before they are destroyed, without" + " asking")
+            "back up guests and disks before they are destroyed, without asking")
         // This option isn't needed any more: the plan is stored with its manifests.
-        .former("--updates", "FILE", "the manifest of the update that the plan is of")
+        .former("--updates", "FILE", "the update manifest that the plan was made from")
         .manifest()
         .connection();
   }
@@ -65,7 +65,7 @@ public final class ApproveCommand implements Command {
               "Run pivm approve "
                   + (declined == null ? "" : "--decline ")
                   + id
-                  + " in a shell of your own."),
+                  + " in your own shell."),
           null);
     }
     ExitCode assistants = declined == null ? AssistantApproval.approve(call, id) : null;
@@ -78,7 +78,7 @@ public final class ApproveCommand implements Command {
         ClusterManager.open(call.workspace().at(kept.directory(), kept.options()), call.caller())) {
       Proposal proposal = manager.plan(kept.request());
       if (!proposal.planned().plan().id().equals(kept.id())) {
-        call.say("Plan " + kept.id() + " is out of date. This would be done now:");
+        call.say("Plan " + kept.id() + " is out of date. This is the current plan:");
       }
       return declined == null ? approve(call, manager, proposal) : decline(call, manager, proposal);
     }
@@ -87,14 +87,14 @@ public final class ApproveCommand implements Command {
   private static ExitCode decline(CommandCall call, ClusterManager manager, Proposal proposal) {
     List<Answer> declines = manager.approvals().decline(proposal);
     if (declines.isEmpty()) {
-      call.output().line("This plan has no questions to decline.");
+      call.output().line("This plan has nothing to decline.");
       return ExitCode.DONE;
     }
     declines.forEach(one -> call.output().line("Declined: " + one.question().question()));
     call.output()
         .line(
-            "This is valid until the plan would do something else, or a user approves it. To be"
-                + " asked again: pivm approve --withdraw "
+            "This applies until the plan changes or someone approves it. To be asked"
+                + " again: pivm approve --withdraw "
                 + declines.getFirst().question().id());
     return ExitCode.DONE;
   }
@@ -143,8 +143,8 @@ public final class ApproveCommand implements Command {
         throw new PivmException(
             ExitCode.FAILED,
             List.of(
-                "There is no approval or decline " + id + " any more.",
-                "All of them: pivm approve"),
+                "The approval or decline " + id + " no longer exists.",
+                "To list them all: pivm approve"),
             null);
       }
       manager.approvals().withdraw(found);
@@ -161,7 +161,7 @@ public final class ApproveCommand implements Command {
             ExitCode.FAILED,
             List.of(
                 "There is no plan " + id + ": plans are kept for 7 days.",
-                "Look at what differs now: pivm plan"),
+                "To see the current differences: pivm plan"),
             null);
       }
       return kept;
@@ -192,8 +192,8 @@ public final class ApproveCommand implements Command {
     manager.approvals().approve(proposal, answers);
     call.output()
         .line(
-            "Approved for the next apply within 7 days, as long as nothing else is changed or"
-                + " lost.");
+            "Approved for the next apply within 7 days, as long as it doesn't change or"
+                + " lose anything else.");
     return ExitCode.DONE;
   }
 }

@@ -36,7 +36,7 @@ final class AssistantApproval {
     if (kept.state() != State.OPEN) {
       throw new PivmException(
           ExitCode.FAILED,
-          "Plan " + kept.id() + " can't be approved any more: it was applied, or has changed.");
+          "Plan " + kept.id() + " can no longer be approved: it has been applied or has changed.");
     }
     try (PlanDraft draft =
         PlanDraft.toApprove(
@@ -47,8 +47,7 @@ final class AssistantApproval {
             ExitCode.FAILED,
             "Plan "
                 + kept.id()
-                + " would do something else now. Nothing was approved; have the assistant plan"
-                + " again.");
+                + " has changed. Nothing was approved; ask the assistant to plan again.");
       }
       String by = PrintableText.line(kept.by().replace(':', ' '));
       call.output().line("Planned by " + by + ": " + PlanTopic.words(kept));
@@ -58,13 +57,14 @@ final class AssistantApproval {
       }
       draft.lines().forEach(line -> call.output().line("  " + PrintableText.line(line)));
       List<String> lasting = ApprovalNeed.consents(kept.resolved());
-      lasting.forEach(one -> call.output().line("Holds from then on: " + PrintableText.line(one)));
+      lasting.forEach(one -> call.output().line("Permanent settings: " + PrintableText.line(one)));
       var prompt = new Prompt(call);
       List<Answer> answers =
           prompt.approve(proposal == null ? null : proposal.planned(), !lasting.isEmpty());
       if (answers == null) {
         boolean declined = prompt.declined() && records.decline(kept.id(), call.caller().actor());
-        call.sayWhyNot(declined ? "Declined; the assistant is notified." : "Nothing was approved.");
+        call.sayWhyNot(
+            declined ? "Declined; the assistant will be notified." : "Nothing was approved.");
         return ExitCode.UNCONFIRMED;
       }
       draft.approve(records, kept, call.caller().actor(), answers);

@@ -90,7 +90,7 @@ public final class ChangesCommand implements Command {
     call.output()
         .line(
             deeds.isEmpty()
-                ? "No change is on record since " + call.output().dates().moment(since) + "."
+                ? "No changes have been recorded since " + call.output().dates().moment(since) + "."
                 : CountedNouns.of(deeds.size(), "change")
                     + " since "
                     + call.output().dates().moment(since)

@@ -90,9 +90,9 @@ public record DoneByHand(CommandCall call, ClusterManager manager) {
     call.say(
         "\nGit declares "
             + held.subjects()
-            + " otherwise. The agent leaves "
+            + " differently. The agent leaves "
             + (entries.size() == 1 ? "it" : "them")
-            + " alone until git says the same, or until pivm guest release "
+            + " alone until git matches, or until you run pivm guest release "
             + entries.getFirst().vmid()
             + ".");
     try {

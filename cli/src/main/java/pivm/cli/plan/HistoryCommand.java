@@ -30,8 +30,8 @@ public final class HistoryCommand implements Command {
   public void declare(CommandOptions options) {
     options
         .parameters("RUN|GUEST", 0, 1, "a run, by the last characters of its id, or a guest")
-        .value("--by --actor", "WHO", "only runs of that person, timer or assistant")
-        .value("--since", "TIME", "only runs since then: 24h, 7d, or a day such as 2026-12-17")
+        .value("--by --actor", "WHO", "only runs by this person, timer or assistant")
+        .value("--since", "TIME", "only runs since this time: 24h, 7d, or a day such as 2026-12-17")
         .allClusters()
         .connection();
   }
@@ -56,8 +56,8 @@ public final class HistoryCommand implements Command {
         throw new PivmException(
             ExitCode.FAILED,
             List.of(
-                "There is no run " + guest + ", and none that changed a guest of that name.",
-                "All of them: pivm history"),
+                "There is no run " + guest + ", and no run changed a guest with that name.",
+                "To list them all: pivm history"),
             null);
       }
     }

@@ -73,7 +73,7 @@ final class InterruptHandler implements AutoCloseable {
   private void await() {
     try {
       if (!ended.await(LONGEST.toSeconds(), TimeUnit.SECONDS)) {
-        System.err.println("pivm: the run did not finish; the next one checks what it left.");
+        System.err.println("pivm: the run did not finish; the next one will check its result.");
       }
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();

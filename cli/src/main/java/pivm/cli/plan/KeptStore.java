@@ -36,7 +36,7 @@ public record KeptStore(Store store, ExitCode end) {
       }
       var kept = new KeptStore(only(call, silent), ExitCode.UNREACHABLE);
       call.say("warning: " + String.valueOf(silent.getMessage()).strip());
-      call.say("This was kept here earlier, and may be about another cluster.");
+      call.say("This was recorded here earlier and may refer to another cluster.");
       return kept;
     }
   }
@@ -65,7 +65,7 @@ public record KeptStore(Store store, ExitCode end) {
     if (known.size() < 2) {
       throw outOfReach;
     }
-    call.say("This is about all " + known.size() + " clusters that PIVM has worked on from here.");
+    call.say("This covers all " + known.size() + " clusters that PIVM has managed from here.");
     return known.stream().map(store -> new KeptStore(store, end)).toList();
   }
 

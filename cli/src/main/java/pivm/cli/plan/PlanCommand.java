@@ -41,7 +41,8 @@ public final class PlanCommand implements Command {
         .flag("--commands", "also print the equivalent commands for a node")
         .flag(
             "--try",
-            "then make the changes on copies from the latest backups; exits with 1 if one breaks")
+            "also test the changes on copies of the latest backups; exits with 1 if one"
+                + " breaks")
         .flag("--upgrades", "with --try: also upgrade the packages of containers")
         .flag("--markdown", "same as --output markdown, for a pull request")
         .value("--html", "FILE", "also write the plan as an HTML page")
@@ -124,8 +125,8 @@ public final class PlanCommand implements Command {
       return next;
     }
     return FollowedCluster.meant(call)
-        ? "Next: pivm drift     how to settle it"
-        : "Next: commit and push it, since the cluster follows git";
+        ? "Next: pivm drift     how to resolve it"
+        : "Next: commit and push it, because the cluster follows git";
   }
 
   /** Returns the time when this machine's timer applies the manifests; null if there is none. */

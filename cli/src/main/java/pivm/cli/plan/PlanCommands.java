@@ -16,8 +16,8 @@ public final class PlanCommands {
         CommandEntry.of(
             "demo",
             "try PIVM on a simulated cluster, in a minute",
-            "At a terminal, the cluster keeps running until you press Ctrl-C, so that you can"
-                + " try more commands.",
+            "In a terminal, the cluster keeps running until you press Ctrl-C, so that you"
+                + " can try more commands.",
             DemoCommand::new,
             "pivm demo",
             "import, create, drift, a node failure, destroy",
@@ -59,8 +59,8 @@ public final class PlanCommands {
             "approve what an earlier run asked for, within 15 minutes"),
         CommandEntry.of(
             "approve",
-            "approve a plan that an assistant or a timer applies",
-            "Only people can approve, at a terminal.",
+            "approve a plan for an assistant or a timer to apply",
+            "Only a person can approve, and only in a terminal.",
             ApproveCommand::new,
             "pivm approve 7f3c2a9b01de",
             "show the plan and ask"),
@@ -77,7 +77,7 @@ public final class PlanCommands {
         CommandEntry.of(
             "resume",
             "finish an interrupted run",
-            "Every apply does this first.",
+            "Every apply does this automatically first.",
             ResumeCommand::new,
             "pivm resume",
             "after a crash"));

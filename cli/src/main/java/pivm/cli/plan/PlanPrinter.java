@@ -65,7 +65,7 @@ public final class PlanPrinter {
       case TABLE -> {
         output.text(PlanText.of(report, output.screen(), applied));
         if (call.parsed().has("--commands") && !report.steps().isEmpty()) {
-          output.text("\nThe same by hand:\n" + NodeScript.of(report));
+          output.text("\nEquivalent commands:\n" + NodeScript.of(report));
         }
       }
     }
@@ -139,7 +139,7 @@ public final class PlanPrinter {
       return unblocking(reviewed).orElse("Next: change the manifest, then pivm plan");
     }
     if (!planned.plan().steps().isEmpty()) {
-      return unblocking(reviewed).orElse("Next: pivm plan, once that has ended");
+      return unblocking(reviewed).orElse("Next: pivm plan, once that has finished");
     }
     for (Change change : report(planned).waiting()) {
       if (change.vmid() != null) {
@@ -164,7 +164,7 @@ public final class PlanPrinter {
     if (planned.reviewed().blocked()) {
       return "     does the rest";
     }
-    return unseen > 0 ? "     leaves alone what could not be checked" : "";
+    return unseen > 0 ? "     skips what could not be checked" : "";
   }
 
   /** Returns the command that resolves a blocked change, as suggested by the safety rail. */
@@ -181,7 +181,7 @@ public final class PlanPrinter {
       default ->
           Optional.of(
               reviewed.notPermitted()
-                  ? "Next: grant the rights above, then pivm plan"
+                  ? "Next: grant the privileges above, then pivm plan"
                   : "Next: one of the commands above, then pivm plan");
     };
   }
@@ -194,7 +194,7 @@ public final class PlanPrinter {
     ObservedGuest guest = inventory.guest(vmid);
     GuestConfig config = guest == null ? null : guest.config();
     if (config != null && PendingChange.of(config).stream().anyMatch(one -> one.losing() != null)) {
-      return "pivm guest show " + vmid + "     a restart would take a device from it";
+      return "pivm guest show " + vmid + "     a restart would remove one of its devices";
     }
     return config != null && !config.pending().isEmpty()
         ? "pivm guest reboot " + vmid

@@ -62,7 +62,8 @@ record PlanTrial(CommandCall call) implements ApplyClient {
 
   @Override
   public void settled(List<RunResumer.Report> reports) {
-    reports.forEach(report -> call.say("Settled the interrupted run " + report.run() + "."));
+    reports.forEach(
+        report -> call.say("Cleaned up after the interrupted run " + report.run() + "."));
   }
 
   @Override
@@ -75,7 +76,7 @@ record PlanTrial(CommandCall call) implements ApplyClient {
   @Override
   public Following follow(StopSignal stop) {
     InterruptHandler interruption =
-        InterruptHandler.asking(stop, () -> call.say("Stopping: the copies are removed first."));
+        InterruptHandler.asking(stop, () -> call.say("Stopping: removing the copies first."));
     return new Following() {
       @Override
       public void on(RunEvent event) {

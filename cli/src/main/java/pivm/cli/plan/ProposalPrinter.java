@@ -29,11 +29,11 @@ public record ProposalPrinter(CommandCall call) {
     call.output().line("");
     if (sent.page() != null) {
       call.output().line("Proposed: " + sent.page());
-      call.say("It is applied when it is merged.");
+      call.say("It will be applied when it is merged.");
       return ExitCode.DONE;
     }
     call.output().line("Proposed as branch " + sent.branch() + ".");
-    call.say("It is applied when it is merged into " + sent.into() + ":");
+    call.say("It will be applied when it is merged into " + sent.into() + ":");
     call.say("  " + sent.merging());
     return ExitCode.DONE;
   }

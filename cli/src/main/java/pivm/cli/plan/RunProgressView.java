@@ -54,7 +54,9 @@ interface RunProgressView extends RunEventListener, AutoCloseable {
 
     @Override
     public void stopping() {
-      say.accept("Stopping: steps under way finish, nothing new starts. Ctrl-C again: don't wait");
+      say.accept(
+          "Stopping: running steps will finish, but no new ones start. Press Ctrl-C again to"
+              + " stop waiting");
     }
 
     @Override

@@ -75,7 +75,7 @@ public final class SelectedResources {
           ExitCode.FAILED,
           List.of(
               "No manifest declares " + vmids + ", so there is nothing to compare.",
-              "Declare what runs: pivm import " + vmids),
+              "To declare what exists: pivm import " + vmids),
           null);
     }
     return guests;

@@ -31,7 +31,7 @@ final class UndoPrinter {
     }
     if (!proposal.edits().isEmpty()) {
       boolean merged = site.settings().text(GitKeys.URL) != null;
-      tell(call, merged ? "\nProposed for git after it" : "\nThe manifest goes back too");
+      tell(call, merged ? "\nProposed in git afterwards" : "\nThe manifest is reverted too");
       SequencedMap<String, TreeSet<Integer>> alike = new LinkedHashMap<>();
       for (EntryEdit edit : proposal.edits()) {
         alike.computeIfAbsent(edit.words(), _ -> new TreeSet<>()).add(edit.vmid());

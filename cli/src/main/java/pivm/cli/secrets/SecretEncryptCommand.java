@@ -53,7 +53,7 @@ public final class SecretEncryptCommand implements Command {
     Field field = field(entry(desired, vmids.first()));
     if (!vmids.stream().allMatch(vmid -> field(entry(desired, vmid)).equals(field))) {
       throw call.parsed()
-          .usage("containers and VMs have different fields for it; name one type only");
+          .usage("containers and VMs use different fields for it; select only one type");
     }
     SecretReference sealed = sealed(call, vmids, field, recipients);
     Json value = Json.object().put("secret", sealed.toString()).build();
@@ -96,7 +96,7 @@ public final class SecretEncryptCommand implements Command {
       throw new PivmException(
           ExitCode.FAILED,
           List.of(
-              "Guest " + vmid + " is in no manifest, so a secret can't be added.",
+              "Guest " + vmid + " is not in any manifest, so a secret can't be added.",
               "Declare it first: pivm guest add, or pivm import " + vmid),
           null);
     }
@@ -135,7 +135,7 @@ public final class SecretEncryptCommand implements Command {
           ExitCode.FAILED,
           List.of(
               typed == null
-                  ? "There is no terminal to enter it; provide it with --from env:NAME"
+                  ? "There is no terminal to ask for it; provide it with --from env:NAME"
                   : "Nothing was written: " + (typed.isEmpty() ? "it is empty." : "they differ.")),
           null);
     }

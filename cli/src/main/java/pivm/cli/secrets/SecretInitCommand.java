@@ -43,16 +43,16 @@ public final class SecretInitCommand implements Command {
     }
     // Print it first, because it is stored nowhere and never shown again.
     call.output()
-        .line("Keep this second key offline. It opens all secrets if this machine is lost:");
+        .line("Keep this second key offline. It can decrypt all secrets if this machine is lost:");
     call.output().line("");
     call.output().line(offline.secret());
     call.output().line("");
     SecretRecipients.write(call, made.recipients());
     call.output()
         .line(
-            "The recipients that secrets are encrypted for are in "
+            "The list of recipients for secrets is in "
                 + call.shell().relative(SecretRecipients.file(call))
-                + ". Commit it.");
+                + ". Commit this file.");
     call.say("Next: pivm secret encrypt GUEST");
     return ExitCode.DONE;
   }

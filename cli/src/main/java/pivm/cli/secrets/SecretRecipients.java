@@ -29,9 +29,7 @@ final class SecretRecipients {
       throw new PivmException(
           ExitCode.FAILED,
           List.of(
-              "There is no "
-                  + call.shell().relative(file)
-                  + " with the recipients to encrypt it for.",
+              "The recipients file " + call.shell().relative(file) + " doesn't exist.",
               "To create it on the machine where PIVM runs: pivm secret init"),
           null);
     }

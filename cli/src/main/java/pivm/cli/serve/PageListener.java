@@ -67,7 +67,7 @@ final class PageListener implements AutoCloseable {
               "The page can't be served on "
                   + address
                   + (port == null ? "; see above for the reason." : ": " + port + "."),
-              "Another address: --listen HOST:PORT"),
+              "To use another address: --listen HOST:PORT"),
           null);
     }
     return new PageListener(process, Integer.parseInt(port));

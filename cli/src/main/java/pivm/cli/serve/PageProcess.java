@@ -81,7 +81,7 @@ final class PageProcess {
     }
     return cause instanceof BindException taken
             && String.valueOf(taken.getMessage()).contains("in use")
-        ? "another program listens there"
+        ? "another program is listening there"
         : String.valueOf(cause.getMessage());
   }
 

@@ -34,13 +34,10 @@ public final class ServeCommand implements Command {
   public void declare(CommandOptions options) {
     options
         .value("--listen", "HOST:PORT", "address to listen on (default: " + USUAL + ")")
-        .value(
-            "--cert",
-            "FILE",
-            "TLS certificate (PEM); required for any address except" + " localhost")
+        .value("--cert", "FILE", "TLS certificate (PEM); required for any address except localhost")
         .value("--key", "FILE", "the certificate's key")
         .flag("--node-cert", "use the certificate of this node's Proxmox web interface")
-        .values("--name", "HOST", "another host name of the server")
+        .values("--name", "HOST", "an additional host name for the server")
         .connection()
         .manifest();
   }
@@ -54,8 +51,8 @@ public final class ServeCommand implements Command {
       throw new PivmException(
           ExitCode.WRONG_USAGE,
           List.of(
-              "People log in through Proxmox, and its address is not set.",
-              "Set PIVM_ENDPOINT=https://NODE:8006; on a node, pivm setup does."),
+              "Users log in through Proxmox, but its address is not set.",
+              "Set PIVM_ENDPOINT=https://NODE:8006; on a node, pivm setup does this for you."),
           null);
     }
     try (var place = ServeFolder.of(call)) {
@@ -91,7 +88,7 @@ public final class ServeCommand implements Command {
         String host = address.substring(0, address.lastIndexOf(':'));
         call.output().line(scheme + host + ":" + pages.port() + "/");
         PageAddress.keep(call.workspace(), scheme + reached(call, host) + ":" + pages.port());
-        call.say("Log in with a Proxmox account. Ctrl-C ends it.");
+        call.say("Log in with a Proxmox account. Press Ctrl-C to stop the server.");
         return wait(place, pages, certificate, served, desks, tools);
       }
     }

@@ -40,7 +40,7 @@ record ServeFolder(Path folder, boolean lowered) implements AutoCloseable {
     }
     String obstacle = obstacle();
     if (obstacle != null) {
-      call.say("warning: the process that listens runs as root, " + obstacle);
+      call.say("warning: the listening process runs as root, " + obstacle);
       return shared(call);
     }
     Files.createDirectories(OF_ROOT);
@@ -64,13 +64,13 @@ record ServeFolder(Path folder, boolean lowered) implements AutoCloseable {
   /** Returns the reason why root can't start Java as another user; null if it can. */
   private static @Nullable String obstacle() throws IOException {
     if (!Files.isExecutable(LOWERING)) {
-      return "since " + LOWERING + " is missing: apt install util-linux";
+      return "because " + LOWERING + " is missing: apt install util-linux";
     }
     return isOpen(java())
         ? null
-        : "since no other user can start "
+        : "because no other user can start "
             + java()
-            + ": use a JDK below /usr/lib/jvm, or the package of PIVM";
+            + ": use a JDK under /usr/lib/jvm, or the PIVM package";
   }
 
   static Path java() {

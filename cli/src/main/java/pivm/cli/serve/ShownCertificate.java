@@ -45,7 +45,9 @@ final class ShownCertificate {
     NodeAccess node = NodeAccess.here();
     if (node == null || certificate != null) {
       throw call.parsed()
-          .usage("--node-cert needs root on a Proxmox VE node, and no other certificate");
+          .usage(
+              "--node-cert requires root on a Proxmox VE node, and can't be combined with"
+                  + " another certificate");
     }
     return new ShownCertificate(node.pmxcfs(), null, null);
   }

@@ -79,7 +79,7 @@ public final class Actors {
                   + ", and this is "
                   + assistant.client()
                   + ".",
-              "Ask the user to run it in a shell of their own: pivm " + call.parsed().command()),
+              "Ask the user to run it in their own shell: pivm " + call.parsed().command()),
           null);
     }
   }

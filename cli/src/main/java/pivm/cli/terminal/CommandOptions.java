@@ -120,7 +120,8 @@ public final class CommandOptions {
         valueSpec(
             "--endpoint",
             "URL",
-            "Proxmox VE, such as https://pve-01:8006; several with commas (or PIVM_ENDPOINT)"));
+            "Proxmox VE address, such as https://pve-01:8006; separate several with commas"
+                + " (or PIVM_ENDPOINT)"));
     common(
         valueSpec(
             "--token",

@@ -49,7 +49,7 @@ public final class Prompt {
       return true;
     }
     if (!present()) {
-      call.sayWhyNot("\nNothing was changed: without a terminal to ask at, this needs --yes.");
+      call.sayWhyNot("\nNothing was changed: without a terminal, this needs --yes.");
       return false;
     }
     return said(question);
@@ -251,7 +251,7 @@ public final class Prompt {
             + (yes ? "" : "--yes ")
             + byId(planned.reviewed().openConfirmations())
             + (offers(planned)
-                ? "\nWith " + BACKUP_FIRST + ", what is destroyed is backed up before."
+                ? "\nAdd " + BACKUP_FIRST + " to make a backup before anything is destroyed."
                 : ""));
   }
 

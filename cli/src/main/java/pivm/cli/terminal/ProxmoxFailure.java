@@ -31,18 +31,19 @@ public final class ProxmoxFailure {
     String place = refusal.endpoint();
     if (certificate.expected().isEmpty()) {
       return List.of(
-          place + " shows a certificate that this machine doesn't trust. Not connected.",
+          place + " presented a certificate that this machine doesn't trust. Not connected.",
           "  Its fingerprint: " + certificate.shown(),
           "  Compare it on the node itself: pvenode cert info",
-          "  If it is the same, give it as PIVM_FINGERPRINT or --fingerprint.");
+          "  If it matches, pass it as PIVM_FINGERPRINT or --fingerprint.");
     }
     var lines = new ArrayList<String>();
-    lines.add(place + " shows another certificate than the one you trust. Not connected.");
+    lines.add(place + " presented a different certificate from the one you trust. Not connected.");
     certificate.expected().forEach(one -> lines.add("  trusted  " + ends(one)));
     lines.add("  shown    " + ends(certificate.shown()));
     lines.add("  Was it renewed? Compare on the node itself: pvenode cert info");
     lines.add(
-        "  If it matches \"shown\", set PIVM_FINGERPRINT to it. If not, this isn't that node.");
+        "  If it matches \"shown\", set PIVM_FINGERPRINT to it. If not, this is a different"
+            + " machine.");
     return lines;
   }
 

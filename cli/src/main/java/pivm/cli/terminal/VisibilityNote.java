@@ -17,7 +17,7 @@ public final class VisibilityNote {
   public static @Nullable String gap(Inventory inventory) {
     return inventory.rights().has("/vms", "VM.Audit")
         ? null
-        : "not every guest can be seen: the token lacks VM.Audit on /vms";
+        : "some guests may not be visible: the token lacks VM.Audit on /vms";
   }
 
   /** Warns that a list may be incomplete. */

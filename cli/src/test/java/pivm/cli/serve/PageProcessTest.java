@@ -29,7 +29,7 @@ class PageProcessTest {
   void theManagerIsToldThePortOrWhyThereIsNone() throws Exception {
     assertThat(told(0)).matches("\\d+");
     try (var other = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      assertThat(told(other.getLocalPort())).isEqualTo("another program listens there");
+      assertThat(told(other.getLocalPort())).isEqualTo("another program is listening there");
     }
   }
 }

@@ -30,7 +30,7 @@ public record FolderPart(Path place, String path, String mode, boolean kept)
       return Look.of(State.THERE);
     }
     return Files.exists(place)
-        ? new Look(State.BARRED, "there is a file with this name")
+        ? new Look(State.BARRED, "a file with this name already exists")
         : Look.of(State.MISSING);
   }
 

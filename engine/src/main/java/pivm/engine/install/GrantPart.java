@@ -65,7 +65,7 @@ public final class GrantPart implements InstallPart {
       return "other tokens of " + user + " use it: " + String.join(", ", tokens);
     }
     ProxmoxAccess.attempt(
-        "the role " + role + " can't be taken from " + user,
+        "the role " + role + " can't be removed from " + user,
         () -> access.call(call().with("delete", true)));
     return "";
   }

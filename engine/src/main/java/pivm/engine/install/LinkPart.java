@@ -33,7 +33,7 @@ public record LinkPart(Path place, String path, String target, boolean kept)
         Files.isSymbolicLink(place) && Files.readSymbolicLink(place).toString().equals(target);
     return same
         ? Look.of(State.THERE)
-        : new Look(State.BARRED, "there is another file with this name");
+        : new Look(State.BARRED, "a different file with this name already exists");
   }
 
   @Override

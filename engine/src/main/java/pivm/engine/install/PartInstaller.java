@@ -52,7 +52,8 @@ public final class PartInstaller {
     return switch (look.state()) {
       case MISSING ->
           known != null && known.progress() == Progress.MADE && part.respectsRemoval()
-              ? new Intent(part, Action.LEAVE, "it was removed manually, so it isn't created again")
+              ? new Intent(
+                  part, Action.LEAVE, "it was removed manually, so it won't be created again")
               : new Intent(part, Action.MAKE, look.words());
       case THERE -> {
         boolean ours = known == null ? part.fromOtherSetup() : known.progress() == Progress.MAKING;

@@ -60,7 +60,9 @@ public final class PartRemover {
     InstallPart part = parts.apply(entry);
     if (part == null) {
       return new Gone(
-          entry, "it was created by a newer version of PIVM, which this one can't remove", true);
+          entry,
+          "it was created by a newer version of PIVM, so this version can't remove it",
+          true);
     }
     try {
       return new Gone(entry, part.remove(), false);

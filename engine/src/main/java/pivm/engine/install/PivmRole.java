@@ -53,10 +53,11 @@ public final class PivmRole {
     uses.put("Sys.Modify", "start order of VMs, host network, package lists");
     uses.put("Sys.PowerMgmt", "rebooting a host, or powering it off");
     uses.put("Sys.AccessNetwork", "images that the node downloads");
-    uses.put("Datastore.Allocate", "seeing leftover volumes of other users, deleting images");
+    uses.put("Datastore.Allocate", "listing other users' leftover volumes, deleting images");
     uses.put("Mapping.Use", "mapped PCI and USB devices");
     uses.put("VM.GuestAgent.Unrestricted", "services and updates inside VMs");
-    uses.put("VM.Console", "commands in containers that git declares: health, setup, updates");
+    uses.put(
+        "VM.Console", "running commands declared in git in containers: health, setup, updates");
     return Collections.unmodifiableSequencedMap(uses);
   }
 

@@ -57,11 +57,10 @@ public final class RolePart implements InstallPart {
             State.OTHER,
             "it lacks "
                 + String.join(", ", missing)
-                + "; pveum role modify "
+                + "; to add them: pveum role modify "
                 + name
                 + " --append 1 --privs "
-                + String.join(",", missing)
-                + " adds them");
+                + String.join(",", missing));
   }
 
   private List<String> missing(List<String> now) {
@@ -75,7 +74,7 @@ public final class RolePart implements InstallPart {
     @Nullable List<String> now = access.role(name);
     String list = String.join(",", privileges);
     ProxmoxAccess.attempt(
-        "the role " + name + " can't be made",
+        "the role " + name + " can't be created",
         () ->
             access.call(
                 now == null

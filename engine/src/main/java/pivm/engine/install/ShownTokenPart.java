@@ -84,7 +84,7 @@ public final class ShownTokenPart implements InstallPart {
     String at = "/access/users/" + user + "/token/" + token;
     boolean there = access.tokens(user).contains(token);
     ProxmoxAccess.attempt(
-        "the token " + name() + " can't be made",
+        "the token " + name() + " can't be created",
         () -> {
           if (there) {
             access.call(ApiCall.delete(at));

@@ -70,7 +70,7 @@ public final class TokenPart implements InstallPart {
       return Look.of(State.MISSING);
     }
     if (secretIsThere()) {
-      return renew ? new Look(State.OTHER, "a new one is asked for") : Look.of(State.THERE);
+      return renew ? new Look(State.OTHER, "a new one was requested") : Look.of(State.THERE);
     }
     SetupRecord.Entry known = made.find(this);
     boolean neverUsed = known != null && known.progress() == SetupRecord.Progress.MAKING;
@@ -78,7 +78,9 @@ public final class TokenPart implements InstallPart {
         ? new Look(State.OTHER, "its secret is lost")
         : new Look(
             State.BARRED,
-            "it exists, and " + path + " does not hold its secret; --new-token makes a new one");
+            "it exists, and "
+                + path
+                + " does not contain its secret; --new-token creates a new one");
   }
 
   private boolean secretIsThere() throws IOException {
@@ -90,7 +92,7 @@ public final class TokenPart implements InstallPart {
     String at = "/access/users/" + user + "/token/" + token;
     boolean there = access.tokens(user).contains(token);
     ProxmoxAccess.attempt(
-        "the token " + name() + " can't be made",
+        "the token " + name() + " can't be created",
         () -> {
           if (there) {
             access.call(ApiCall.delete(at));

@@ -49,7 +49,7 @@ public final class UserPart implements InstallPart {
   public void make() throws IOException {
     boolean role = made.entries().stream().anyMatch(entry -> entry.what().equals("role"));
     ProxmoxAccess.attempt(
-        "the user " + id + " can't be made",
+        "the user " + id + " can't be created",
         () ->
             access.call(
                 ApiCall.post("/access/users")

@@ -53,9 +53,9 @@ final class ChangedOnce {
           ExitCode.FAILED,
           List.of(
               guest == null
-                  ? "There is no guest " + vmid + " that PIVM can see."
+                  ? "There is no guest " + vmid + ", or PIVM can't see it."
                   : guest.subject() + ": its configuration could not be read.",
-              "All guests: pivm guest list"),
+              "To list all guests: pivm guest list"),
           null);
     }
     var entry = GuestImport.entry(guest, inventory.cluster(), GuestImport.Form.COMPLETE);

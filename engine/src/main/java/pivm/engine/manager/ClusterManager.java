@@ -93,7 +93,9 @@ public final class ClusterManager implements AutoCloseable {
     } catch (IllegalArgumentException unclear) {
       throw new PivmException(
           ExitCode.FAILED,
-          List.of(unclear.getMessage() + ". Nothing was changed.", "All guests: pivm guest list"),
+          List.of(
+              unclear.getMessage() + ". Nothing was changed.",
+              "To list all guests: pivm guest list"),
           unclear);
     }
   }
@@ -104,7 +106,8 @@ public final class ClusterManager implements AutoCloseable {
     if (found.size() > 1) {
       throw new PivmException(
           ExitCode.WRONG_USAGE,
-          List.of(word + " means " + found.size() + " guests, and this takes one at a time."),
+          List.of(
+              word + " matches " + found.size() + " guests, but this command only accepts one."),
           null);
     }
     return found.first();
@@ -278,7 +281,7 @@ public final class ClusterManager implements AutoCloseable {
     unfinished.addAll(openRestarts());
     Optional.ofNullable(power().unfinished()).ifPresent(unfinished::add);
     if (isUnsettled(around().store())) {
-      unfinished.add("guests have yet to be looked at after their change: pivm resume");
+      unfinished.add("some guests still need their health check after a change: pivm resume");
     }
     return unfinished;
   }

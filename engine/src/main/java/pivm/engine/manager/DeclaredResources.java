@@ -73,8 +73,12 @@ public final class DeclaredResources {
     return new PivmException(
         ExitCode.BAD_MANIFEST,
         List.of(
-            "There is no " + kind.noun() + " manifest " + kind.path() + " in this folder's tree.",
-            "--manifest names another one; " + kind.docs() + " shows what it says."),
+            "There is no "
+                + kind.noun()
+                + " manifest "
+                + kind.path()
+                + " in this folder or its subfolders.",
+            "Select another one with --manifest; " + kind.docs() + " describes the format."),
         null);
   }
 

@@ -93,7 +93,7 @@ final class EditedTexts {
           if (!file.startsWith(site.directory())) {
             throw new PivmException(
                 ExitCode.BAD_MANIFEST,
-                file + " is outside this folder of manifests. Nothing was changed.");
+                file + " is outside the manifest folder. Nothing was changed.");
           }
           changed.put(site.directory().relativize(file).toString(), text.after());
         });

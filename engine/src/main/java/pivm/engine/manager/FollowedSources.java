@@ -56,7 +56,7 @@ record FollowedSources(Store store, @Nullable SourceNotice notice) {
                   + ", branch "
                   + source.branch()
                   + "). Commit and push the change there.",
-              "To work by hand for a while: pivm gitops suspend --for 2h"),
+              "To make manual changes for a while: pivm gitops suspend --for 2h"),
           null);
     }
   }

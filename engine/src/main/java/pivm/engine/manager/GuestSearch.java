@@ -86,7 +86,7 @@ public record GuestSearch(ClusterManager manager) {
           ExitCode.FAILED,
           List.of(
               "There is no guest " + word + ". Nothing was changed.",
-              "All guests: pivm guest list --show network"),
+              "To list all guests: pivm guest list --show network"),
           null);
     }
     return found.guests().stream().map(guest -> String.valueOf(guest.vmid()));

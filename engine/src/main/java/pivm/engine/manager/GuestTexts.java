@@ -38,7 +38,7 @@ record GuestTexts(Workspace site, GuestManifests guests, KnownKeys keys, EditedT
             ExitCode.BAD_MANIFEST,
             "After this change, "
                 + error.subject()
-                + " would be wrong: "
+                + " would be invalid: "
                 + PrintableText.ended(error.message()),
             "");
       }

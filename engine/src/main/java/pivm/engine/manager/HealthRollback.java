@@ -82,9 +82,9 @@ final class HealthRollback {
             site.remark(
                 subject
                     + (found.fails()
-                        ? " fails its health check before this run"
+                        ? " already fails its health check before this run"
                         : " can't be seen before this run")
-                    + ", so that it isn't checked after it: "
+                    + ", so it won't be checked afterwards: "
                     + found.reason());
           }
         });
@@ -158,16 +158,16 @@ final class HealthRollback {
         ill.add(guest);
         site.remark(
             guest.subject()
-                + " worked before its change and doesn't now: "
+                + " worked before the change, but no longer does: "
                 + now.reason()
-                + ". It reverts to its previous configuration.");
+                + ". It is being reverted to its previous configuration.");
       } else {
         unseen.add(guest.vmid());
         site.remark(
-            "Whether "
+            "It is unknown whether "
                 + guest.subject()
-                + " works after its change isn't known"
-                + (tooOld ? ". Look at it yourself: " : ", and is looked at again: ")
+                + " works after the change"
+                + (tooOld ? ". Check it yourself: " : ", and will be checked again: ")
                 + now.reason());
       }
     }

@@ -74,11 +74,12 @@ final class ImageFinder {
                   + word
                   + " for a "
                   + (type == GuestType.LXC ? "container" : "VM")
-                  + ", neither on a storage nor to download"
+                  + " on any storage or for download"
                   + (near == null ? "." : "; did you mean " + near + "?"),
               type == GuestType.LXC
-                  ? "Templates from Proxmox: pveam available; to refresh the list: pveam update"
-                  : "Declare it in the manifest of images: docs/images.md"),
+                  ? "To list Proxmox's templates: pveam available; to refresh the list: pveam"
+                      + " update"
+                  : "Declare it in the image manifest; see docs/images.md"),
           null);
     }
     return offered;

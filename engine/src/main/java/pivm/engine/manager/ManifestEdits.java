@@ -46,7 +46,8 @@ final class ManifestEdits {
           .forEach(file ->
               site.remark(
                   site.relative(file)
-                      + " went back too. Commit it, or the next run from git redoes this."));
+                      + " was reverted too. Commit it, or the next run from git will repeat"
+                      + " the change."));
       if (applied.request() instanceof Request.Undo) {
         new OpenUndo(store).end();
       }

@@ -177,8 +177,8 @@ public final class ManifestTexts {
         throw refused(
             // A selection that includes such a guest is a wrong argument.
             vmids.size() > 1 ? ExitCode.WRONG_USAGE : ExitCode.FAILED,
-            "Guest " + vmid + " is in no manifest.",
-            "Adopt it first: pivm import "
+            "Guest " + vmid + " is not in any manifest.",
+            "Import it first: pivm import "
                 + vmid
                 + "; to change it once: pivm guest set "
                 + vmid
@@ -195,7 +195,7 @@ public final class ManifestTexts {
     if (declaring != null) {
       throw refused(
           ExitCode.FAILED,
-          "Guest " + vmid + " is in " + site.relative(declaring) + " already.",
+          "Guest " + vmid + " is already in " + site.relative(declaring) + ".",
           "Change it with: pivm guest set " + vmid + " FIELD=VALUE");
     }
     try {
@@ -241,7 +241,7 @@ public final class ManifestTexts {
         throw refused(
             ExitCode.WRONG_USAGE,
             guest == null
-                ? "There is no guest " + vmid + " that PIVM can see."
+                ? "There is no guest " + vmid + ", or PIVM can't see it."
                 : guest.subject() + " can't be read now.",
             "");
       }
@@ -272,7 +272,7 @@ public final class ManifestTexts {
       if (guest == null) {
         throw refused(
             ExitCode.WRONG_USAGE,
-            "Guest " + vmid + " is in no manifest, so it is not compared.",
+            "Guest " + vmid + " is not in any manifest, so it is not compared.",
             "");
       }
       var ignored = new TreeSet<>(guest.ignored());

@@ -18,7 +18,8 @@ final class NamedGuest {
       throw new PivmException(
           ExitCode.FAILED,
           List.of(
-              "There is no guest " + vmid + " that PIVM can see.", "All guests: pivm guest list"),
+              "There is no guest " + vmid + ", or PIVM can't see it.",
+              "To list all guests: pivm guest list"),
           null);
     }
     return guest;

@@ -109,8 +109,7 @@ public record NetworkParts(
           addresses.add(address.getHostAddress());
         }
       } catch (UnknownHostException notKnown) {
-        site.remark(
-            "warning: the addresses of " + host + " are not known: " + notKnown.getMessage());
+        site.remark("warning: the addresses of " + host + " are unknown: " + notKnown.getMessage());
       }
     }
     return addresses;

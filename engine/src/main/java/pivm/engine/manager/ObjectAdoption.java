@@ -45,7 +45,7 @@ public record ObjectAdoption(List<ManifestChange.DeclareObjects> changes, List<U
         unread.add(
             new UnreadPart(
                 row.kind().noun() + "s",
-                "not all can be seen without "
+                "listing all of them requires "
                     + toSee.privileges().getFirst()
                     + " on "
                     + toSee.paths().getFirst()));

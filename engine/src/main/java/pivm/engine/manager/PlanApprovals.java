@@ -108,7 +108,7 @@ public final class PlanApprovals {
   public void approve(Collection<Question> questions, List<Answer> answers, Instant at) {
     Question missing = unanswered(questions, answers);
     if (missing != null) {
-      throw new IllegalArgumentException(missing.name() + " has to be typed to approve this");
+      throw new IllegalArgumentException(missing.name() + " must be typed to approve this");
     }
     List<Answer> approvals = new ArrayList<>();
     for (Question question : questions) {
@@ -242,8 +242,8 @@ public final class PlanApprovals {
     return new PivmException(
         ExitCode.UNCONFIRMED,
         List.of(
-            "There is no open confirmation " + id + ": ids are good once, for 15 minutes.",
-            "Run the command without --confirm to be asked again."),
+            "There is no open confirmation " + id + ": an id can be used once, within 15 minutes.",
+            "Run the command without --confirm to get a new one."),
         null);
   }
 
@@ -281,7 +281,7 @@ public final class PlanApprovals {
     AccessRights rights =
         UserPermissions.rights(around.proxmox(), approval.by(), around.time().now());
     return rights == null
-        ? "That account can't log in any more, or PIVM may not ask: grant Sys.Audit on /access."
+        ? "That account can no longer log in, or PIVM isn't allowed to check it: grant Sys.Audit on /access."
         : PermissionCheck.of(planned.request(), rights)
             .against("They", PermissionCheck.steps(planned.plan(), approval.question()));
   }

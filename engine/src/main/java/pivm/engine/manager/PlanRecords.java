@@ -127,7 +127,7 @@ public record PlanRecords(Store store) {
           if (kept.stream().noneMatch(one -> one.id().equals(plan.id()))) {
             kept.replaceAll(one ->
                 replaced.test(one)
-                    ? one.with(State.STALE, "", "Plan " + plan.id() + " has replaced it.")
+                    ? one.with(State.STALE, "", "It was replaced by plan " + plan.id() + ".")
                     : one);
             kept.add(plan);
           }
@@ -147,7 +147,7 @@ public record PlanRecords(Store store) {
    */
   public void approve(PlanRecord shown, Actor actor) {
     if (!(actor instanceof Actor.Human person)) {
-      throw new IllegalArgumentException("only a person approves a plan");
+      throw new IllegalArgumentException("only a person can approve a plan");
     }
     changeOpen(
         shown.id(),
@@ -163,7 +163,7 @@ public record PlanRecords(Store store) {
    */
   public boolean decline(String id, Actor actor) {
     if (!(actor instanceof Actor.Human person)) {
-      throw new IllegalArgumentException("only a person declines a plan");
+      throw new IllegalArgumentException("only a person can decline a plan");
     }
     return changeOpen(
         id,

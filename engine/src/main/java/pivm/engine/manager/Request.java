@@ -62,7 +62,8 @@ public sealed interface Request {
     if (this instanceof Act(var vmids, var action, _)) {
       return new Act(vmids, action, manner);
     }
-    throw new IllegalArgumentException("only changes, power and moves of guests can go one by one");
+    throw new IllegalArgumentException(
+        "only changing, starting, stopping and moving guests can be done one by one");
   }
 
   /** True if it must be done completely or not at all. */
@@ -327,14 +328,14 @@ public sealed interface Request {
     public Maintenance {
       reason = reason.strip().replaceAll("\\s+", " ");
       if (!node.matches("[A-Za-z0-9][A-Za-z0-9-]*")) {
-        throw new IllegalArgumentException("a node's name consists of letters, digits and -");
+        throw new IllegalArgumentException("a node name may only contain letters, digits and -");
       }
       if (reason.length() > LONGEST_REASON) {
         throw new IllegalArgumentException(
-            "a reason has at most " + LONGEST_REASON + " characters");
+            "the reason can be at most " + LONGEST_REASON + " characters long");
       }
       if (end && !staying.shutDown().isEmpty()) {
-        throw new IllegalArgumentException("no guest is shut down at the end of a maintenance");
+        throw new IllegalArgumentException("guests can't be shut down when ending maintenance");
       }
     }
 

@@ -177,7 +177,7 @@ public enum RequestAction {
 
   private static String oneNode(Details details) {
     if (details.nodes().size() != 1) {
-      throw new IllegalArgumentException("this takes one node at a time");
+      throw new IllegalArgumentException("this only works on one node at a time");
     }
     return details.nodes().getFirst();
   }
@@ -188,7 +188,7 @@ public enum RequestAction {
 
   private static int guest(Details details) {
     if (guests(details).size() > 1) {
-      throw new IllegalArgumentException("this takes one guest at a time");
+      throw new IllegalArgumentException("this only works on one guest at a time");
     }
     return details.guests().first();
   }
@@ -203,14 +203,15 @@ public enum RequestAction {
   private static String snapshot(String name) {
     if (!GuestActionPlanner.isSnapshotName(name)) {
       throw new IllegalArgumentException(
-          "a snapshot's name is 2 to 40 letters, digits, - and _, starting with a letter");
+          "a snapshot name must have 2 to 40 letters, digits, - or _, and start with a"
+              + " letter");
     }
     return name;
   }
 
   private static String node(String name) {
     if (name.isEmpty()) {
-      throw new IllegalArgumentException("the node to move to is missing");
+      throw new IllegalArgumentException("the target node is missing");
     }
     return name;
   }

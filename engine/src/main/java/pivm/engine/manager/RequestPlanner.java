@@ -195,7 +195,8 @@ final class RequestPlanner {
       entries = declared.guests();
     } catch (PivmException unreadable) {
       site.remark(
-          "The needs of guests are ignored, since the manifests can't be read: pivm validate");
+          "Dependencies between guests are ignored, because the manifests can't be read."
+              + " Check them with: pivm validate");
     }
     Plan plan = make.apply(entries);
     return Proposal.of(

@@ -53,8 +53,9 @@ final class UndoTarget {
       throw new PivmException(
           ExitCode.WRONG_USAGE,
           List.of(
-              word + " can mean run " + run.id() + " or guest " + word + ". Nothing was changed.",
-              "Give more characters of the run's id; for the guest, name a run before it."),
+              word + " could mean run " + run.id() + " or guest " + word + ". Nothing was changed.",
+              "Enter more characters of the run id. If you mean the guest, put a run before"
+                  + " it."),
           null);
     }
     return run;
@@ -78,11 +79,11 @@ final class UndoTarget {
         ExitCode.FAILED,
         List.of(
             vmids.isEmpty()
-                ? "There is no run on record that changed something."
-                : "No run on record has changed "
+                ? "No recorded run has changed anything."
+                : "No recorded run has changed "
                     + String.join(", ", vmids.stream().map(String::valueOf).toList())
                     + ".",
-            "All runs: pivm history"),
+            "To list all runs: pivm history"),
         null);
   }
 
@@ -134,8 +135,8 @@ final class UndoTarget {
                 new PivmException(
                     ExitCode.FAILED,
                     List.of(
-                        "There is no run " + request.run() + " any more. Nothing was changed.",
-                        "All runs: pivm history"),
+                        "Run " + request.run() + " no longer exists. Nothing was changed.",
+                        "To list all runs: pivm history"),
                     null));
     if (request.guests().isEmpty()) {
       return all;

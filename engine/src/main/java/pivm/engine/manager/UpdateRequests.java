@@ -82,7 +82,8 @@ record UpdateRequests(
         ? List.of()
         : List.of(
             CountedNouns.of(left, "running VM isn't", "running VMs aren't")
-                + " updated; to include VMs, list them under vms in the settings of container updates");
+                + " updated; to include VMs, list them under vms in the container update"
+                + " manifest");
   }
 
   private boolean byTimer() {
@@ -154,8 +155,8 @@ record UpdateRequests(
             .filter(guest -> vmids.contains(guest.vmid()))
             .map(guest -> guest.type().manifestName() + " " + guest.vmid())
             .toList();
-    return "Another run has worked on "
+    return "Another run changed "
         + String.join(", ", names)
-        + " since this one was planned: planned again.";
+        + " after this one was planned, so the plan was updated.";
   }
 }

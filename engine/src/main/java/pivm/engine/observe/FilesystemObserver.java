@@ -72,7 +72,7 @@ final class FilesystemObserver implements Observer {
     if (status.isEmpty()) {
       unknown.add(
           new UnreadPart(
-              "power of guests, memory and storage use",
+              "power state of guests, memory and storage usage",
               "there is no status file (.rrd) in this copy of the cluster file system"));
     }
     return unknown;

@@ -72,7 +72,7 @@ public record GuestFinder(Proxmox proxmox, Observer observer) {
                   && guest.config() != null
                   && !reported.containsKey(guest.vmid())
                   && !isStatic(guest),
-          "they run, but report no address",
+          "they are running, but report no address",
           unread);
     }
     List<ObservedGuest> found =

@@ -164,7 +164,7 @@ final class InventoryDetails {
 
   /** A node's own list is current; only the cluster-wide lists are delayed. */
   private void powers(String list, List<ObservedGuest> guests) {
-    List<Json.Obj> rows = ask(ApiCall.get(list), "power of guests in " + list, Json::objects);
+    List<Json.Obj> rows = ask(ApiCall.get(list), "power state of guests in " + list, Json::objects);
     Map<Long, Json.Obj> byId = new HashMap<>();
     if (rows != null) {
       rows.forEach(row -> byId.put(row.integer("vmid", 0), row));

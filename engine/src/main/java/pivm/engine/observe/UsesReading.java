@@ -80,7 +80,7 @@ final class UsesReading {
     List<UnreadPart> hidden = new ArrayList<>();
     AccessRights rights = inventory.rights();
     if (!rights.has("/vms", "VM.Audit")) {
-      hidden.add(new UnreadPart("any guest that can't be seen", "VM.Audit on /vms is missing"));
+      hidden.add(new UnreadPart("any guest that PIVM can't see", "VM.Audit on /vms is missing"));
     }
     for (String path : rights.byPath().keySet()) {
       String vmid = path.startsWith("/vms/") ? path.substring("/vms/".length()) : "";

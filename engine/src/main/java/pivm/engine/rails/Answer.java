@@ -145,13 +145,13 @@ public record Answer(Question question, When when, String by, Instant at, boolea
     }
     if (!question.content().equals(asked.content())) {
       return isApproval()
-          ? "something else would be done now"
+          ? "the plan would now do something else"
           : "the plan has changed since it was shown";
     }
     QuestionBinding before = question.binding();
     QuestionBinding current = asked.binding();
     if (before == null || current == null) {
-      return before == null && current == null ? "" : "it is about something else";
+      return before == null && current == null ? "" : "it applies to something else";
     }
     return String.join(", ", isApproval() ? before.lostSince(current) : before.changed(current));
   }

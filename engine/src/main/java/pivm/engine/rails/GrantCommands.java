@@ -58,7 +58,7 @@ public record GrantCommands(
     return who == null || !who.contains("!") || owner != null
         ? commands
         : commands
-            + " (its user needs the same there; what it has: pveum user permissions "
+            + " (its user needs the same privileges there; to check: pveum user permissions "
             + user()
             + " --path "
             + missing.firstKey()

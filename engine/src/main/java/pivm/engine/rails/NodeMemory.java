@@ -92,7 +92,7 @@ public sealed interface NodeMemory {
     Long used = node.memoryUsed();
     if (total == null || total <= 0 || used == null) {
       return new Unknown(
-          name, "its memory could not be read (that takes Sys.Audit on /nodes/" + name + ")");
+          name, "its memory could not be read (this requires Sys.Audit on /nodes/" + name + ")");
     }
     var running = new TreeMap<Integer, Long>();
     for (ObservedGuest guest : guests) {
@@ -102,7 +102,7 @@ public sealed interface NodeMemory {
       Long memory = GuestMemory.current(guest);
       if (memory == null) {
         return new Unknown(
-            name, "the memory of " + guest.subject() + ", which runs there, is unknown");
+            name, "the memory of " + guest.subject() + ", which is running there, is unknown");
       }
       running.put(guest.vmid(), memory);
     }

@@ -34,7 +34,7 @@ public record BackupText(DateText dates) {
   public static String gap(BackupGap gap, int guests) {
     return switch (gap) {
       case FAILED_REHEARSAL ->
-          CountedNouns.of(guests, "guest") + " didn't come back in the last rehearsal";
+          CountedNouns.of(guests, "guest") + " failed to come back in the last rehearsal";
       case NO_JOB -> CountedNouns.of(guests, "guest is", "guests are") + " in no backup job";
       case OVERDUE ->
           CountedNouns.of(guests, "backup is", "backups are") + " older than the job allows";
@@ -73,7 +73,7 @@ public record BackupText(DateText dates) {
   public static List<String> coverage(BackupStatus status) {
     List<String> gaps = gaps(status);
     return gaps.isEmpty() && !status.guests().isEmpty()
-        ? List.of("all are current, and each guest has come back in a rehearsal")
+        ? List.of("all are current, and every guest has passed a rehearsal")
         : gaps;
   }
 
@@ -98,7 +98,7 @@ public record BackupText(DateText dates) {
   public String state(GuestBackup guest) {
     var missed = guest.missed();
     return switch (guest.state()) {
-      case NOT_BACKED_UP -> "no backup, and in no job";
+      case NOT_BACKED_UP -> "no backup, and not in any job";
       case NO_BACKUP_YET -> "no backup yet";
       case OVERDUE -> "overdue" + (missed == null ? "" : " since " + dates.moment(missed));
       case NO_JOB -> "in no job";
@@ -110,10 +110,10 @@ public record BackupText(DateText dates) {
   /** The heading for all guests in a state. */
   public static String heading(State state) {
     return switch (state) {
-      case NOT_BACKED_UP -> "No backup, and in no job";
+      case NOT_BACKED_UP -> "No backup, and not in any job";
       case NO_BACKUP_YET -> "No backup yet, but in a job";
       case OVERDUE -> "Last backup older than the job allows";
-      case NO_JOB -> "In no job, so no new backups";
+      case NO_JOB -> "Not in any job, so no new backups";
       case UNKNOWN -> "Not known";
       case CURRENT -> "Current";
     };

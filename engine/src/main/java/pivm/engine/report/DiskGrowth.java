@@ -63,7 +63,7 @@ public record DiskGrowth(ObservedGuest guest, FileSystemUse full, List<GuestDisk
    */
   public String text(String request) {
     if (disks.isEmpty()) {
-      return "Its disk is not known.";
+      return "Its disk is unknown.";
     }
     boolean several = disks.size() > 1;
     return "To grow "
@@ -81,7 +81,7 @@ public record DiskGrowth(ObservedGuest guest, FileSystemUse full, List<GuestDisk
   /** Returns what makes the file system grow after its disk. */
   public String inside() {
     if (guest.type() == GuestType.LXC) {
-      return "The file system grows along.";
+      return "The file system grows with it.";
     }
     String commands = full.growCommands();
     boolean restart = full.path().equals("/") && !full.device().isEmpty() && hasCloudInit();
@@ -89,8 +89,9 @@ public record DiskGrowth(ObservedGuest guest, FileSystemUse full, List<GuestDisk
         ? "cloud-init enlarges the file system when the VM next starts"
             + (commands.isEmpty() ? "." : "; without a restart, run in the VM: " + commands)
         : commands.isEmpty()
-            ? "The file system doesn't grow along: enlarge it in the VM, with its partition."
-            : "Then enlarge the file system, in the VM: " + commands;
+            ? "The file system doesn't grow with it: enlarge the partition and file system in"
+                + " the VM."
+            : "Then enlarge the file system in the VM: " + commands;
   }
 
   /** Returns true if PIVM can enlarge the file system in a VM, through the guest agent. */

@@ -160,7 +160,7 @@ public record LoadText(DateText dates, UnaryOperator<String> path) {
     int more = node.tasks().size() - 1;
     return " "
         + node.node()
-        + " runs the task "
+        + " has been running the task "
         + task.type()
         + (task.id().isEmpty() ? "" : " of " + task.id())
         + " since "
@@ -172,7 +172,7 @@ public record LoadText(DateText dates, UnaryOperator<String> path) {
   private String quiet(LoadSeries series, String disks) {
     Instant from = series.start(LoadFigure.DISK_WAIT);
     if (series.start(LoadFigure.CPU) == null) {
-      return "Proxmox has recorded no load in the last 24 hours.";
+      return "Proxmox has no load data for the last 24 hours.";
     }
     Shortage last = series.shortages().stream().findFirst().orElse(null);
     if (last != null && last.until() != null) {
@@ -185,7 +185,7 @@ public record LoadText(DateText dates, UnaryOperator<String> path) {
                   + dates.since(last.until()));
     }
     return from == null
-        ? "The CPU was never busy for long; Proxmox has not recorded how long it waits."
+        ? "The CPU was never busy for long; Proxmox has no data on wait times."
         : "Nothing unusual since " + dates.since(from) + ".";
   }
 

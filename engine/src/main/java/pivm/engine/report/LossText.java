@@ -48,8 +48,8 @@ final class LossText {
       return losses.sentences.getFirst();
     }
     return all.isEmpty()
-        ? "No backup has the data that is lost."
-        : losses.sentences.getFirst() + " Backups contain no unused or excluded disks.";
+        ? "The data that would be lost is not in any backup."
+        : losses.sentences.getFirst() + " Backups don't include unused or excluded disks.";
   }
 
   /** The consequences of stopping a guest, temporarily or permanently. */
@@ -115,7 +115,7 @@ final class LossText {
                     : ", " + CountedNouns.of(age.toHours(), "hour"))
             : dates.day(taken) + ", " + CountedNouns.of(days, "day"))
         + " old"
-        + (last.certain() ? "." : ", perhaps of an earlier guest " + check.vmid() + ".")
+        + (last.certain() ? "." : ", perhaps from an earlier guest " + check.vmid() + ".")
         + " "
         + proof();
   }
@@ -123,7 +123,7 @@ final class LossText {
   private String proof() {
     RehearsalResult last = check.rehearsal();
     if (last == null || (last.proven() == null && !last.failed())) {
-      return "Never proven by a rehearsal.";
+      return "Never tested in a rehearsal.";
     }
     if (last.failed()) {
       return "The rehearsal of " + dates.day(last.at()) + " failed.";

@@ -38,7 +38,7 @@ public final class MetricsText {
   }
 
   private void reached(int reached) {
-    gauge("pivm_reached", "Whether the cluster could be asked", reached);
+    gauge("pivm_reached", "Whether the cluster was reachable", reached);
   }
 
   /**
@@ -57,20 +57,21 @@ public final class MetricsText {
             .map(change -> change.vmid())
             .distinct()
             .count();
-    gauge("pivm_guests_declared", "Guests that manifests declare", declared);
-    gauge("pivm_guests_in_sync", "Guests that are as declared", Math.max(0, declared - differ));
+    gauge("pivm_guests_declared", "Guests declared in manifests", declared);
+    gauge(
+        "pivm_guests_in_sync", "Guests that match their manifest", Math.max(0, declared - differ));
     gauge("pivm_guests_differ", "Guests that differ from their manifest", differ);
     gauge("pivm_guests_waiting", "Guests whose changes wait for a restart", plan.waiting().size());
-    gauge("pivm_guests_undeclared", "Guests in no manifest", plan.foreign().size());
+    gauge("pivm_guests_undeclared", "Guests not in any manifest", plan.foreign().size());
     gauge(
         "pivm_unseen",
-        "What is declared and could not be compared",
+        "Declared resources that could not be compared",
         plan.coverage().unseen().size());
     gauge("pivm_approvals_open", "Changes that need a person's approval", plan.summary().confirm());
     gauge("pivm_blocked", "Changes that a safety rail blocks", plan.summary().blocked());
     gauge(
         "pivm_drift_age_seconds",
-        "How long the oldest difference has been seen",
+        "Age of the oldest difference",
         oldest == null ? 0 : Duration.between(oldest, now).toSeconds());
     if (run != null) {
       gauge(
@@ -83,7 +84,8 @@ public final class MetricsText {
           String.format(Locale.ROOT, "%.3f", run.took().toMillis() / 1000.0));
       gauge("pivm_last_run_failed", "Whether the last run failed", run.failed() ? 1 : 0);
     }
-    gauge("pivm_looked_timestamp_seconds", "When these were read", now.getEpochSecond());
+    gauge(
+        "pivm_looked_timestamp_seconds", "When these metrics were collected", now.getEpochSecond());
   }
 
   /** Reports the gaps in the backups. */
@@ -91,11 +93,11 @@ public final class MetricsText {
     for (BackupGap gap : BackupGap.values()) {
       String help =
           switch (gap) {
-            case FAILED_REHEARSAL -> "Guests that did not come back in their last rehearsal";
-            case NO_JOB -> "Guests in no enabled backup job";
+            case FAILED_REHEARSAL -> "Guests that failed their last rehearsal";
+            case NO_JOB -> "Guests not in any enabled backup job";
             case OVERDUE -> "Guests whose last backup is older than their job allows";
             case NO_BACKUP_YET -> "Guests in a backup job, but without a backup";
-            case UNPROVEN -> "Guests whose backups no rehearsal has proven";
+            case UNPROVEN -> "Guests whose backups have never passed a rehearsal";
           };
       gauge("pivm_backup_" + gap.word(), help, status.having(gap).size());
     }
@@ -107,12 +109,12 @@ public final class MetricsText {
 
   /** Reports if a newer commit is waiting to be applied. */
   public void behind(boolean behind) {
-    gauge("pivm_git_behind", "Whether a newer commit than the applied one waits", behind ? 1 : 0);
+    gauge("pivm_git_behind", "Whether a newer commit is waiting to be applied", behind ? 1 : 0);
   }
 
   /** Reports how long the latest commit has been waiting to be applied. */
   public void lag(Duration lag) {
-    gauge("pivm_git_lag_seconds", "How long the newest commit has waited", lag.toSeconds());
+    gauge("pivm_git_lag_seconds", "How long the newest commit has been waiting", lag.toSeconds());
   }
 
   /** Reports the number of API calls since the start of this process. */

@@ -43,7 +43,7 @@ public record OutageText(DateText dates) {
       parts.add("no guest is affected");
     }
     if (!Boolean.TRUE.equals(outage.quorate())) {
-      parts.addFirst(outage.quorate() == null ? "quorum is not known" : "no quorum");
+      parts.addFirst(outage.quorate() == null ? "quorum is unknown" : "no quorum");
     }
     return String.join(", ", parts);
   }
@@ -87,7 +87,7 @@ public record OutageText(DateText dates) {
       lines.add("HA then resets " + String.join(", ", outage.fenced()) + " as well.");
     }
     if (outage.estimated()) {
-      lines.add("The new nodes are estimated: HA may choose others that its rules allow.");
+      lines.add("The target nodes are an estimate: HA may choose others that its rules allow.");
     }
     return lines;
   }
@@ -133,7 +133,7 @@ public record OutageText(DateText dates) {
     if (from == null) {
       return one.reason();
     }
-    String loss = "loses what it wrote after its replication of " + dates.moment(from);
+    String loss = "loses data written since its replication of " + dates.moment(from);
     return one.reason().isEmpty() ? loss : one.reason() + "; " + loss;
   }
 }

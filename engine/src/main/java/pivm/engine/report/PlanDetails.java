@@ -97,10 +97,10 @@ public final class PlanDetails {
       }
     }
     if (!report.grant().isEmpty()) {
-      title("Grant all that is missing");
+      title("Grant all missing privileges");
       text.append("  ").append(report.grant()).append('\n');
     }
-    title("The same by hand, on " + steps.getFirst().step().node());
+    title("Equivalent commands on " + steps.getFirst().step().node());
     steps.forEach(line -> text.append("  ").append(line.command()).append('\n'));
   }
 

@@ -65,7 +65,7 @@ public final class PlanHtml {
         "Unknown",
         "warning",
         report.unknown().stream().map(one -> one.subject() + ": " + one.reason()).toList());
-    folded("In no manifest, left alone", report.foreign());
+    folded("Not in any manifest, left alone", report.foreign());
     commands();
     html.append("</main>\n</body>\n</html>\n");
   }
@@ -194,7 +194,7 @@ public final class PlanHtml {
       var lines = new ArrayList<String>();
       report.steps().forEach(step -> lines.add(step.command()));
       html.append("<details class=\"card\">\n");
-      element("summary", "", "Commands that would do the same (" + lines.size() + ")");
+      element("summary", "", "Equivalent commands (" + lines.size() + ")");
       html.append("<pre>")
           .append(PrintableText.html(String.join("\n", lines)))
           .append("</pre>\n</details>\n");

@@ -214,7 +214,7 @@ final class PlanLines {
     List<String> notes = new ArrayList<>(sentences(change, against));
     if (steps.stream().noneMatch(line -> line.step().operation() instanceof Operation.Shutdown)
         && steps.stream().anyMatch(line -> line.step().operation() instanceof Operation.Start)) {
-      notes.add("Then the next apply starts it.");
+      notes.add("The next apply will then start it.");
     }
     return notes;
   }
@@ -234,7 +234,7 @@ final class PlanLines {
       return change.notes().stream().map(this::sentence).toList();
     }
     return before(steps, Standing.BLOCKED)
-        .map(name -> List.of("It needs " + name + " first, which is blocked."))
+        .map(name -> List.of("It depends on " + name + ", which is blocked."))
         .orElse(List.of());
   }
 

@@ -150,12 +150,12 @@ public final class PlanText {
         .filter(Question::isAboutAll)
         .forEach(open ->
             rest.add(
-                "One approval is for all: "
+                "One approval covers all of them: "
                     + open.question().replaceFirst(": [^:]*$", "")
                     + (screen.terminal() || !this.open ? "." : ": --confirm " + open.id())));
     rest.addAll(saved());
     if (!report.grant().isEmpty()) {
-      rest.add("Grant all that is missing: " + report.grant());
+      rest.add("Grant all missing privileges: " + report.grant());
     }
     for (Verdict verdict : report.verdicts()) {
       if (verdict.rail() == Rail.MANAGERS && !report.steps().isEmpty()) {
@@ -210,7 +210,7 @@ public final class PlanText {
     }
     rest();
     if (open && !report.confirmations().isEmpty()) {
-      line("Plan " + report.id() + ", which a person approves by: pivm approve " + report.id());
+      line("Plan " + report.id() + "; a person can approve it with: pivm approve " + report.id());
     }
   }
 

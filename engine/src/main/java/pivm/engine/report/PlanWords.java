@@ -162,7 +162,7 @@ final class PlanWords {
     if (more > 0) {
       said.add(
           CountedNouns.of(more, "guest has", "guests have")
-              + " settings that git doesn't name. They are left alone.");
+              + " settings that git doesn't declare. They are left alone.");
     }
     return said.isEmpty() ? managed(coverage) + " in sync with git." : String.join(" ", said);
   }

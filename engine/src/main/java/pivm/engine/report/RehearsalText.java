@@ -61,7 +61,7 @@ public final class RehearsalText {
   /** {@code Tried on 2 copies in 3 min 10 s: 1 works, 1 breaks.} */
   public static String trials(Collection<RehearsalResult> results, Duration took) {
     if (results.isEmpty()) {
-      return "Nothing was tried on a copy.";
+      return "Nothing was tested on a copy.";
     }
     List<String> counts = new ArrayList<>();
     for (RehearsalResult.Outcome outcome : RehearsalResult.Outcome.values()) {

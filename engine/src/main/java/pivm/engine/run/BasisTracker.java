@@ -60,7 +60,7 @@ final class BasisTracker {
     if (guest != null && guest.type() != operation.type()) {
       return "VMID "
           + guest.vmid()
-          + " now belongs to a guest of the other type, "
+          + " now belongs to a different type of guest, "
           + guest.subject();
     }
     return switch (expected.get(operation.vmid())) {

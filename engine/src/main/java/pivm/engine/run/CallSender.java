@@ -119,7 +119,7 @@ final class CallSender {
         if (sending.operation() instanceof Operation.Backup && log.isEmpty()) {
           // If the guest is on another node, vzdump silently does nothing (pve-manager,
           // PVE/API2/VZDump.pm).
-          return maybeMoved(sending, "Proxmox made no backup", log);
+          return maybeMoved(sending, "Proxmox did not create a backup", log);
         }
         return TaskTypes.unnamed(sending.operation())
             ? settle(sending, "Proxmox did not return the task's ID")
@@ -215,7 +215,7 @@ final class CallSender {
    * before this is known.
    */
   private StepAttempt settle(Sending sending, ProxmoxException lost) {
-    return settle(sending, "the answer was lost (" + lost.getMessage() + ")");
+    return settle(sending, "the response was lost (" + lost.getMessage() + ")");
   }
 
   private StepAttempt settle(Sending sending, String lost) {
@@ -297,7 +297,7 @@ final class CallSender {
       if (!(sending.operation() instanceof Operation.Start) || exitStatus.contains(RUNS)) {
         return StepAttempt.done("already in the desired state", log);
       }
-      recorder.waiting(sending.step(), "to see if it keeps running: " + exitStatus);
+      recorder.waiting(sending.step(), "to see if it stays running: " + exitStatus);
       parts.patience().whileRunning(context.limits().quiet());
       return holds(sending)
           ? StepAttempt.done("it is running, although the start task reported an error", log)

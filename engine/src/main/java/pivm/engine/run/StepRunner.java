@@ -104,7 +104,7 @@ final class StepRunner {
         }
         case StepAttempt.Again again -> {
           if (life.tries() >= context.limits().tries()) {
-            String why = again.reason() + "; given up after " + life.tries() + " tries";
+            String why = again.reason() + "; gave up after " + life.tries() + " attempts";
             return RestartSteps.ends(step)
                 ? StepAttempt.skipped(why)
                 : StepAttempt.failed(why, List.of());
@@ -174,14 +174,18 @@ final class StepRunner {
           + "; nothing was overwritten, plan again";
     }
     if (operation instanceof Operation.Clone clone && actor == null) {
-      return "the source " + clone.source() + " of the clone " + subject + " is gone; plan again";
+      return "the source "
+          + clone.source()
+          + " of the clone "
+          + subject
+          + " no longer exists; plan again";
     }
     if (guest != null && guest.lock() == null && guest.unfinished() && !removes(operation)) {
       return subject + " is incomplete: it has no root disk; plan again";
     }
     boolean needsGuest = !operation.makesGuest();
     if (needsGuest && guest == null) {
-      return subject + " is gone; plan again";
+      return subject + " no longer exists; plan again";
     }
     return context.lock().lost() ? LockedProxmox.LOST : null;
   }
@@ -217,9 +221,9 @@ final class StepRunner {
     for (ObservedGuest now = guest; now != null && minds(operation, now); ) {
       if (!recorder.now().isBefore(until)) {
         return now.subject()
-            + " has the lock \""
+            + " has had the lock \""
             + now.lock()
-            + "\", held for over "
+            + "\" for over "
             + context.policy().lockWait().toSeconds()
             + " s; apply again once it is released";
       }

@@ -45,7 +45,7 @@ final class WorkRunner {
       if (step.onGuest()) {
         guest = parts.guests().find(step.vmid());
         if (guest == null) {
-          return StepAttempt.refused("guest " + step.vmid() + " is gone; plan again");
+          return StepAttempt.refused("guest " + step.vmid() + " no longer exists; plan again");
         }
         node = guest.node();
       }

@@ -41,7 +41,7 @@ final class ClusterFileLock implements AutoCloseable {
         rest();
       }
     }
-    throw new IOException("another node has been holding " + lock + " for minutes");
+    throw new IOException("another node has held " + lock + " for several minutes");
   }
 
   private static void askForRelease(Path lock) {

@@ -44,7 +44,7 @@ public final class FileLines implements Store.Lines {
       throw new UncheckedIOException(
           "the journal cannot be written: "
               + unwritable.getMessage()
-              + "; make room in the state folder, then run pivm resume",
+              + "; free some space in the state folder, then run pivm resume",
           unwritable);
     }
   }

@@ -101,7 +101,7 @@ public final class NodeStore implements Store {
       String ended = Files.exists(end) ? OwnerOnly.text(end) : "";
       return own.contains(ended) ? own : own + "\n" + ended;
     } catch (IOException unreadable) {
-      throw new UncheckedIOException("cannot read how run " + name + " ended", unreadable);
+      throw new UncheckedIOException("cannot read the result of run " + name, unreadable);
     }
   }
 

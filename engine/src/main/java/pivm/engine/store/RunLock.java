@@ -71,9 +71,9 @@ final class RunLock implements Store.Held {
         + (holder.isEmpty() ? "starting" : holder)
         + ") is using "
         + state
-        + "; two at once would mix their records. Wait until it has finished, or stop it"
+        + "; two runs at once would mix up their records. Wait until it has finished, or stop it"
         + (unit(holder) == null
-            ? " with Ctrl-C where it runs."
+            ? " with Ctrl-C in its terminal."
             : ": systemctl stop " + unit(holder));
   }
 

@@ -70,7 +70,8 @@ public final class JsonTreeReader {
       JsonTree tree = new JsonTreeReader(plain, parser).value(first);
       if (parser.nextToken() != null) {
         TokenStreamLocation more = parser.currentTokenLocation();
-        throw new Malformed(more.getLineNr(), more.getColumnNr(), "has text after its end");
+        throw new Malformed(
+            more.getLineNr(), more.getColumnNr(), "has extra text after the JSON value");
       }
       return tree;
     } catch (JacksonException malformed) {

@@ -30,7 +30,7 @@ record FoundFiles(Workspace site, boolean ownTree) {
         ExitCode.NOT_PERMITTED,
         List.of(
             site.relative(file) + " was not read: " + flaw + ". Nothing was changed.",
-            "If you trust what is there: export " + FileTrust.VARIABLE + "=" + place),
+            "If you trust its contents: export " + FileTrust.VARIABLE + "=" + place),
         null);
   }
 

@@ -89,8 +89,8 @@ public final class GuestManifests {
       throw new PivmException(
           ExitCode.BAD_MANIFEST,
           List.of(
-              "There is no folder for manifests here. Nothing was changed.",
-              "Make one: pivm init infra && cd infra"),
+              "There is no manifest folder here. Nothing was changed.",
+              "Create one: pivm init infra && cd infra"),
           null);
     }
     return first();

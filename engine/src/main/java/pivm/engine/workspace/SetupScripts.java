@@ -50,7 +50,7 @@ public final class SetupScripts {
     // Rejects links to other folders. Otherwise, any file that root can read could be run and
     // logged in a guest.
     if (!file.toRealPath().startsWith(folder.toRealPath())) {
-      throw new IOException(site.relative(file) + " is outside the folder of manifests");
+      throw new IOException(site.relative(file) + " is outside the manifest folder");
     }
     if (Files.size(file) > LARGEST) {
       throw new IOException(site.relative(file) + " is larger than 1 MiB");

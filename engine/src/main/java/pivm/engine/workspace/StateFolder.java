@@ -26,12 +26,8 @@ public final class StateFolder {
       throw new PivmException(
           ExitCode.NOT_PERMITTED,
           List.of(
-              "The state folder "
-                  + folder
-                  + " is not used, since it holds approvals: "
-                  + flaw
-                  + ".",
-              "If you trust what is there: export " + FileTrust.VARIABLE + "=" + folder),
+              "The state folder " + folder + " can't be trusted with approvals: " + flaw + ".",
+              "If you trust its contents: export " + FileTrust.VARIABLE + "=" + folder),
           null);
     }
     return folder;

@@ -368,7 +368,7 @@ class SetupAndRemovalTest {
     Files.delete(layout().at(layout().tokenFile()));
     Intent lost = find(install(), "token");
     assertThat(lost.action()).isEqualTo(Action.LEAVE);
-    assertThat(lost.words()).contains("does not hold its secret", "--new-token");
+    assertThat(lost.words()).contains("does not contain its secret", "--new-token");
     assertThat(layout().at(layout().tokenFile())).doesNotExist();
 
     assertThat(find(install("pivm-pve-1", true), "token").action()).isEqualTo(Action.CHANGE);

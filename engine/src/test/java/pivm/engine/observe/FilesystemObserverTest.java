@@ -243,7 +243,7 @@ final class FilesystemObserverTest {
     assertThat(guest.power()).isEqualTo(PowerState.UNKNOWN);
     assertThat(inventory.cluster().quorate()).isNull();
     assertThat(inventory.unknown())
-        .anyMatch(unknown -> unknown.subject().startsWith("power of guests"));
+        .anyMatch(unknown -> unknown.subject().startsWith("power state of guests"));
   }
 
   @Test

@@ -72,8 +72,8 @@ final class LoadReaderTest {
                 """);
     assertThat(text.summary(load(proxmox)))
         .isEqualTo(
-            "Waits for its disk 40 % of the time since 11:21; pve-a waits for disks 45 % of the"
-                + " time. pve-a runs the task vzdump of 103 since 11:19.");
+            "Waits for its disk 40 % of the time since 11:21; pve-a waits for disks 45 %"
+                + " of the time. pve-a has been running the task vzdump of 103 since 11:19.");
   }
 
   @Test
@@ -81,7 +81,7 @@ final class LoadReaderTest {
     assertThat(text.summary(load(cluster(day(_ -> waiting(50))))))
         .isEqualTo("Waits for its disk 50 % of the time since yesterday 12:01 or earlier.");
     assertThat(text.summary(load(cluster(day(_ -> ",\"cpu\":0.04")))))
-        .isEqualTo("The CPU was never busy for long; Proxmox has not recorded how long it waits.");
+        .isEqualTo("The CPU was never busy for long; Proxmox has no data on wait times.");
     FakeProxmox refusing =
         cluster("[]")
             .answering(
@@ -92,7 +92,7 @@ final class LoadReaderTest {
     assertThat(text.summary(load(refusing)))
         .startsWith("Its load could not be read: Permission check failed");
     assertThat(text.summary(load(cluster(day(_ -> "")))))
-        .isEqualTo("Proxmox has recorded no load in the last 24 hours.");
+        .isEqualTo("Proxmox has no load data for the last 24 hours.");
   }
 
   @Test
@@ -142,9 +142,9 @@ final class LoadReaderTest {
     assertThat(text.figures(load)).endsWith("/ 20 % full");
     assertThat(DiskGrowth.all(vm, load, "pivm guest set 103"))
         .containsExactly(
-            "To grow the disk that holds it: pivm guest set 103 storage=local-lvm:40 (scsi0) or"
-                + " options.virtio1=ceph:125 (virtio1). Then enlarge the file system, in the VM:"
-                + " growpart /dev/vda 1 && resize2fs /dev/vda1");
+            "To grow the disk that holds it: pivm guest set 103 storage=local-lvm:40"
+                + " (scsi0) or options.virtio1=ceph:125 (virtio1). Then enlarge the file system"
+                + " in the VM: growpart /dev/vda 1 && resize2fs /dev/vda1");
     assertThat(proxmox.asked())
         .as("one call for the series, one for the agent, none for the node")
         .filteredOn(call -> call.contains("rrddata") || call.contains("/agent/"))

@@ -45,10 +45,10 @@ class OtherRailsTest {
     assertThat(world.review().runnable()).isEmpty();
     world.cluster = null;
     assertThat(said(world.review(), Rail.QUORUM, null))
-        .startsWith("allowed: whether there is quorum could not be read");
+        .startsWith("allowed: the quorum status could not be read");
     world.quorate = true;
     assertThat(said(world.review(), Rail.QUORUM, null))
-        .isEqualTo("allowed: a single node needs no quorum");
+        .isEqualTo("allowed: a single node doesn't need quorum");
   }
 
   @Test
@@ -135,7 +135,7 @@ class OtherRailsTest {
     assertThat(said(world.review(), Rail.FOREIGN, null)).isEmpty();
     World touching = world().undeclared(210).configure(210, "cores=2");
     assertThat(said(touching.review(), Rail.FOREIGN, "210/snapshot"))
-        .contains("lxc 210 web is in no manifest");
+        .contains("lxc 210 web is not in any manifest");
     var named = new TreeSet<Integer>();
     named.add(210);
     assertThat(Rails.review(touching.request().withNamed(named)).runnable()).hasSize(2);
@@ -264,7 +264,7 @@ class OtherRailsTest {
         ChangeEffect.NONE,
         0);
     assertThat(said(world.review(), Rail.NAMING, "211/create"))
-        .contains("must carry the tag pivm-auto");
+        .contains("must have the tag pivm-auto");
     world.forbiddenTags = true;
     assertThat(said(world.review(), Rail.NAMING, "211/create"))
         .contains("which the datacenter's user-tag-access forbids");
@@ -369,6 +369,6 @@ class OtherRailsTest {
             .create(211, "pve-01", 512);
     assertThat(said(world.review(), Rail.DECISION, "211/create"))
         .contains("finish it first: pivm guest recreate 211")
-        .doesNotContain("existed and is gone");
+        .doesNotContain("no longer exists");
   }
 }

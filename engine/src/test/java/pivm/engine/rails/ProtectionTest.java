@@ -86,7 +86,7 @@ class ProtectionTest {
                 vm("gone:vm-310-disk-0,size=8G").configure(310, "cores=4").review(),
                 Rail.SNAPSHOT,
                 "310/configure"))
-        .contains("scsi0 is on gone:vm-310-disk-0, a storage that can't be seen");
+        .contains("scsi0 is on gone:vm-310-disk-0, a storage that PIVM can't see");
   }
 
   @Test
@@ -154,7 +154,7 @@ class ProtectionTest {
         world().vm(310, "db", "pve-01", false, "scsi0: local:310/vm-310-disk-0.raw,size=8G");
     ReviewedPlan reviewed = world.configure(310, "cores=4").review();
     assertThat(said(reviewed, Rail.SNAPSHOT, "310/configure"))
-        .contains("(stop mode: it does not run;");
+        .contains("(stop mode: it is not running;");
     assertThat(((Operation.Backup) step(reviewed, "310/backup").operation()).mode())
         .isEqualTo("stop");
   }

@@ -47,8 +47,8 @@ final class DiskGrowthTest {
     assertThat(growth.field()).isEqualTo("storage=local-lvm:10");
     assertThat(growth.text("pivm guest set 103"))
         .isEqualTo(
-            "To grow rootfs: pivm guest set 103 storage=local-lvm:10. The file system grows"
-                + " along.");
+            "To grow rootfs: pivm guest set 103 storage=local-lvm:10. The file system"
+                + " grows with it.");
   }
 
   @Test
@@ -65,14 +65,15 @@ final class DiskGrowthTest {
                 + " resize2fs /dev/sda1");
     assertThat(step(disks, new FileSystemUse("/srv", 100, 95, "xfs", "/dev/sdb1", "scsi1")))
         .isEqualTo(
-            "To grow scsi1: set options.scsi1=ceph:125. Then enlarge the file system, in the VM:"
-                + " growpart /dev/sdb 1 && xfs_growfs /srv");
+            "To grow scsi1: set options.scsi1=ceph:125. Then enlarge the file system in"
+                + " the VM: growpart /dev/sdb 1 && xfs_growfs /srv");
   }
 
   @Test
   void noCommandIsGuessedForALogicalVolumeOrAStrangePath() {
     var disk = Map.of("scsi0", "ceph:vm-103-disk-0,size=32G", "ide2", "ceph:cloudinit");
-    String plain = "The file system doesn't grow along: enlarge it in the VM, with its partition.";
+    String plain =
+        "The file system doesn't grow with it: enlarge the partition and file system in the VM.";
     assertThat(step(disk, new FileSystemUse("/", 100, 95, "ext4", "", "scsi0"))).endsWith(plain);
     assertThat(step(disk, new FileSystemUse("/a;b", 100, 95, "xfs", "/dev/sda1", "scsi0")))
         .endsWith(plain);

@@ -27,7 +27,7 @@ class PlanTextTest {
             Needs approval
               - destroyed  jenkins-old         scsi0, 32 GiB             vm 147, pve-3
                              1 snapshot is lost too. Last backup: 6 Nov, 41 days old. Never
-                             proven by a rehearsal.
+                             tested in a rehearsal.
                              Up for 41 days: jenkins, ssh; ports tcp/22, tcp/8080.
               ! restarts   db-01               memory 32768 → 49152 MiB  vm 203, pve-1
                              Down meanwhile, last time for 41 s: postgresql; ports tcp/5432.

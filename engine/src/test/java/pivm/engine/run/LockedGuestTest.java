@@ -54,7 +54,7 @@ class LockedGuestTest {
 
     RunResult run = trial.run(start(1));
 
-    Trial.ended(run, "1/start", StepStatus.SKIPPED, "\"backup\", held for over 120 s");
+    Trial.ended(run, "1/start", StepStatus.SKIPPED, "\"backup\" for over 120 s");
     assertThat(trial.sent()).isEmpty();
   }
 
@@ -64,7 +64,7 @@ class LockedGuestTest {
 
     RunResult run = new Trial(cluster).run(ToyPlanner.snapshot("one"));
 
-    Trial.ended(run, "1/one", StepStatus.SKIPPED, "\"backup\", held for over 120 s");
+    Trial.ended(run, "1/one", StepStatus.SKIPPED, "\"backup\" for over 120 s");
   }
 
   @Test
@@ -219,8 +219,7 @@ class LockedGuestTest {
                       () -> "killed");
                 }));
 
-    Trial.ended(
-        trial.run(backup()), "1/backup", StepStatus.FAILED, "`pct unlock 1` on a clears it");
+    Trial.ended(trial.run(backup()), "1/backup", StepStatus.FAILED, "`pct unlock 1` on a");
     assertThat(guest.lock).isEqualTo("backup");
   }
 }

@@ -59,7 +59,11 @@ record ClusterRings(List<ManagedCluster> before, Duration rest, String version) 
       if (next.name().equals(own)) {
         throw new PivmException(
             ExitCode.WRONG_USAGE,
-            List.of(own + " waits for clusters that wait for " + own + ": gitops.after is a loop."),
+            List.of(
+                own
+                    + " waits for clusters that wait for "
+                    + own
+                    + ", so gitops.after forms a loop."),
             null);
       }
       if (seen.add(next.name())) {
@@ -89,11 +93,11 @@ record ClusterRings(List<ManagedCluster> before, Duration rest, String version) 
     return new PivmException(
         ExitCode.WRONG_USAGE,
         List.of(
-            "No commit is applied here before "
+            "Commits are only applied here after "
                 + name
-                + " has it, and "
+                + " has applied them, but "
                 + name
-                + " doesn't follow git from here. To wait for it no longer: "
+                + " doesn't follow git from here. To stop waiting for it: "
                 + settings.command(
                     "gitops enable " + settings.settings().text(GitKeys.URL) + " --after none")),
         null);
@@ -160,7 +164,7 @@ record ClusterRings(List<ManagedCluster> before, Duration rest, String version) 
 
   private String why(ManagedCluster ring, @Nullable AgentState state, Commit head, Instant now) {
     if (state == null || state.applied() == null) {
-      return ring.name() + ", where nothing was applied yet";
+      return ring.name() + ", where nothing has been applied yet";
     }
     if (!state.isWhole()) {
       return ring.name() + ": " + state.outcome().sentence();
@@ -169,7 +173,7 @@ record ClusterRings(List<ManagedCluster> before, Duration rest, String version) 
     return last == null || !last.commit().equals(head.id())
         ? ring.name() + ", where it isn't applied yet"
         : ring.name()
-            + ", where it rests until "
+            + ", where its waiting period lasts until "
             + new DateText(ZoneId.systemDefault(), now, false).moment(last.since().plus(rest));
   }
 
@@ -181,7 +185,7 @@ record ClusterRings(List<ManagedCluster> before, Duration rest, String version) 
           ClusterManager.open(FollowedManifests.site(ring.settings(), ring.store()), caller)) {
         // The order matters: guests that were rolled back are held before they leave that record.
         if (ClusterManager.isUnsettled(manager.around().store())) {
-          return ring.name() + ", where guests have yet to be looked at after their change";
+          return ring.name() + ", where some guests still need their health check after the change";
         }
         for (Hold hold : manager.consents().holds().values()) {
           DesiredGuest entry = manager.declared().guests().guest(hold.vmid());
@@ -199,7 +203,7 @@ record ClusterRings(List<ManagedCluster> before, Duration rest, String version) 
           }
         }
       } catch (ProxmoxException | PivmException away) {
-        return ring.name() + ", which can't be asked: " + away.getMessage();
+        return ring.name() + ", which can't be reached: " + away.getMessage();
       }
     }
     return "";

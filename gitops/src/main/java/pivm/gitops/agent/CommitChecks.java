@@ -68,7 +68,8 @@ final class CommitChecks {
                       + " is not based on the applied commit "
                       + applied.substring(0, 7)
                       + ". Nothing was changed.")
-              .typed(" To go on from it: " + settings.command("gitops resume " + head.shortId())),
+              .typed(
+                  " To continue from it: " + settings.command("gitops resume " + head.shortId())),
           List.of());
     }
     if (!repository.signers().anybody()) {
@@ -83,7 +84,7 @@ final class CommitChecks {
       }
       throw new CommitRefusal(
           StatusSentence.of(
-              "Commit " + head.title() + " is not applied: " + unusable.reason() + "."),
+              "Commit " + head.title() + " was not applied: " + unusable.reason() + "."),
           List.of());
     }
   }
@@ -97,7 +98,7 @@ final class CommitChecks {
       }
       throw new CommitRefusal(
           StatusSentence.of(
-              "Commit " + head.title() + " is not applied: " + unsigned.reason() + "."),
+              "Commit " + head.title() + " was not applied: " + unsigned.reason() + "."),
           List.of());
     }
   }

@@ -115,7 +115,7 @@ record CommitResult(
           SyncStatus.State.FAILED,
           "is partly applied: "
               + CountedNouns.of(failed.size(), "step")
-              + " failed. The rest is retried.",
+              + " failed. The rest will be retried.",
           Stream.concat(failed.stream(), held.stream()).toList(),
           at);
     }
@@ -138,7 +138,7 @@ record CommitResult(
           SyncStatus.State.WAITS,
           "is applied except for "
               + CountedNouns.of(declined.size(), "declined change")
-              + ". It stays so until git changes, or somebody approves it.",
+              + ". That won't change until git changes or someone approves it.",
           declined,
           at);
     }
@@ -147,7 +147,7 @@ record CommitResult(
           SyncStatus.State.WAITS,
           "is applied except for "
               + CountedNouns.of(left.guests().size() + left.resources().size(), "object")
-              + ", retried automatically.",
+              + ", which will be retried automatically.",
           hindrances(),
           at);
     }
@@ -178,7 +178,7 @@ record CommitResult(
                 change.action() != ChangeAction.REPORT && change.action() != ChangeAction.PENDING)
             .map(Change::sentence)
             .toList();
-    return run == null || changes.isEmpty() ? "nothing had to be changed" : PastChanges.of(changes);
+    return run == null || changes.isEmpty() ? "no changes were needed" : PastChanges.of(changes);
   }
 
   private List<String> failed() {

@@ -151,7 +151,7 @@ record CommitRun(
         StatusSentence.of(
             "Commit "
                 + commit.title()
-                + " waits for the maintenance window"
+                + " is waiting for the maintenance window"
                 + (window.opens() == null ? "" : ", which opens " + dates.moment(window.opens()))
                 + ".");
     if (!asked.isEmpty()) {
@@ -201,7 +201,7 @@ record CommitRun(
             : SyncStatus.State.FAILED;
     return state
         .again(time.now())
-        .with(status(kind, "Commit " + commit.title() + " waits and will be retried: " + why));
+        .with(status(kind, "Commit " + commit.title() + " is waiting and will be retried: " + why));
   }
 
   /**

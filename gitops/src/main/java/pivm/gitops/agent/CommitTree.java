@@ -87,7 +87,7 @@ record CommitTree(Commit commit, Path folder, Workspace site) {
     } catch (PivmException unreadable) {
       throw new CommitRefusal(
           StatusSentence.of(
-              "Commit " + commit.title() + " is not applied: its manifests can't be read."),
+              "Commit " + commit.title() + " was not applied: its manifests can't be read."),
           unreadable.lines());
     }
   }
@@ -123,7 +123,7 @@ record CommitTree(Commit commit, Path folder, Workspace site) {
         StatusSentence.of(
             "Commit "
                 + commit.title()
-                + " is not applied: "
+                + " was not applied: "
                 + (first.subject().isEmpty() ? "" : first.subject() + ": ")
                 + first.message().replaceFirst("\\.$", "")
                 + "."

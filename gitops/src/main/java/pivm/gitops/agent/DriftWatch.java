@@ -160,7 +160,7 @@ record DriftWatch(CommitRun runs, Store store) {
             .typed(
                 " Reset to git: "
                     + command("gitops reset " + vmids)
-                    + ". Other answers: "
+                    + ". Other options: "
                     + command("drift")),
         details.stream().limit(MOST_DETAILS).toList(),
         now);
@@ -191,7 +191,7 @@ record DriftWatch(CommitRun runs, Store store) {
         values.add(
             field.sentence()
                 + " ("
-                + (by == null ? "not known by whom, " : "by " + by + ", ")
+                + (by == null ? "by an unknown user, " : "by " + by + ", ")
                 + "seen since "
                 + dates.moment(first)
                 + ")");

@@ -57,7 +57,7 @@ public final class FollowedManifests {
       Commit commit = mirror.find(applied);
       if (commit == null) {
         throw new GitException(
-            GitException.Kind.MISSING, "the copy of the repository no longer has it");
+            GitException.Kind.MISSING, "the local copy of the repository no longer contains it");
       }
       Path folder = repository.manifests(mirror).of(commit, repository.below());
       return new Manifested(commit, folder, CommitTree.of(commit, folder, settings).site());
@@ -118,9 +118,9 @@ public final class FollowedManifests {
           ExitCode.FAILED,
           List.of(
               id
-                  + " is not a commit of branch "
+                  + " is not a commit on branch "
                   + repository.branch()
-                  + ". Nothing was changed. Its newest one is "
+                  + ". Nothing was changed. The newest commit is "
                   + newest.title()
                   + "."),
           null);

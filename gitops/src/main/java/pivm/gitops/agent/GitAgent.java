@@ -214,7 +214,7 @@ public final class GitAgent {
     } catch (CommitRefusal refusal) {
       return rest(state, checks, ending).besides(refusal.status(time.now()));
     } catch (IOException unwritable) {
-      throw new UncheckedIOException("the commits' folder can't be used", unwritable);
+      throw new UncheckedIOException("the folder for commits can't be used", unwritable);
     }
   }
 
@@ -229,7 +229,7 @@ public final class GitAgent {
           StatusSentence.of(
                   "Commit "
                       + next.commit().title()
-                      + " declares no guests at all, and "
+                      + " declares no guests at all, but "
                       + CountedNouns.of(was.guests().size(), "guest")
                       + " were declared before. Nothing was changed.")
               .typed(

@@ -211,7 +211,7 @@ public record MergePreview(
       } catch (CommitRefusal wrong) {
         throw wrong.failure();
       } catch (IOException unreadable) {
-        throw new UncheckedIOException("the commits' folder can't be used", unreadable);
+        throw new UncheckedIOException("the folder for commits can't be used", unreadable);
       }
     }
   }

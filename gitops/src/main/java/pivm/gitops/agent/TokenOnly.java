@@ -25,12 +25,12 @@ final class TokenOnly {
       throw new PivmException(
           ExitCode.WRONG_USAGE,
           List.of(
-              "A repository acts over the API with a token of its own: as root it could do"
-                  + " everything.",
+              "A cluster that follows a repository needs its own API token: as root, a"
+                  + " commit could do anything.",
               byCommands
-                  ? "These settings make PIVM act as root (via cli). Remove that."
-                  : "Set PIVM_ENDPOINT and PIVM_TOKEN. On a node, pivm setup makes both; elsewhere"
-                      + " pivm setup --token-only."),
+                  ? "These settings make PIVM act as root (via cli). Remove that setting."
+                  : "Set PIVM_ENDPOINT and PIVM_TOKEN. On a node, pivm setup does this;"
+                      + " elsewhere, run pivm setup --token-only."),
           null);
     }
   }

@@ -115,7 +115,8 @@ public final class ManagedClusters {
     if (!NAME.matcher(name).matches()) {
       throw new PivmException(
           ExitCode.WRONG_USAGE,
-          List.of(name + " is no name for a cluster: it takes small letters, digits and hyphens."),
+          List.of(
+              name + " is not a valid cluster name: use lower-case letters, digits and hyphens."),
           null);
     }
     return file(folder(state, name));
@@ -227,7 +228,7 @@ public final class ManagedClusters {
                 ExitCode.WRONG_USAGE,
                 List.of(
                     "There is no cluster " + name + " that follows git from here.",
-                    all.isEmpty() ? "There is none at all." : "There are: " + names(all)),
+                    all.isEmpty() ? "No cluster does." : "There are: " + names(all)),
                 null));
   }
 

@@ -170,7 +170,7 @@ final class ForgeApi {
           GitException.Kind.MISSING,
           "the repository has moved to "
               + response.headers().firstValue("Location").orElse("another address")
-              + "; have the cluster follow it there");
+              + "; point the cluster at the new address");
     }
     Instant until = pause(response);
     if (until != null) {
@@ -191,7 +191,7 @@ final class ForgeApi {
     return new GitException(
         GitException.Kind.UNREACHABLE,
         base.getHost()
-            + " has had too many requests; PIVM asks again at "
+            + " has received too many requests; PIVM will retry at "
             + CLOCK.format(until.atZone(ZoneId.systemDefault())));
   }
 
@@ -218,7 +218,7 @@ final class ForgeApi {
 
   private static String why(Exception away) {
     return switch (away) {
-      case HttpTimeoutException _ -> "no answer in time";
+      case HttpTimeoutException _ -> "it did not respond in time";
       case SSLException tls -> "its certificate is not trusted (" + tls.getMessage() + ")";
       case ConnectException _ -> "no connection";
       case UnresolvedAddressException _ -> "no such host";

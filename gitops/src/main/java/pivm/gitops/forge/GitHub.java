@@ -52,13 +52,15 @@ final class GitHub extends PullForge {
   @Override
   public @Nullable String tooMuch(String branch) throws GitException, InterruptedException {
     if (administers()) {
-      return login() + " administers the repository, and could change the rules of " + branch;
+      return login()
+          + " is an administrator of the repository and could change the rules of "
+          + branch;
     }
     // If an approval is required, pushes are refused, and authors can't approve their own
     // requests.
     return ruled(branch) || protects(branch)
         ? null
-        : login() + " may change " + branch + " without anybody's approval";
+        : login() + " can change " + branch + " without approval";
   }
 
   /**
@@ -82,13 +84,13 @@ final class GitHub extends PullForge {
     try {
       return api.list(
           repository + "/rules/branches/" + PathText.part(branch) + "?" + page(),
-          "the forge doesn't show the rules of " + branch);
+          "the forge didn't return the rules for " + branch);
     } catch (GitException refused) {
       throw refused.reason().contains("Upgrade to GitHub")
           ? new GitException(
               GitException.Kind.REFUSED,
-              "GitHub Free protects no branches of private repositories, so that PIVM can't propose"
-                  + " changes there; it takes GitHub Pro or Team, or a public repository")
+              "GitHub Free can't protect branches in private repositories, so PIVM can't"
+                  + " propose changes there; use GitHub Pro or Team, or a public repository")
           : refused;
     }
   }
@@ -119,7 +121,7 @@ final class GitHub extends PullForge {
             "POST",
             "/graphql",
             Json.object().put("query", RULE).put("variables", variables).build(),
-            "the forge doesn't show the protection of " + branch);
+            "the forge didn't return the branch protection of " + branch);
     for (String field : List.of("data", "repository", "ref", "refUpdateRule")) {
       found = found.asObject().get(field);
     }

@@ -38,7 +38,7 @@ final class GitLab implements Forge {
 
   @Override
   public String login() throws GitException, InterruptedException {
-    return api.object("/user", "the forge doesn't say whose token it is").text("username", "");
+    return api.object("/user", "the forge didn't return the token's owner").text("username", "");
   }
 
   @Override
@@ -47,7 +47,7 @@ final class GitLab implements Forge {
   }
 
   private Json.Obj project() throws GitException, InterruptedException {
-    return api.object(project, "the forge doesn't show the project");
+    return api.object(project, "the forge didn't return the project");
   }
 
   @Override
@@ -60,19 +60,21 @@ final class GitLab implements Forge {
     if (level < DEVELOPER) {
       throw new GitException(
           GitException.Kind.REFUSED,
-          login() + " may not write to the project; make it a member with the role Developer");
+          login() + " can't write to the project; add it as a member with the Developer role");
     }
     if (level >= MAINTAINER) {
-      return login() + " maintains the project, and could merge or change the rules of " + branch;
+      return login()
+          + " is a maintainer of the project and could merge or change the rules of "
+          + branch;
     }
     Json.Obj rules =
         api.object(
             project + "/repository/branches/" + PathText.part(branch),
-            "the forge doesn't show " + branch);
+            "the forge didn't return " + branch);
     if (rules.flag("can_push")) {
-      return login() + " may push to " + branch;
+      return login() + " can push to " + branch;
     }
-    return rules.flag("developers_can_merge") ? login() + " may merge into " + branch : null;
+    return rules.flag("developers_can_merge") ? login() + " can merge into " + branch : null;
   }
 
   @Override
@@ -85,7 +87,7 @@ final class GitLab implements Forge {
     return api
         .list(
             project + "/members/all?query=" + PathText.part(login) + "&" + PAGE,
-            "the forge doesn't say who may write")
+            "the forge didn't return who has write access")
         .stream()
         .filter(member -> member.text("username", "").equals(login))
         .anyMatch(member -> member.integer("access_level", 0) >= DEVELOPER);
@@ -105,7 +107,7 @@ final class GitLab implements Forge {
                 .put("description", text)
                 .put("remove_source_branch", true)
                 .build(),
-            "the forge refused the merge request"));
+            "the forge rejected the merge request"));
   }
 
   private static Pull pull(Json.Obj request) {
@@ -128,7 +130,7 @@ final class GitLab implements Forge {
                 + PathText.part(into)
                 + "&"
                 + PAGE,
-            "the forge doesn't show merge requests")
+            "the forge didn't return the merge requests")
         .stream()
         .map(GitLab::pull)
         .toList();
@@ -141,7 +143,9 @@ final class GitLab implements Forge {
   @Override
   public List<Comment> comments(long pull) throws GitException, InterruptedException {
     return api
-        .list(notes(pull) + "?sort=asc&order_by=created_at&" + PAGE, "the forge shows no comments")
+        .list(
+            notes(pull) + "?sort=asc&order_by=created_at&" + PAGE,
+            "the forge didn't return the comments")
         .stream()
         .filter(note -> !note.flag("system"))
         .map(note ->
@@ -159,7 +163,7 @@ final class GitLab implements Forge {
         instead == null ? "POST" : "PUT",
         instead == null ? notes(pull) : notes(pull) + "/" + instead,
         Json.object().put("body", text).build(),
-        "the forge refused the comment");
+        "the forge rejected the comment");
   }
 
   @Override
@@ -173,6 +177,6 @@ final class GitLab implements Forge {
             .put("name", "pivm")
             .put("description", words)
             .build(),
-        "the forge refused the status");
+        "the forge rejected the status");
   }
 }

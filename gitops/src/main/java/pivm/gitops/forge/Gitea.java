@@ -32,17 +32,19 @@ final class Gitea extends PullForge {
   @Override
   public @Nullable String tooMuch(String branch) throws GitException, InterruptedException {
     if (administers()) {
-      return login() + " administers the repository, and could change the rules of " + branch;
+      return login()
+          + " is an administrator of the repository and could change the rules of "
+          + branch;
     }
     Json.Obj rules =
         api.object(
-            repository + "/branches/" + PathText.part(branch), "the forge doesn't show " + branch);
+            repository + "/branches/" + PathText.part(branch), "the forge didn't return " + branch);
     if (rules.flag("user_can_push")) {
-      return login() + " may push to " + branch;
+      return login() + " can push to " + branch;
     }
     // Authors can't approve their own requests, so one required approval is that of a person.
     return rules.flag("user_can_merge") && rules.integer("required_approvals", 0) == 0
-        ? login() + " may merge into " + branch + " without anybody's approval"
+        ? login() + " can merge into " + branch + " without approval"
         : null;
   }
 
@@ -57,7 +59,9 @@ final class Gitea extends PullForge {
     }
     // Most versions show write access only to administrators. Users who can be assigned usually
     // have it.
-    return api.list(repository + "/assignees", "the forge doesn't say who may write").stream()
+    return api
+        .list(repository + "/assignees", "the forge didn't return who has write access")
+        .stream()
         .anyMatch(one -> one.text("login", "").equals(login));
   }
 }

@@ -32,7 +32,7 @@ abstract sealed class PullForge implements Forge permits Gitea, GitHub {
 
   @Override
   public String login() throws GitException, InterruptedException {
-    return api.object("/user", "the forge doesn't say whose token it is").text("login", "");
+    return api.object("/user", "the forge didn't return the token's owner").text("login", "");
   }
 
   @Override
@@ -41,7 +41,7 @@ abstract sealed class PullForge implements Forge permits Gitea, GitHub {
   }
 
   Json.Obj repository() throws GitException, InterruptedException {
-    return api.object(repository, "the forge doesn't show the repository");
+    return api.object(repository, "the forge didn't return the repository");
   }
 
   @Override
@@ -59,7 +59,7 @@ abstract sealed class PullForge implements Forge permits Gitea, GitHub {
     if (!rights.flag("push")) {
       throw new GitException(
           GitException.Kind.REFUSED,
-          login() + " may not write to the repository; add it as a collaborator who may");
+          login() + " can't write to the repository; add it as a collaborator with write access");
     }
     return rights.flag("admin");
   }
@@ -77,7 +77,7 @@ abstract sealed class PullForge implements Forge permits Gitea, GitHub {
                 .put("title", title)
                 .put("body", text)
                 .build(),
-            "the forge refused the pull request"));
+            "the forge rejected the pull request"));
   }
 
   private Pull pull(Json.Obj pull) {
@@ -98,7 +98,8 @@ abstract sealed class PullForge implements Forge permits Gitea, GitHub {
   @Override
   public List<Pull> pulls(String into) throws GitException, InterruptedException {
     return api
-        .list(repository + "/pulls?state=open&" + page(), "the forge doesn't show pull requests")
+        .list(
+            repository + "/pulls?state=open&" + page(), "the forge didn't return the pull requests")
         .stream()
         .filter(pull -> pull.get("base").asObject().text("ref", "").equals(into))
         .map(this::pull)
@@ -110,7 +111,7 @@ abstract sealed class PullForge implements Forge permits Gitea, GitHub {
     return api
         .list(
             repository + "/issues/" + pull + "/comments?" + page(),
-            "the forge doesn't show comments")
+            "the forge didn't return the comments")
         .stream()
         .map(one ->
             new Comment(
@@ -127,7 +128,7 @@ abstract sealed class PullForge implements Forge permits Gitea, GitHub {
         instead == null ? "POST" : "PATCH",
         repository + "/issues/" + (instead == null ? pull + "/comments" : "comments/" + instead),
         Json.object().put("body", text).build(),
-        "the forge refused the comment");
+        "the forge rejected the comment");
   }
 
   @Override
@@ -141,6 +142,6 @@ abstract sealed class PullForge implements Forge permits Gitea, GitHub {
             .put("context", "pivm")
             .put("description", words)
             .build(),
-        "the forge refused the status");
+        "the forge rejected the status");
   }
 }

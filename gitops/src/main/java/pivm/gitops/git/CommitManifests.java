@@ -107,7 +107,7 @@ public final class CommitManifests {
     if (wanted.size() > MOST_FILES) {
       throw new GitException(
           GitException.Kind.UNUSABLE,
-          "it has " + wanted.size() + " files; keep the manifests in a folder of their own");
+          "it has " + wanted.size() + " files; keep the manifests in a separate folder");
     }
     return wanted;
   }
@@ -122,7 +122,7 @@ public final class CommitManifests {
       }
       String[] head = new String(contents, at, end - at, StandardCharsets.US_ASCII).split(" ");
       if (head.length != 3) {
-        throw new IOException("git has lost the object of " + file.path());
+        throw new IOException("the git object for " + file.path() + " is missing");
       }
       int size = Integer.parseInt(head[2]);
       Path place = folder.resolve(file.path());

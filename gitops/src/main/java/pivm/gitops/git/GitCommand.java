@@ -129,7 +129,7 @@ final class GitCommand {
         }
         if (late) {
           throw new GitException(
-              GitException.Kind.UNREACHABLE, "no answer within " + patience.toMinutes() + " min");
+              GitException.Kind.UNREACHABLE, "no response within " + patience.toMinutes() + " min");
         }
         if (read.length == MOST_BYTES) {
           throw new GitException(GitException.Kind.UNUSABLE, "the output is too long");

@@ -51,7 +51,7 @@ public record OutgoingCommits(
       index = Files.createTempDirectory("pivm-index-");
     } catch (IOException full) {
       throw new GitException(
-          GitException.Kind.FAILED, "a commit can't be made: " + full.getMessage());
+          GitException.Kind.FAILED, "the commit can't be created: " + full.getMessage());
     }
     try {
       GitCommand git =
@@ -134,7 +134,7 @@ public record OutgoingCommits(
    */
   public boolean mayWrite(String branch, Commit head) throws GitException, InterruptedException {
     // The commit has the same files, so it would change nothing even if a server accepted it.
-    Commit same = commit(mirror, head, new TreeMap<>(), "May PIVM write here?", head.at());
+    Commit same = commit(mirror, head, new TreeMap<>(), "Does PIVM have write access?", head.at());
     String trial = BRANCHES + "trial-" + same.shortId();
     GitCommand.Result result =
         push(
@@ -179,7 +179,7 @@ public record OutgoingCommits(
     return said.contains("[remote rejected]")
         ? new GitException(
             GitException.Kind.REFUSED,
-            "the server refused branch " + branch + reason(result.errors()))
+            "the server rejected branch " + branch + reason(result.errors()))
         : RepositoryMirror.refused(result.errors(), branch, "write there");
   }
 

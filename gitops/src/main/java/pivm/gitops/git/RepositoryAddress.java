@@ -48,12 +48,13 @@ public record RepositoryAddress(String text, String protocol, String host, int p
     String host = url.group(3);
     if (login != null && (login.contains(":") || !protocol.equals("ssh"))) {
       throw new IllegalArgumentException(
-          "a password or token must not be part of the address; say where it is kept with"
-              + " --git-token file:PATH");
+          "a password or token must not be part of the address; pass it with --git-token"
+              + " file:PATH");
     }
     if (protocol.equals("http") && !isHere(host)) {
       throw new IllegalArgumentException(
-          "over http, anybody in between can read and change manifests; use https or ssh");
+          "over http, an attacker on the network could read and change manifests; use https"
+              + " or ssh");
     }
     if (protocol.equals("file") != host.isEmpty()) {
       throw new IllegalArgumentException(text + " is not the address of a git repository");

@@ -193,17 +193,16 @@ public final class RepositoryMirror {
     }
     if (said.contains("host key verification failed")) {
       return new GitException(
-          GitException.Kind.REFUSED, "the server shows another host key than the accepted one");
+          GitException.Kind.REFUSED, "the server's host key differs from the accepted one");
     }
     if (said.contains("does not appear to be a git repository")) {
       return new GitException(
           GitException.Kind.REFUSED,
-          "there is no git repository at that address, or none that PIVM may read");
+          "there is no git repository at that address, or PIVM isn't allowed to read it");
     }
     if (said.contains("dubious ownership") || said.contains("unsafe repository")) {
       return new GitException(
-          GitException.Kind.REFUSED,
-          "it belongs to another user, and git doesn't serve it to PIVM");
+          GitException.Kind.REFUSED, "it belongs to another user, so git won't let PIVM use it");
     }
     for (String sign :
         List.of(
@@ -345,7 +344,9 @@ public final class RepositoryMirror {
     if (ssh ? signers.file() == null : signers.keyring() == null) {
       throw new GitException(
           GitException.Kind.UNUSABLE,
-          "it is signed with " + (ssh ? "an ssh" : "a GPG") + " key, and no such key is allowed");
+          "it is signed with "
+              + (ssh ? "an ssh" : "a GPG")
+              + " key, but no key of that type is allowed");
     }
     // Without a keyring of its own, git would use root's.
     Path keyring = signers.keyring() == null ? folder.resolve("no-keys") : signers.keyring();
@@ -361,8 +362,7 @@ public final class RepositoryMirror {
     String[] parts = result.text().strip().split("\0", -1);
     boolean good = parts[0].equals("G") || (!ssh && parts[0].equals("U"));
     if (!result.done() || !good || parts.length < 2 || parts[1].isEmpty()) {
-      throw new GitException(
-          GitException.Kind.UNUSABLE, "it has no signature by an allowed signer");
+      throw new GitException(GitException.Kind.UNUSABLE, "it is not signed by an allowed signer");
     }
     return parts[1];
   }

@@ -106,11 +106,11 @@ public record ApprovalNeed(Needs needs, String why) {
       return blocked;
     }
     if (policy.mode() == Mode.OBSERVE) {
-      return new ApprovalNeed(Needs.RIGHT, "Assistants may only look here.");
+      return new ApprovalNeed(Needs.RIGHT, "Assistants only have read access here.");
     }
     if (policy.stopped()) {
       return new ApprovalNeed(
-          Needs.PERSON, "A person has stopped all assistants and has to allow them again.");
+          Needs.PERSON, "A person has stopped all assistants and must allow them again.");
     }
     boolean asks = asks(draft);
     if (kept.approved()) {
@@ -150,7 +150,7 @@ public record ApprovalNeed(Needs needs, String why) {
     String what = policy.limits().outside(resolved, planned);
     return what == null
         ? null
-        : what + ", and assistants only reach " + policy.limits().words() + " here.";
+        : what + ", and assistants are limited to " + policy.limits().words() + " here.";
   }
 
   private static ReviewedPlan reviewed(Proposal proposal) {
@@ -171,7 +171,7 @@ public record ApprovalNeed(Needs needs, String why) {
       return new ApprovalNeed(
           Needs.RIGHT,
           blocking.isEmpty()
-              ? "Proxmox doesn't let this account do it."
+              ? "This account doesn't have permission in Proxmox to do it."
               : blocking.getFirst().message() + ".");
     }
     boolean window =
@@ -197,7 +197,7 @@ public record ApprovalNeed(Needs needs, String why) {
       Instant now) {
     if (policy.mode() != Mode.OPERATE) {
       List<String> consents = consents(kept.resolved());
-      return consents.isEmpty() ? "" : "It sets for good: " + String.join(", ", consents) + ".";
+      return consents.isEmpty() ? "" : "It permanently sets: " + String.join(", ", consents) + ".";
     }
     if (policy.hasRead()) {
       return "An assistant has read untrusted text.";
@@ -205,26 +205,26 @@ public record ApprovalNeed(Needs needs, String why) {
     if (planned != null
         && planned.plan().changes().stream()
             .anyMatch(one -> !RequestedChanges.beside(kept.resolved(), one).isEmpty())) {
-      return "It also takes back what was changed by hand.";
+      return "It also reverts manual changes.";
     }
     if (planned != null && !kept.resolved().has("task") && takes(planned)) {
-      return "It takes memory or processors from a guest.";
+      return "It reduces a guest's memory or CPUs.";
     }
     String task = kept.resolved().text("task", "");
     if (!task.isEmpty() && !USUAL_TASKS.contains(task)) {
-      return task + " is for people to decide.";
+      return task + " needs a person's decision.";
     }
     String field = unusual(kept.resolved());
     if (field != null) {
-      return field + " is for people to decide.";
+      return field + " needs a person's decision.";
     }
     if (undoesPeople(kept.resolved(), records)) {
-      return "It takes back what a person did or approved.";
+      return "It reverts something that a person did or approved.";
     }
     int most = policy.limits().perHour();
     return records.unattended(now) >= most
         ? CountedNouns.of(most, "plan was", "plans were")
-            + " applied within an hour without a person."
+            + " applied within an hour without approval."
         : null;
   }
 
@@ -266,7 +266,7 @@ public record ApprovalNeed(Needs needs, String why) {
         return "What git ignores";
       }
       if (action.equals("reset_to_git")) {
-        return "What was changed by hand";
+        return "A manual change";
       }
       Set<String> plain = action.equals("create") ? OF_NEW : OF_EXISTING;
       for (String word : AssistantChanges.words(change)) {
@@ -280,7 +280,7 @@ public record ApprovalNeed(Needs needs, String why) {
         disks += size.matches() ? Long.parseLong(size.group(1)) : 0;
       }
     }
-    return disks > MOST_DISK ? "A disk space of " + disks + " GiB" : null;
+    return disks > MOST_DISK ? "Disk space of " + disks + " GiB" : null;
   }
 
   /** Returns true if an existing guest gets less memory or fewer processors. */

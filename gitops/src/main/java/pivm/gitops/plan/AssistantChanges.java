@@ -98,7 +98,7 @@ final class AssistantChanges {
   }
 
   private static PivmException onlyGuests(String action) {
-    return refused("Action " + action + " is for guests.");
+    return refused("Action " + action + " only applies to guests.");
   }
 
   /** Returns the fields of a change as they were typed. */

@@ -153,7 +153,7 @@ public record AssistantLimits(
         DesiredGuest entry = planned.desired().guest(vmid);
         String node = seen != null ? seen.node() : entry != null ? entry.node() : null;
         if (!holdsNode(node) || !holds(vmid, planned)) {
-          return "This is about guest " + vmid;
+          return "This affects guest " + vmid;
         }
       }
     }
@@ -173,23 +173,23 @@ public record AssistantLimits(
     }
     for (String node : nodes(step)) {
       if (!holdsNode(node)) {
-        return "This is about node " + node;
+        return "This affects node " + node;
       }
     }
     if (step.operation() instanceof MaintenanceOperation
         && !(nodes.isEmpty() && pools.isEmpty() && tags.isEmpty())) {
-      return "This moves all guests of a node to others";
+      return "This moves all guests off a node";
     }
     if (!nodes.isEmpty() && letsGo(step.operation())) {
-      return "This lets HA take guest " + step.vmid() + " to other nodes";
+      return "This lets HA move guest " + step.vmid() + " to other nodes";
     }
     for (int vmid : guests(step)) {
       if (!holds(vmid, planned)) {
-        return "This is about guest " + vmid;
+        return "This affects guest " + vmid;
       }
     }
     return step.operation() instanceof Operation.SetPool move && !holdsPool(move.pool())
-        ? "This is about pool " + Objects.requireNonNullElse(move.pool(), "none")
+        ? "This affects pool " + Objects.requireNonNullElse(move.pool(), "none")
         : null;
   }
 

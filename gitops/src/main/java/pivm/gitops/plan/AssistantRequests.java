@@ -27,7 +27,8 @@ final class AssistantRequests {
   private static final String CONTAINERS = "all_containers";
   private static final String VMS = "all_vms";
   private static final String APART =
-      "Update containers, VMs and nodes in separate calls, or all of them by the target all.";
+      "Update containers, VMs and nodes in separate calls, or all together with the target"
+          + " all.";
   private static final String NODES = "all_nodes";
   private static final String IMAGES = "all_images";
 
@@ -84,7 +85,7 @@ final class AssistantRequests {
             .count();
     if (removed > 0 && removed < changes.size()) {
       throw AssistantChanges.refused(
-          "Remove guests in a separate call, so that people see only that.");
+          "Remove guests in a separate call, so that the user can review it on its own.");
     }
     return removed > 0;
   }
@@ -97,7 +98,7 @@ final class AssistantRequests {
       case "change" -> absent;
       default -> {
         if (absent) {
-          throw AssistantChanges.refused("To remove a guest: action remove.");
+          throw AssistantChanges.refused("To remove a guest, use the action remove.");
         }
         yield false;
       }
@@ -109,7 +110,8 @@ final class AssistantRequests {
     String task = resolved.text("task", "");
     if (task.equals("move") && !resolved.has("to")) {
       throw AssistantChanges.refused(
-          "move needs a node in to. To spread all guests of a node over the others: empty_node.");
+          "move needs the target node in the field to. To spread a node's guests over the"
+              + " other nodes, use empty_node.");
     }
     return switch (task) {
       case "update" -> update(targets, manager);
@@ -117,7 +119,8 @@ final class AssistantRequests {
       case "delete_snapshot" -> {
         String name = resolved.text("to", "");
         if (!GuestActionPlanner.isSnapshotName(name)) {
-          throw AssistantChanges.refused("delete_snapshot needs the snapshot's name in to.");
+          throw AssistantChanges.refused(
+              "delete_snapshot needs the snapshot's name in the field to.");
         }
         yield new Request.Act(manager.guests(targets), new GuestActionPlanner.DeleteSnapshot(name));
       }
@@ -160,7 +163,7 @@ final class AssistantRequests {
 
   private static String one(List<String> targets, String what) {
     if (targets.size() != 1) {
-      throw AssistantChanges.refused("This takes one " + what + " at a time.");
+      throw AssistantChanges.refused("This only works on one " + what + " at a time.");
     }
     return targets.getFirst();
   }

@@ -42,7 +42,7 @@ public record ClientTokens(Store store) {
    */
   public String give(String client, String user, Actor by, Instant until) {
     if (!(by instanceof Actor.Human)) {
-      throw new IllegalArgumentException("only a person lets an assistant in");
+      throw new IllegalArgumentException("only a person can give an assistant access");
     }
     byte[] bytes = new byte[BYTES];
     new SecureRandom().nextBytes(bytes);

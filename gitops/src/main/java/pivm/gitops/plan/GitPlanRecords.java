@@ -62,8 +62,8 @@ public record GitPlanRecords(
       throw new PivmException(
           ExitCode.NOT_PERMITTED,
           List.of(
-              "Assistants have opened many proposals within an hour. More can follow later, once"
-                  + " people have seen these."),
+              "Assistants have opened too many proposals in the last hour. They can open"
+                  + " more later, once people have had time to review these."),
           null);
     }
     Proposals.Sent sent = proposals.send(draft);

@@ -49,8 +49,8 @@ record ManifestFolder(Workspace site, Path root) {
       throw new PivmException(
           ExitCode.BAD_MANIFEST,
           List.of(
-              "An assistant needs a folder of manifests, and " + root + " is not one.",
-              "A person makes one: pivm init"),
+              "An assistant needs a manifest folder, and " + root + " is not one.",
+              "A person can create one with: pivm init"),
           null);
     }
     return new ManifestFolder(at(site, root), root);

@@ -198,7 +198,7 @@ public final class PlanDraft implements AutoCloseable {
     }
     Question missing = PlanApprovals.unanswered(planned, answers);
     if (missing != null) {
-      throw new IllegalArgumentException(missing.name() + " has to be typed to approve this");
+      throw new IllegalArgumentException(missing.name() + " must be typed to approve this");
     }
     records.approve(kept, actor);
     try (var own =
@@ -299,7 +299,7 @@ public final class PlanDraft implements AutoCloseable {
                           .remark(
                               "warning: "
                                   + folder.root().relativize(left)
-                                  + " still declares what was not done"));
+                                  + " still declares changes that were not applied"));
         });
   }
 

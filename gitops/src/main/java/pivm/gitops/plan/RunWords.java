@@ -76,7 +76,8 @@ record RunWords(State state, String run, String told, boolean untouched) {
                         + one.vmid()
                         + " "
                         + (one.failed()
-                            ? "didn't come back; the user sees why: pivm rehearse --last"
+                            ? "didn't come back; the user can see why with: pivm rehearse"
+                                + " --last"
                             : PrintableText.line(RehearsalText.result(one)))
                         + ".")
                 .collect(Collectors.joining());
@@ -130,7 +131,7 @@ record RunWords(State state, String run, String told, boolean untouched) {
     PlanReport report =
         PlanReport.of(left.reviewed(), left.inventory(), left.preflights(), left.took());
     if (report.inSync()) {
-      return "Planning again finds no differences.";
+      return "A new plan finds no differences.";
     }
     int waiting = report.waiting().size();
     int open = report.changes().size() - waiting;

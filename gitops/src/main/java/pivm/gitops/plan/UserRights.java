@@ -39,7 +39,7 @@ public record UserRights(String user, AccessRights rights) {
     }
     AccessRights rights = UserPermissions.rights(proxmox, kept.person(), now);
     if (rights == null) {
-      return kept.person() + " has approved it, and can't log in any more.";
+      return kept.person() + " approved it, but can no longer log in.";
     }
     String against = new UserRights(kept.person(), rights).against(draft);
     return against.isEmpty() ? null : against;
@@ -84,7 +84,7 @@ public record UserRights(String user, AccessRights rights) {
           };
       if (!may) {
         String what = (kind + " " + change.text("id", "")).replace('_', ' ').strip();
-        return user + " may not change what is declared of " + what + ".";
+        return user + " isn't allowed to change the declaration of " + what + ".";
       }
     }
     return "";

@@ -59,7 +59,7 @@ final class WatchedRun implements ApplyClient {
     ReviewedPlan reviewed = proposal.planned().reviewed();
     boolean nothing = reviewed.stopped() || reviewed.runnable().isEmpty();
     if (!proposal.planned().plan().id().equals(agreed)) {
-      left = "It would do something else now: plan again.";
+      left = "The plan has changed: plan again.";
     } else if (!reviewed.openConfirmations().isEmpty()) {
       left = "It would lose more than was approved.";
     } else if (AssistantPolicy.of(store).stopped()) {

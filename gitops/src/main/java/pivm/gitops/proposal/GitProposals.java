@@ -170,7 +170,7 @@ public final class GitProposals implements Proposals {
             ExitCode.BLOCKED,
             List.of(
                 "Guest " + vmid + " doesn't match the newest commit yet. Nothing was proposed.",
-                "See what it waits for: pivm gitops status"),
+                "To see what it is waiting for: pivm gitops status"),
             null);
       }
     }
@@ -195,7 +195,9 @@ public final class GitProposals implements Proposals {
       return delivery.send(
           draft.commit(),
           branch(draft.commit()),
-          "Proposed by PIVM, as " + draft.by() + " asked. It is applied once it is merged.");
+          "Proposed by PIVM at the request of "
+              + draft.by()
+              + ". It will be applied once it is merged.");
     });
   }
 

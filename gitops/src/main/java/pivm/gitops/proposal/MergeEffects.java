@@ -68,7 +68,7 @@ record MergeEffects(
       }
       Commit merged = OutgoingCommits.merged(first.mirror(), base, head);
       if (merged == null) {
-        return failed("It conflicts with what has been merged since.", List.of());
+        return failed("It conflicts with changes that were merged since.", List.of());
       }
       Answer answer = clusters.size() == 1 ? one(first, pull, merged) : all(pull, merged);
       return answer == null || (clusters.size() == 1 && !answer.good())
@@ -107,7 +107,7 @@ record MergeEffects(
         // An internal error doesn't belong in a comment.
         throw wrong;
       }
-      return failed("Its manifests have errors, and nothing would be applied.", wrong.lines());
+      return failed("Its manifests have errors, so nothing would be applied.", wrong.lines());
     } catch (ProxmoxException away) {
       return null;
     } catch (GitException unusable) {
@@ -123,7 +123,7 @@ record MergeEffects(
     planned.plan().steps().stream().filter(Step::onGuest).forEach(step -> guests.add(step.vmid()));
     if (guests.isEmpty()) {
       return new Answer(
-          true, true, plan.status(), plan.text() + "\nNo guest changes, so nothing was tried.\n");
+          true, true, plan.status(), plan.text() + "\nNo guest changes, so nothing was tested.\n");
     }
     try {
       TrialReport report = cluster.tryOut(merged, guests);
@@ -167,7 +167,9 @@ record MergeEffects(
         answer = null;
       }
       String said =
-          answer == null ? "It can't be asked now, and is planned later.\n" : answer.text();
+          answer == null
+              ? "It can't be reached right now, and will be planned later.\n"
+              : answer.text();
       good &= answer == null || answer.good();
       whole &= answer != null;
       statuses.add(cluster.name() + ": " + (answer == null ? "not known" : answer.status()));
@@ -178,7 +180,9 @@ record MergeEffects(
       }
     }
     if (!more.isEmpty()) {
-      text.append("It changes more than fits here: ").append(String.join(", ", more)).append("\n");
+      text.append("There are more changes than fit here: ")
+          .append(String.join(", ", more))
+          .append("\n");
     }
     return statuses.isEmpty()
         ? new Answer(true, true, "Nothing changes.", "**The clusters stay as they are.**\n")

@@ -314,8 +314,8 @@ public final class PlanComments {
     private Answer unasked(Pull pull) {
       return Answer.failed(
           "",
-          "This comes from outside. To see its plan, somebody with write access comments:"
-              + " `pivm plan "
+          "This pull request comes from an outside contributor. To see its plan, someone"
+              + " with write access must comment: `pivm plan "
               + pull.head()
               + "`\n");
     }

@@ -45,8 +45,10 @@ public record ProposalDelivery(OutgoingCommits outgoing, String into, @Nullable 
       throw new PivmException(
           ExitCode.NOT_PERMITTED,
           List.of(
-              "PIVM can't make proposals in " + address.name() + " yet: its login is read-only.",
-              "Give it another one: pivm gitops connect"
+              "PIVM can't open proposals in "
+                  + address.name()
+                  + " yet, because its login is read-only.",
+              "To give it write access: pivm gitops connect"
                   + (byKey ? "" : " --forge-token file:PATH")),
           null);
     }
@@ -77,16 +79,16 @@ public record ProposalDelivery(OutgoingCommits outgoing, String into, @Nullable 
         forge != null
             ? forge.tooMuch(into)
             : !outgoing.address().host().isEmpty() && outgoing.mayWrite(into, head)
-                ? "it may push to " + into
+                ? "it can push to " + into
                 : null;
     if (tooMuch != null) {
       throw new PivmException(
           ExitCode.NOT_PERMITTED,
           List.of(
-              "This login could change the cluster without a person: " + tooMuch + ".",
+              "This login could change the cluster without a person's approval: " + tooMuch + ".",
               (forge == null
                       ? "It needs branch "
-                      : "It needs a user who may only write, and branch ")
+                      : "It needs a user with only write access, and branch ")
                   + into
                   + " protected: no pushes, and one approval before a merge."),
           null);

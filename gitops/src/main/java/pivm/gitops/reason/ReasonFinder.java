@@ -79,7 +79,9 @@ public final class ReasonFinder {
     if (guest == null) {
       throw new PivmException(
           ExitCode.FAILED,
-          List.of("There is no guest " + vmid + " that PIVM can see.", "All: pivm guest list"),
+          List.of(
+              "There is no guest " + vmid + ", or PIVM can't see it.",
+              "To list all guests: pivm guest list"),
           null);
     }
     return new ReasonFinder(manager, seen, guest);
@@ -143,7 +145,7 @@ public final class ReasonFinder {
         ExitCode.WRONG_USAGE,
         List.of(
             guest.subject() + " has no field " + named + (hint.isEmpty() ? "." : hint),
-            "All its fields: pivm guest show " + guest.vmid()),
+            "To list all its fields: pivm guest show " + guest.vmid()),
         null);
   }
 

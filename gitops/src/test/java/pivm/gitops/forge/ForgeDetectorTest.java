@@ -66,11 +66,11 @@ class ForgeDetectorTest {
     labRights(30, "{'protected': true, 'can_push': false, 'developers_can_merge': false}");
     assertThat(lab.tooMuch("main")).isNull();
     labRights(30, "{'protected': true, 'can_push': false, 'developers_can_merge': true}");
-    assertThat(lab.tooMuch("main")).contains("pivm may merge into main");
+    assertThat(lab.tooMuch("main")).contains("pivm can merge into main");
     labRights(30, "{'protected': false, 'can_push': true}");
-    assertThat(lab.tooMuch("main")).contains("may push to main");
+    assertThat(lab.tooMuch("main")).contains("can push to main");
     labRights(40, "{}");
-    assertThat(lab.tooMuch("main")).contains("maintains the project");
+    assertThat(lab.tooMuch("main")).contains("is a maintainer of the project");
     labRights(20, "{}");
     assertThatThrownBy(() -> lab.tooMuch("main"))
         .isInstanceOf(GitException.class)
@@ -129,7 +129,7 @@ class ForgeDetectorTest {
         .with("GET " + HUB, "{'private': true, 'permissions': {'admin': false, 'push': true}}")
         .with("GET " + HUB + "/rules/branches/main?per_page=100", "[{'type': 'deletion'}]")
         .with("POST /api/graphql", "{'data': {'repository': {'ref': {'refUpdateRule': null}}}}");
-    assertThat(hub.tooMuch("main")).contains("without anybody's approval");
+    assertThat(hub.tooMuch("main")).contains("without approval");
     server.with(
         "POST /api/graphql",
         "{'data': {'repository': {'ref': {'refUpdateRule': {'requiredApprovingReviewCount':"
@@ -143,7 +143,7 @@ class ForgeDetectorTest {
             "[{'type': 'pull_request', 'parameters': {'required_approving_review_count': 1}}]");
     assertThat(hub.tooMuch("main")).isNull();
     server.with("GET " + HUB, "{'permissions': {'admin': true, 'push': true}}");
-    assertThat(hub.tooMuch("main")).contains("administers");
+    assertThat(hub.tooMuch("main")).contains("is an administrator");
   }
 
   @Test
@@ -174,11 +174,11 @@ class ForgeDetectorTest {
             "GET " + HUB + "/rules/branches/main?per_page=100",
             "[{'type': 'pull_request', 'ruleset_id': 7, 'parameters':"
                 + " {'required_approving_review_count': 1}}]");
-    assertThat(hub.tooMuch("main")).contains("without anybody's approval");
+    assertThat(hub.tooMuch("main")).contains("without approval");
     for (String way : List.of("always", "pull_requests_only", "exempt")) {
       server.with(
           "GET " + HUB + "/rulesets/7", "{'id': 7, 'current_user_can_bypass': '" + way + "'}");
-      assertThat(hub.tooMuch("main")).contains("without anybody's approval");
+      assertThat(hub.tooMuch("main")).contains("without approval");
     }
     server.with("GET " + HUB + "/rulesets/7", "{'id': 7, 'current_user_can_bypass': 'never'}");
     assertThat(hub.tooMuch("main")).isNull();
@@ -196,7 +196,7 @@ class ForgeDetectorTest {
             "4990",
             "{'message': 'Upgrade to GitHub Pro or make this repository public to enable this"
                 + " feature.'}");
-    assertThatThrownBy(() -> hub.tooMuch("main")).hasMessageContaining("GitHub Free protects no");
+    assertThatThrownBy(() -> hub.tooMuch("main")).hasMessageContaining("GitHub Free can't protect");
   }
 
   @Test
@@ -209,7 +209,7 @@ class ForgeDetectorTest {
         "0",
         "{'message': 'API rate limit exceeded'}");
     assertThatThrownBy(() -> hub.pulls("main"))
-        .hasMessageContaining("too many requests; PIVM asks again at ");
+        .hasMessageContaining("too many requests; PIVM will retry at ");
     int asked = server.calls.size();
     assertThatThrownBy(hub::login).hasMessageContaining("too many requests");
     assertThat(server.calls).hasSize(asked);

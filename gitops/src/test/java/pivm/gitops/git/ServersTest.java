@@ -75,7 +75,7 @@ class ServersTest {
       String host = "[127.0.0.1]:" + port + " " + Files.readString(folder.resolve("host.pub"));
       String address = "ssh://root@127.0.0.1:" + port + anna.folder();
       Files.writeString(folder.resolve("known_hosts"), "");
-      assertRefused(mirror(address, null), "another host key");
+      assertRefused(mirror(address, null), "server's host key");
       Files.writeString(folder.resolve("known_hosts"), host);
       assertRefused(mirror(address, null), "doesn't let PIVM read it");
       Files.copy(folder.resolve("key.pub"), folder.resolve("authorized"));

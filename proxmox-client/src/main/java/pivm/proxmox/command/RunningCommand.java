@@ -76,7 +76,7 @@ final class RunningCommand {
       int code = ended ? process.exitValue() : NodeShell.Result.TIMED_OUT;
       return new NodeShell.Result(code, output.get(), errors.get());
     } catch (ExecutionException broken) {
-      throw new IOException("the output of " + name + " broke off", broken);
+      throw new IOException("the output of " + name + " was cut off", broken);
     }
   }
 

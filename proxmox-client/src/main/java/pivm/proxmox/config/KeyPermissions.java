@@ -147,7 +147,7 @@ public final class KeyPermissions {
     for (String value : present(from, to)) {
       String file = PropertyString.parseLeniently(key, value).get("file");
       if (file != null && VolumeRef.parse(file) instanceof VolumeRef.HostPath) {
-        return Requirement.root("only root may use a path of the node as a drive");
+        return Requirement.root("only root may use a path on the node as a drive");
       }
       needs.addAll(driveNeeds(key, value));
     }

@@ -173,7 +173,9 @@ public record PropertyString(
         }
       }
       refuse(
-          "'" + value + "' has no name, and this key has no part that can be written without one");
+          "'"
+              + value
+              + "' has no name, and this key has no part that can be written without a name");
     }
 
     private void named(String name, String value) {
@@ -209,7 +211,7 @@ public record PropertyString(
         kept = flag == null ? value : flag ? "1" : "0";
       }
       if (values.put(part.name(), kept) != null) {
-        refuse("part '" + part.name() + "' is there twice");
+        refuse("part '" + part.name() + "' appears twice");
       }
     }
 

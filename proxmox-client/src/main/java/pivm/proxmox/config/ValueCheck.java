@@ -52,7 +52,7 @@ public final class ValueCheck {
       }
       String requires = part.requires();
       if (requires != null && string.get(requires) == null) {
-        return "part '" + part.name() + "' needs the part '" + requires + "' too";
+        return "part '" + part.name() + "' also requires the part '" + requires + "'";
       }
     }
     return null;

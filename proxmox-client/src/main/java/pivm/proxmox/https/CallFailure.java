@@ -56,9 +56,9 @@ final class CallFailure extends Exception {
 
   private String why(ApiCall call) {
     return switch (getCause()) {
-      case UnknownHostException _ -> "cannot be reached: no such host name";
+      case UnknownHostException _ -> "cannot be reached: unknown host name";
       case ConnectException refused -> "cannot be reached: " + refused.getMessage();
-      case SocketTimeoutException _ when !sent -> "cannot be reached: no answer in time";
+      case SocketTimeoutException _ when !sent -> "cannot be reached: connection timed out";
       case SocketTimeoutException _ ->
           "did not answer " + call.method() + " " + call.path() + " in time";
       case null, default ->

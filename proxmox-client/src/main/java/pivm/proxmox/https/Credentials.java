@@ -15,7 +15,7 @@ public sealed interface Credentials {
     public ApiToken {
       if (!id.matches("[^\\s@!]+@[^\\s@!]+![^\\s@!=]+")) {
         throw new IllegalArgumentException(
-            "'" + id + "' is not a token's name: expected USER@REALM!NAME");
+            "'" + id + "' is not a valid token name: expected USER@REALM!NAME");
       }
     }
 

@@ -75,7 +75,7 @@ final class HttpExchange {
     boolean success = status >= 200 && status < 300;
     if (success && call.isRead() && !isObject(content)) {
       throw new ProxmoxException.NotProxmox(
-          call, endpoint.endpoint() + " answers, but is not a Proxmox VE API");
+          call, endpoint.endpoint() + " responds, but is not a Proxmox VE API");
     }
     Json.Obj whole = success ? JsonText.read(content).asObject() : Json.object().build();
     finish(endpoint, connection, response);
@@ -113,7 +113,7 @@ final class HttpExchange {
     try (InputStream stream = entity.getContent()) {
       byte[] read = stream.readNBytes(largest + 1);
       if (read.length > largest) {
-        throw new IOException("the answer is larger than " + (largest >> 20) + " MiB");
+        throw new IOException("the response is larger than " + (largest >> 20) + " MiB");
       }
       return read;
     }
@@ -139,7 +139,7 @@ final class HttpExchange {
       return new ProxmoxException.NotProxmox(
           call,
           endpoint
-              + " answers "
+              + " returned "
               + status
               + (location == null ? "" : " and redirects to " + location.getValue())
               + ", so it is not a Proxmox VE API");

@@ -95,7 +95,7 @@ final class MultipartEntity extends AbstractHttpEntity {
       }
     }
     if (sent != length) {
-      throw new IOException(upload.file() + " changed while it was sent");
+      throw new IOException(upload.file() + " changed while it was being sent");
     }
     out.write(tail);
     out.flush();

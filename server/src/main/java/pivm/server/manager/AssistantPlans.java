@@ -43,7 +43,7 @@ import pivm.server.service.RequestResult;
 record AssistantPlans(ManagerFactory managers, String version) {
   private static final int DIGITS = 12;
   private static final String CUT_OFF =
-      "It was begun, and nothing is being applied now. The history tells what was done.";
+      "It was started, but is no longer being applied. See the history for what was done.";
   private static final String CHANGED = "Its effects have changed since it was planned.";
 
   /** A user who views a plan or answers it. */
@@ -64,14 +64,14 @@ record AssistantPlans(ManagerFactory managers, String version) {
       if (kept == null || !sees(person.rights(), kept)) {
         throw new AccessRefused(
             false,
-            "There is no such plan any more, or you may not see all that it is about. Plans are"
-                + " kept for 7 days.");
+            "This plan no longer exists, or you don't have permission to see everything it"
+                + " affects. Plans are kept for 7 days.");
       }
       return use.of(manager, records, kept);
     } catch (PivmException told) {
       throw new AccessRefused(false, String.join(" ", told.lines()));
     } catch (ProxmoxException away) {
-      throw new AccessRefused(false, "Proxmox can't be asked: " + away.getMessage());
+      throw new AccessRefused(false, "Proxmox can't be reached: " + away.getMessage());
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
       throw new IllegalStateException("interrupted", interrupted);
@@ -118,7 +118,8 @@ record AssistantPlans(ManagerFactory managers, String version) {
             if (!draft.isStill(kept)) {
               boolean waited = records.expire(kept.id(), CHANGED);
               PlanRecord now = Objects.requireNonNullElse(records.find(kept.id()), kept);
-              return view(now, waited ? CHANGED + " Have it planned again." : state(now), null);
+              return view(
+                  now, waited ? CHANGED + " Ask the assistant to plan again." : state(now), null);
             }
             return view(kept, "", effect(manager, draft, kept, person));
           }
@@ -139,9 +140,9 @@ record AssistantPlans(ManagerFactory managers, String version) {
       case OPEN -> kept.person() + " has approved it. The assistant can apply it once.";
       case RUNNING -> "It is being applied.";
       case DONE -> "It is applied.";
-      case FAILED -> "Not all of it could be applied.";
+      case FAILED -> "It could only be partly applied.";
       case STALE -> kept.told();
-      case PROPOSED -> "It waits to be merged: " + kept.told();
+      case PROPOSED -> "It is waiting to be merged: " + kept.told();
       case DECLINED -> kept.told() + " Nothing was done.";
     };
   }
@@ -265,13 +266,13 @@ record AssistantPlans(ManagerFactory managers, String version) {
         id,
         (manager, records, kept) -> {
           if (kept.state() != State.OPEN || kept.approved()) {
-            return new RequestResult(false, "It can't be approved any more. " + state(kept));
+            return new RequestResult(false, "It can no longer be approved. " + state(kept));
           }
           try (PlanDraft draft = draft(manager, kept)) {
             if (!seen(draft, kept).equals(seen)) {
               return new RequestResult(
                   false,
-                  "What it would do has changed since it was shown. Nothing was approved; look at"
+                  "The plan has changed since it was shown. Nothing was approved; review"
                       + " it again.");
             }
             String against = against(draft, person);
@@ -302,6 +303,6 @@ record AssistantPlans(ManagerFactory managers, String version) {
         (_, records, kept) ->
             records.decline(kept.id(), person.actor())
                 ? new RequestResult(true, "Nothing is done.")
-                : new RequestResult(false, "It can't be declined any more. " + state(kept)));
+                : new RequestResult(false, "It can no longer be declined. " + state(kept)));
   }
 }

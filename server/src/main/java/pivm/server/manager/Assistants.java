@@ -27,9 +27,9 @@ final class Assistants {
     }
     String may =
         switch (policy.mode()) {
-          case OBSERVE -> "They may only look.";
+          case OBSERVE -> "They have read-only access.";
           case PROPOSE -> "They may plan; a person approves each plan.";
-          case OPERATE -> "They may apply what needs no approval.";
+          case OPERATE -> "They may apply changes that need no approval.";
         };
     List<Asked> asked =
         plans.stream()
@@ -44,11 +44,12 @@ final class Assistants {
   static RequestResult stop(Store store, AccessRights rights, boolean stopped) {
     if (!stopped && !rights.has(PATH, PRIVILEGE)) {
       throw new AccessRefused(
-          false, "You may not let assistants go on: it takes " + PRIVILEGE + ".");
+          false,
+          "You don't have permission to resume assistants: this requires " + PRIVILEGE + ".");
     }
     AssistantPolicy.stop(store, stopped);
     return new RequestResult(
-        true, stopped ? "All assistants are stopped." : "Assistants may go on.");
+        true, stopped ? "All assistants are stopped." : "Assistants can continue.");
   }
 
   private Assistants() {}

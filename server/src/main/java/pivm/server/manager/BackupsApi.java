@@ -87,12 +87,13 @@ record BackupsApi(ClusterCache latest) {
         .map(RehearsalResult::at)
         .min(Comparator.naturalOrder())
         .map(oldest ->
-            "Each guest’s last rehearsal, on a copy without a network; the oldest is of "
+            "Each guest’s last rehearsal, on a copy without a network; the oldest is from "
                 + dates.day(oldest)
                 + ". "
                 + new BackupText(dates).summary(status))
         .orElse(
-            "A rehearsal proves a backup: it restores a copy without a network, checks it and removes it.");
+            "A rehearsal tests a backup: it restores a copy without a network, checks it"
+                + " and removes it.");
   }
 
   private static List<BackupsView.Bar> bars(BackupStatus status) {

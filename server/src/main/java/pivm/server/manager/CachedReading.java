@@ -80,7 +80,7 @@ final class CachedReading<T> {
     try {
       return await(renew(source), patience);
     } catch (TimeoutException slow) {
-      throw new ServiceUnavailable("Proxmox hasn't answered yet. Try again in a minute.", slow);
+      throw new ServiceUnavailable("Proxmox hasn't responded yet. Try again in a minute.", slow);
     }
   }
 

@@ -48,7 +48,7 @@ final class ClusterProbe {
     /** Returns the exception for anything that needs the cluster. */
     ServiceUnavailable unavailable() {
       return new ServiceUnavailable(
-          "The cluster can't be reached since "
+          "The cluster has been unreachable since "
               + new DateText(ZoneId.systemDefault(), Instant.now(), false).since(since)
               + ": "
               + why.replaceFirst("\\.$", "")

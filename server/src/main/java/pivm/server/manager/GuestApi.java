@@ -167,7 +167,8 @@ final class GuestApi implements GuestService {
         .filter(guest -> guest.vmid() == vmid && GuestOverview.sees(rights, vmid))
         .findFirst()
         .orElseThrow(() ->
-            new AccessRefused(false, "There is no guest " + vmid + ", or you may not see it."));
+            new AccessRefused(
+                false, "There is no guest " + vmid + ", or you don't have permission to see it."));
   }
 
   private static List<String> notes(
@@ -282,7 +283,7 @@ final class GuestApi implements GuestService {
     DesiredGuest entry = fleet.view().planned().desired().guest(vmid);
     if (entry == null) {
       return new RequestResult(
-          false, line.name() + " is in no manifest, so PIVM doesn't change it anyway.");
+          false, line.name() + " is not in any manifest, so PIVM doesn't change it anyway.");
     }
     Instant now = time.now();
     Instant end = until.isEmpty() ? null : PageRequests.until(until, now);
@@ -317,7 +318,8 @@ final class GuestApi implements GuestService {
     AccessRights rights = visitors.rightsNow(visitor);
     if (!rights.has("/nodes", ALL)) {
       throw new AccessRefused(
-          false, "You may not hold or release all changes: that takes " + ALL + ".");
+          false,
+          "You don't have permission to hold or release all changes: this requires " + ALL + ".");
     }
     boolean ends = until.equals("release");
     Instant now = time.now();
@@ -337,15 +339,21 @@ final class GuestApi implements GuestService {
     return new RequestResult(
         followed.get(),
         !followed.get()
-            ? "This cluster doesn't follow a repository, so that nothing is changed without you."
-            : ends ? "Commits are applied again." : "No commit is applied for now.");
+            ? "This cluster doesn't follow a repository, so nothing changes unless you apply"
+                + " it."
+            : ends ? "Commits are applied again." : "No commits are applied for now.");
   }
 
   /** Users who may power off a guest may also hold it. */
   private static void may(AccessRights rights, GuestLine guest) {
     if (!rights.has("/vms/" + guest.vmid(), POWER)) {
       throw new AccessRefused(
-          false, "You may not hold or release " + guest.name() + ": that needs " + POWER + ".");
+          false,
+          "You don't have permission to hold or release "
+              + guest.name()
+              + ": this requires "
+              + POWER
+              + ".");
     }
   }
 

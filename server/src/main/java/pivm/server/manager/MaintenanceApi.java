@@ -54,7 +54,8 @@ record MaintenanceApi(
     GuestOverview all = index.guests();
     List<Fate> fates = seen.guests().fates();
     if (!fates.stream().allMatch(fate -> GuestOverview.sees(rights, fate.guest().vmid()))) {
-      throw new AccessRefused(false, "You may not see all guests of " + node + ".");
+      throw new AccessRefused(
+          false, "You don't have permission to see all guests of " + node + ".");
     }
     OutOfService out = seen.out();
     List<String> obstacles = seen.obstaclesBeyondChoices();
@@ -145,7 +146,7 @@ record MaintenanceApi(
           false,
           "The guests of "
               + request.object()
-              + " have changed. Nothing was done; look at it again.");
+              + " have changed. Nothing was done; review the plan again.");
     }
     List<QuestionAnswer> answers =
         shown.questions().stream()

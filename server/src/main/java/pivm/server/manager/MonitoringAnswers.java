@@ -43,7 +43,8 @@ record MonitoringAnswers(ClusterCache latest, UserLookup visitors, String cluste
   String metrics(String token) {
     AccessRights rights = visitors.ofToken(token);
     if (!rights.has("/", "Sys.Audit")) {
-      throw new AccessRefused(false, "This token may not read metrics: it takes Sys.Audit on /.");
+      throw new AccessRefused(
+          false, "This token isn't allowed to read metrics: this requires Sys.Audit on /.");
     }
     ClusterCache.View view = latest.calmly();
     var metrics = new MetricsText();

@@ -205,14 +205,15 @@ final class NetworkApi {
   RequestResult settle(LoggedInUser visitor, AccessRights rights, String node, boolean keep) {
     if (!node.matches("[A-Za-z0-9-]+") || !rights.has("/nodes/" + node, MODIFY)) {
       throw new AccessRefused(
-          false, "You may not change that node's network: it needs " + MODIFY + ".");
+          false,
+          "You don't have permission to change that node's network: this requires " + MODIFY + ".");
     }
     try (ClusterManager manager = managers.open(new Actor.Human(visitor.user()))) {
       NetworkParts parts = manager.networks();
       NetworkRollback.Status status = parts.back().status(node);
       String id = status.id();
       if (status.state() != NetworkRollback.State.ARMED || id == null) {
-        return new RequestResult(false, "No network change waits on " + node + " any more.");
+        return new RequestResult(false, "No network change is pending on " + node + " any more.");
       }
       return keep ? confirm(parts, node, id) : revert(parts, node);
     } catch (NodeRollback.Refused refused) {
@@ -244,14 +245,14 @@ final class NetworkApi {
     }
     parts.back().confirm(node, id);
     parts.store().forget(node);
-    return new RequestResult(true, "The network of " + node + " is kept.");
+    return new RequestResult(true, "The new network of " + node + " is confirmed.");
   }
 
   private static RequestResult revert(NetworkParts parts, String node)
       throws NodeRollback.Refused, InterruptedException {
     parts.back().back(node);
     parts.store().forget(node);
-    return new RequestResult(true, "The network of " + node + " is as it was before.");
+    return new RequestResult(true, "The network of " + node + " is back to its previous state.");
   }
 
   /** Returns the first unconfirmed change that the user may confirm. */

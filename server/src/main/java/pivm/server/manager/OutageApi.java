@@ -31,7 +31,9 @@ record OutageApi(ClusterCache latest) {
   OutagesView outages(AccessRights rights) {
     if (!may(rights)) {
       throw new AccessRefused(
-          false, "You may not see what outages would do: that takes Sys.Audit on /.");
+          false,
+          "You don't have permission to see outage predictions: this requires Sys.Audit on"
+              + " /.");
     }
     ClusterCache.View view = latest.view();
     OutageForecast forecast =
@@ -39,7 +41,7 @@ record OutageApi(ClusterCache latest) {
     List<String> unread = new ArrayList<>();
     forecast.unread().forEach(one -> unread.add(one.subject() + ": " + one.reason()));
     if (!rights.hasBelow("/vms", "VM.Audit")) {
-      unread.add("Guests that you may not see are left out.");
+      unread.add("Guests that you don't have permission to see are left out.");
     }
     var text = new OutageText(view.dates());
     return new OutagesView(

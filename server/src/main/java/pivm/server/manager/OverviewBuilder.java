@@ -110,7 +110,7 @@ record OverviewBuilder(
         ? SHOWN.contains(status.state()) && applied != null ? "" : status.plain()
         : applied == null
             ? ""
-            : "Until that is mended, the cluster follows commit " + applied.substring(0, 7) + ".";
+            : "Until that is fixed, the cluster follows commit " + applied.substring(0, 7) + ".";
   }
 
   /** Returns the messages, the most severe first; at least that everything is in sync. */
@@ -190,9 +190,9 @@ record OverviewBuilder(
       return CountedNouns.of(scheduled, "guest is", "guests are") + " scheduled to change.";
     }
     return same == 0
-        ? "You may see none of the managed guests."
+        ? "You don't have permission to see any managed guests."
         : CountedNouns.of(
-                same, "managed guest that you may see is", "managed guests that you may see are")
+                same, "managed guest that you can see is", "managed guests that you can see are")
             + " in sync with git.";
   }
 

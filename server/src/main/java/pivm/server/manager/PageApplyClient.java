@@ -39,14 +39,14 @@ record PageApplyClient(
   public PlanDecision decide(Proposal proposal) {
     PlanningResult planned = proposal.planned();
     if (!choice.fits(planned)) {
-      return refused("What you chose has changed before the run started.");
+      return refused("The changes you selected were modified before the run started.");
     }
     SortedSet<String> leftOut = choice.leftOut(planned);
     PlanningResult chosen = planned.without(leftOut);
     List<Answer> given = choice.given(chosen);
     PlanningResult answered = chosen.answering(given);
     if (!answered.reviewed().openConfirmations().isEmpty()) {
-      return refused("More would be lost by now than you have approved.");
+      return refused("This would now lose more than you approved.");
     }
     String reason = against.apply(answered);
     List<Answer> answers = new ArrayList<>(given);

@@ -79,7 +79,7 @@ final class PageRequests {
       return null;
     }
     if (!Objects.equals(BackupName.owner(request.detail()), vmid(request))) {
-      throw new IllegalArgumentException("that is no backup of this guest");
+      throw new IllegalArgumentException("that is not a backup of this guest");
     }
     return request.detail();
   }
@@ -91,7 +91,8 @@ final class PageRequests {
    */
   static Request guests(SortedSet<Integer> vmids) {
     if (vmids.isEmpty() || vmids.first() == 0) {
-      throw new AccessRefused(false, "There is no such guest, or you may not see it.");
+      throw new AccessRefused(
+          false, "There is no such guest, or you don't have permission to see it.");
     }
     var guests = new TreeSet<ResourceKind<?>>();
     guests.add(ResourceKinds.GUESTS);
@@ -157,7 +158,7 @@ final class PageRequests {
           Request.StartCluster _,
           Request.ChangeOnce _,
           Request.Recreate _ ->
-          throw new AccessRefused(false, "The page can't do that.");
+          throw new AccessRefused(false, "That isn't possible on the web page.");
     }
   }
 
@@ -187,7 +188,10 @@ final class PageRequests {
   private static void need(boolean holds, String privilege) {
     if (!holds) {
       throw new AccessRefused(
-          false, "There is no such thing, or you may not do that: it needs " + privilege + ".");
+          false,
+          "It doesn't exist, or you don't have permission to do that: this requires "
+              + privilege
+              + ".");
     }
   }
 
@@ -230,8 +234,8 @@ final class PageRequests {
     }
     throw new AccessRefused(
         false,
-        "Git declares this guest differently: choose how long it stays like this, such as 4h or 7d."
-            + " Nothing was done.");
+        "Git declares this guest differently: choose how long to keep it this way, such as"
+            + " 4h or 7d. Nothing was done.");
   }
 
   /** The heading of a request's plan: {@code Shut down web-01}. */

@@ -33,7 +33,7 @@ final class PastRuns {
   static Run find(Store store, String id) {
     return new History(store)
         .run(id)
-        .orElseThrow(() -> new AccessRefused(false, "There is no run " + id + " any more."));
+        .orElseThrow(() -> new AccessRefused(false, "Run " + id + " no longer exists."));
   }
 
   static JournalRecord.RunStarted start(Run run) {
@@ -63,7 +63,8 @@ final class PastRuns {
         .isEmpty()) {
       throw new AccessRefused(
           false,
-          "There is no such run that can be undone, or you may not: it needs VM.Config.* on all its guests.");
+          "There is no such run to undo, or you don't have permission: this requires"
+              + " VM.Config.* on all its guests.");
     }
   }
 

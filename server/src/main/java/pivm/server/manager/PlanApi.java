@@ -32,7 +32,7 @@ import pivm.server.service.RequestResult;
 /** Shows plans, and has them run as people answer them. */
 final class PlanApi implements PlanService {
   private static final String CHANGED =
-      "The plan has changed since it was shown. Nothing was done; look at it again.";
+      "The plan has changed since it was shown. Nothing was done; review it again.";
 
   private final ManagerFactory managers;
   private final UserLookup visitors;
@@ -216,7 +216,7 @@ final class PlanApi implements PlanService {
     latest.view().next().declines().forEach(one -> said.add(one.question()));
     said.removeIf(one -> !one.key().equals(question) || !sheet.sight().sees(PlanSheet.vmid(one)));
     if (said.isEmpty()) {
-      return new RequestResult(false, "That isn’t approved or declined any more.");
+      return new RequestResult(false, "That is no longer approved or declined.");
     }
     String against =
         sheet.judge().against(PermissionCheck.steps(sheet.planned().plan(), said.getFirst()));
@@ -249,14 +249,14 @@ final class PlanApi implements PlanService {
     for (QuestionAnswer said : answers) {
       for (Question asked : sheet.asked().getOrDefault(said.question(), List.of())) {
         if (!isGiven(said, asked)) {
-          return "What you typed is not the name " + asked.name() + ". Nothing was done.";
+          return "What you typed doesn't match the name " + asked.name() + ". Nothing was done.";
         }
       }
     }
     if (choice.isEmpty()) {
       List<Step> seen = sheet.planned().plan().steps();
       if (rest && seen.isEmpty()) {
-        return "You may not see or change these guests any more. Nothing was done.";
+        return "You no longer have permission to see or change these guests. Nothing was done.";
       }
       String against = rest ? against(sheet.judge(), seen) : "";
       return against.isEmpty() ? "Nothing was selected to approve. Nothing was done." : against;

@@ -75,7 +75,7 @@ record PlanViews(
             new PlanView.Aside(
                 seen.commit().isEmpty()
                     ? "The manifest is reverted too"
-                    : "Proposed for git afterwards",
+                    : "Proposed in git afterwards",
                 edits))
         .filter(one -> !one.lines().isEmpty())
         .toList();
@@ -110,7 +110,8 @@ record PlanViews(
         .map(one -> one.rail() == Rail.RIGHTS && !asked.isEmpty() ? one.and(person) : one)
         .map(one ->
             one.rail() == Rail.BLAST_RADIUS
-                ? new RailCheck(one.rail(), RailCheck.State.PASSED, "counts what you choose")
+                ? new RailCheck(
+                    one.rail(), RailCheck.State.PASSED, "only counts the changes that you select")
                 : new RailCheck(one.rail(), one.state(), sheet.sight().text(one.text())))
         .sorted(Comparator.comparing(RailCheck::state))
         .toList();
@@ -179,7 +180,7 @@ record PlanViews(
    */
   private String standing() {
     if (request.verb() == PageRequest.Verb.UNDO && sheet.report().isEmpty()) {
-      return "Nothing of this run is left to undo on the cluster.";
+      return "There is nothing left to undo from this run on the cluster.";
     }
     List<String> said = new ArrayList<>(seen.proposal().settled());
     sheet.report().obstacles().forEach(one -> said.add(one.sentence()));
@@ -187,9 +188,9 @@ record PlanViews(
     return !all.isEmpty()
         ? sheet.sight().text(all)
         : !sheet.sight().whole()
-            ? "Nothing is to be done to the guests that you may see."
+            ? "There is nothing to do for the guests that you can see."
             : !seen.next().manual().isEmpty()
-                ? "What was changed manually stays until somebody answers it."
+                ? "Manual changes stay until someone decides what to do with them."
                 : sheet.report().standing();
   }
 }

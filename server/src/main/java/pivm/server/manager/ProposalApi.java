@@ -89,7 +89,8 @@ final class ProposalApi implements ProposalService {
     GuestLine guest = guest(fleet, rights, vmid);
     DesiredGuest entry = fleet.view().planned().desired().guest(vmid);
     if (entry == null) {
-      throw new AccessRefused(false, guest.name() + " is in no manifest. Add it to git first.");
+      throw new AccessRefused(
+          false, guest.name() + " is not in any manifest. Add it to git first.");
     }
     return new EditView(guest, followed(), DeclaredFields.of(entry));
   }
@@ -98,7 +99,10 @@ final class ProposalApi implements ProposalService {
     GuestLine guest = GuestApi.line(fleet, rights, vmid);
     if (!may(rights, vmid)) {
       throw new AccessRefused(
-          false, "You may not propose changes of " + guest.name() + ": that takes VM.Config.*.");
+          false,
+          "You don't have permission to propose changes to "
+              + guest.name()
+              + ": this requires VM.Config.*.");
     }
     return guest;
   }
@@ -196,7 +200,7 @@ final class ProposalApi implements ProposalService {
           title.substring(0, Math.min(LONGEST_TITLE, title.length())),
           new Actor.Human(visitor.user()));
     } catch (ProxmoxException away) {
-      throw new AccessRefused(false, "Proxmox can't be asked: " + away.getMessage());
+      throw new AccessRefused(false, "Proxmox can't be reached: " + away.getMessage());
     } catch (InterruptedException interrupted) {
       throw interrupted(interrupted);
     }
@@ -219,7 +223,10 @@ final class ProposalApi implements ProposalService {
       case ADD -> {
         if (!rights.has("/vms/" + request.vmid(), "VM.Allocate")) {
           throw new AccessRefused(
-              false, "You may not propose guest " + request.vmid() + ": that takes VM.Allocate.");
+              false,
+              "You don't have permission to propose guest "
+                  + request.vmid()
+                  + ": this requires VM.Allocate.");
         }
         if (fleet.view().planned().inventory().guest(request.vmid()) != null) {
           throw new AccessRefused(
@@ -246,7 +253,7 @@ final class ProposalApi implements ProposalService {
       }
     }
     if (guests.isEmpty()) {
-      throw new AccessRefused(false, "Every guest that you may change is in a manifest already.");
+      throw new AccessRefused(false, "Every guest that you can change is already in a manifest.");
     }
     return guests;
   }
@@ -260,7 +267,7 @@ final class ProposalApi implements ProposalService {
       }
     }
     if (fields.isEmpty()) {
-      throw new AccessRefused(false, "Nothing was changed, so that there is nothing to propose.");
+      throw new AccessRefused(false, "Nothing was changed, so there is nothing to propose.");
     }
     return List.copyOf(fields);
   }
@@ -269,7 +276,7 @@ final class ProposalApi implements ProposalService {
     List<String> fields =
         OverviewBuilder.fields(fleet.view(), vmid).stream().map(Field::name).distinct().toList();
     if (fields.isEmpty()) {
-      throw new AccessRefused(false, "Nothing of guest " + vmid + " differs from git any more.");
+      throw new AccessRefused(false, "Guest " + vmid + " no longer differs from git.");
     }
     return fields;
   }

@@ -49,7 +49,8 @@ record RunApi(
     int seen = theirs.steps().size();
     // The title of a past run names all its guests, so the user must be allowed to see them.
     if (current ? seen == 0 && !view.steps().isEmpty() : seen < view.steps().size()) {
-      throw new AccessRefused(false, "There is no run " + id + ", or you may not see it.");
+      throw new AccessRefused(
+          false, "There is no run " + id + ", or you don't have permission to see it.");
     }
     return theirs;
   }
@@ -77,10 +78,12 @@ record RunApi(
     // Proxmox requires the same privilege to stop another user's task.
     if (!starter.began(visitor) && !rights.has("/nodes", "Sys.Modify")) {
       throw new AccessRefused(
-          false, "You may not stop this run: somebody else started it, and it needs Sys.Modify.");
+          false,
+          "You don't have permission to stop this run: someone else started it, so this"
+              + " requires Sys.Modify.");
     }
     return board.stop()
-        ? new RequestResult(true, "Steps under way finish, nothing new starts.")
+        ? new RequestResult(true, "Running steps will finish, but no new ones start.")
         : new RequestResult(false, "Nothing runs.");
   }
 }

@@ -112,11 +112,10 @@ final class RunStarter {
             edits.stream().filter(edit -> guests.contains(edit.vmid())).toList());
     try {
       proposals.propose(change, held.title(), person);
-      board.remark(
-          "The old values are proposed for git. The guests are held until that is merged.");
+      board.remark("The old values are proposed in git. The guests are held until that is merged.");
     } catch (PivmException refused) {
       board.remark(
-          "The guests are held, but the old values could not be proposed for git: "
+          "The guests are held, but the old values could not be proposed in git: "
               + String.join(" ", refused.lines()));
     }
   }

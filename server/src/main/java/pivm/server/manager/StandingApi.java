@@ -59,7 +59,7 @@ record StandingApi(ClusterCache latest) {
       rest = (rest + " " + some(dangers)).strip();
     } else if (group == Group.WELL) {
       group = Group.NOT_KNOWN;
-      rest = "You may not see its risks: that takes Sys.Audit.";
+      rest = "You don't have permission to see its risks: this requires Sys.Audit.";
     }
     return new ClusterStanding(
         group,

@@ -93,8 +93,8 @@ final class UserLookup {
       LoginTicket ticket = LoginTicket.of(door, user, password);
       if (ticket.onlyThere()) {
         return LoginResult.refused(
-            "Your second factor is one that browsers only show to Proxmox's own page. On a node,"
-                + " log in there first; elsewhere, use a recovery key or an authenticator app.");
+            "Your second factor only works on Proxmox's own login page. On a node, log in"
+                + " there first; elsewhere, use a recovery key or an authenticator app.");
       }
       if (ticket.needsCode() && code.isBlank()) {
         return new LoginResult(null, true, false, "");
@@ -107,11 +107,11 @@ final class UserLookup {
           !code.isBlank(),
           true,
           code.isBlank()
-              ? "Proxmox doesn't accept that."
-              : "Proxmox doesn't accept the password or the code. Each code counts once, and after"
-                  + " eight wrong ones only a recovery key does.");
+              ? "Proxmox rejected this login."
+              : "Proxmox rejected the password or the code. Each code works only once, and"
+                  + " after eight wrong codes, you need a recovery key.");
     } catch (ProxmoxException away) {
-      return LoginResult.refused("Proxmox can't be asked: " + away.getMessage());
+      return LoginResult.refused("Proxmox can't be reached: " + away.getMessage());
     }
   }
 
@@ -119,7 +119,7 @@ final class UserLookup {
     try (var door = door("", "")) {
       return new RequestResult(true, OpenIdLogin.address(door, realm, redirect));
     } catch (ProxmoxException refused) {
-      return new RequestResult(false, "That login can't begin: " + refused.getMessage());
+      return new RequestResult(false, "The login can't be started: " + refused.getMessage());
     }
   }
 
@@ -140,10 +140,11 @@ final class UserLookup {
             null,
             false,
             true,
-            "Proxmox doesn't accept that login. It may have taken longer than ten minutes, or"
-                + " Proxmox has no enabled account of the name by which the provider knows you.")
+            "Proxmox rejected that login. It may have taken longer than ten minutes, or no"
+                + " enabled Proxmox account matches your user name at the provider.")
         : LoginResult.refused(
-            "Proxmox can't be asked: " + (last == null ? "no node is named" : last.getMessage()));
+            "Proxmox can't be reached: "
+                + (last == null ? "no node was specified" : last.getMessage()));
   }
 
   private HttpsProxmox door(String user, String password) {
@@ -211,7 +212,7 @@ final class UserLookup {
     } catch (IllegalArgumentException noToken) {
       // The text is not a Proxmox token.
     }
-    throw new AccessRefused(true, "Proxmox doesn't know this token.");
+    throw new AccessRefused(true, "Proxmox doesn't recognize this token.");
   }
 
   private void keep(String key, AccessRights rights) {
@@ -228,7 +229,7 @@ final class UserLookup {
       return look.now(Duration.ZERO, patience, () -> ask(visitor));
     } catch (ProxmoxException away) {
       throw new ServiceUnavailable(
-          "Proxmox can't be asked what you may do: "
+          "Your permissions can't be read from Proxmox: "
               + String.valueOf(away.getMessage()).replaceFirst("\\.?$", "."),
           away);
     }
@@ -274,7 +275,7 @@ final class UserLookup {
           UserPermissions.rights(manager.connection().proxmox(), visitor.user(), time.now());
       if (rights == null) {
         throw new AccessRefused(
-            true, "This cluster has no account " + visitor.user() + " that may log in.");
+            true, "This cluster has no account " + visitor.user() + " that is allowed to log in.");
       }
       return rights;
     } catch (InterruptedException interrupted) {

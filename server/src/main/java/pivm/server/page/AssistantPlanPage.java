@@ -37,7 +37,7 @@ public final class AssistantPlanPage {
         "<div class=\"halves\"><div class=\"stack\">{}{}{}</div>{}</div>",
         // No safety rail asks about these, but an assistant needs approval for them.
         PlanPage.groups(effect.groups(), "Changes"),
-        list("Holds from then on", effect.lasting()),
+        list("Permanent settings", effect.lasting()),
         effect.lines().isEmpty()
             ? Html.NONE
             : Html.of(

@@ -115,11 +115,11 @@ public final class BackupsPage {
         switch (gap.kind()) {
           case FAILED_REHEARSAL ->
               List.of("Didn’t come back", "The last rehearsal of their backups failed.");
-          case NO_JOB -> List.of("In no backup job", "Nothing makes new backups of them.");
+          case NO_JOB -> List.of("Not in any backup job", "No job makes new backups of them.");
           case OVERDUE -> List.of("Too old", "Their job should have made a newer backup.");
           case NO_BACKUP_YET ->
-              List.of("No backup yet", "They are in a job, which hasn’t backed them up.");
-          case UNPROVEN -> List.of("Never proven", "No rehearsal has brought them back.");
+              List.of("No backup yet", "They are in a job, but it hasn’t backed them up.");
+          case UNPROVEN -> List.of("Never proven", "Their backups have never passed a rehearsal.");
         };
     List<Html> rows =
         gap.rows().stream()

@@ -34,7 +34,7 @@ public final class ClusterSearchPage {
     found.forEach((cluster, searched) -> {
       SearchResult result = searched.result();
       if (searched.unreachable()) {
-        notes.add(cluster + " is unreachable, and was searched as it was last seen.");
+        notes.add(cluster + " is unreachable, so its last known state was searched.");
       }
       result.guests().forEach(guest -> hits.add(new Hit(cluster, guest)));
       if (result.number() > 0) {
@@ -51,13 +51,14 @@ public final class ClusterSearchPage {
     List<Hit> shown = hits.subList(0, Math.min(ROWS, hits.size()));
     int number = found.values().stream().mapToInt(one -> one.result().number()).sum();
     if (!silent.isEmpty()) {
-      notes.add("Not searched, because there was no answer: " + String.join(", ", silent) + ".");
+      notes.add("Not searched, because there was no response: " + String.join(", ", silent) + ".");
     }
     if (!closed.isEmpty()) {
       notes.add("Not searched, because you are not logged in: " + String.join(", ", closed) + ".");
     }
     if (shown.size() < number) {
-      notes.add("Those that need a person come first. Choose a cluster to see all of its guests.");
+      notes.add(
+          "Guests that need attention come first. Choose a cluster to see all of its guests.");
     }
     return Html.of(
         """

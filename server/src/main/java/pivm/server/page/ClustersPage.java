@@ -95,7 +95,7 @@ public final class ClustersPage {
                 !sentences.isEmpty()
                     ? ""
                     : names.size() == count
-                        ? "All " + count + " clusters are well."
+                        ? "All " + count + " clusters are healthy."
                         : subject + is + "well.";
             case LOGGED_OUT -> sentences.isEmpty() ? count + " clusters" : "";
           };

@@ -30,7 +30,7 @@ final class GuestConfiguration {
         """
         <section><h2>Configuration, and why</h2><table class="fields why"><thead><tr><th scope="col">Field</th><th scope="col">{}</th><th scope="col">Why</th><th scope="col">Since</th></tr></thead><tbody>{}</tbody></table>{}{}</section>
         """,
-        guest.unseen() == null ? "Value" : "Value when it was last seen",
+        guest.unseen() == null ? "Value" : "Last known value",
         Html.all(seen.fields().stream().map(this::row).toList()),
         gaps(seen.reasons()),
         !declared
@@ -54,8 +54,7 @@ final class GuestConfiguration {
 
   private static Html gaps(ReasonsView reasons) {
     return reasons.pending()
-        ? new Html(
-            "<p class=\"small soft after\" role=\"status\">The reasons are being looked up.</p>")
+        ? new Html("<p class=\"small soft after\" role=\"status\">Looking up the reasons.</p>")
         : Html.when(
             !reasons.unknown().isEmpty(),
             Html.of(

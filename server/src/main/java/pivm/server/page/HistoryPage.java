@@ -51,7 +51,7 @@ public final class HistoryPage {
         sections.isEmpty()
             ? Html.of(
                 "<p class=\"soft\">{}</p>",
-                searched(seen.search()) ? "Nothing fits." : "Nothing was changed yet.")
+                searched(seen.search()) ? "Nothing fits." : "Nothing has been changed yet.")
             : Html.all(sections),
         notes(seen, lines.size()));
   }

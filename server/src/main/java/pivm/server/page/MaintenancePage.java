@@ -51,13 +51,16 @@ public final class MaintenancePage {
         : Html.when(
             node.online(),
             Html.of(
-                "<div class=\"with-note after\"><a class=\"button\" href=\"/nodes/{}/empty\">Maintenance</a><small>shows who goes where; changes nothing yet</small></div>",
+                "<div class=\"with-note after\"><a class=\"button\""
+                    + " href=\"/nodes/{}/empty\">Maintenance</a><small>shows where each guest"
+                    + " goes; changes nothing yet</small></div>",
                 node.name()));
   }
 
   private static Html backButton(String node, boolean main) {
     return Html.of(
-        "<div class=\"with-note after\"><a class=\"button{}\" href=\"/nodes/{}/back\">Bring {} back</a><small>shows who returns; changes nothing yet</small></div>",
+        "<div class=\"with-note after\"><a class=\"button{}\" href=\"/nodes/{}/back\">Bring"
+            + " {} back</a><small>shows which guests return; changes nothing yet</small></div>",
         main ? " main" : "",
         node,
         node);
@@ -75,7 +78,7 @@ public final class MaintenancePage {
                   seen.returns() ? "return" : "move",
                   fate.type(),
                   fate.vmid()),
-              fate.reason().isEmpty() ? "It was chosen not to move it" : sentence(fate.reason()),
+              fate.reason().isEmpty() ? "Not moved, as requested" : sentence(fate.reason()),
               choice(seen, fate)));
     }
     List<Integer> containers =
@@ -195,7 +198,9 @@ public final class MaintenancePage {
     return Html.when(
         !rows.isEmpty(),
         Html.of(
-            "<section class=\"part\"><h2>Who goes where</h2><table><thead><tr><th scope=\"col\">Node</th><th scope=\"col\">Move and keep running</th><th scope=\"col\">Restart</th></tr></thead><tbody>{}</tbody></table></section>",
+            "<section class=\"part\"><h2>Where the guests go</h2><table><thead><tr><th"
+                + " scope=\"col\">Node</th><th scope=\"col\">Move and keep running</th><th"
+                + " scope=\"col\">Restart</th></tr></thead><tbody>{}</tbody></table></section>",
             Html.all(rows)));
   }
 

@@ -43,7 +43,8 @@ public final class MapPage {
                 : Html.of(
                     "<section><h2>Next maintenance window</h2><p>{}</p></section>", seen.window()),
             new Html(
-                "<section><h2>Outages</h2><p><a href=\"/outages\">What if a node fails, or the power?</a></p></section>"),
+                "<section><h2>Outages</h2><p><a href=\"/outages\">What if a node or the"
+                    + " power fails?</a></p></section>"),
             seen.git() == null ? Html.NONE : hold(seen, frame),
             seen.assistants() == null ? Html.NONE : assistants(seen.assistants(), frame),
             told("Not seen", seen.risks()),
@@ -76,8 +77,8 @@ public final class MapPage {
     return past == null || past.away() == null
         ? Html.NONE
         : Html.of(
-            "<p><strong>The guests may still be running.</strong> This is their state of {}. PIVM"
-                + " changes nothing and keeps trying to connect. Last attempt: {}</p>",
+            "<p><strong>The guests may still be running.</strong> This is their state as"
+                + " of {}. PIVM changes nothing and keeps trying to connect. Last attempt: {}</p>",
             MomentText.past(past.seen()),
             past.why().replaceFirst("\\.?$", "."));
   }
@@ -303,7 +304,7 @@ public final class MapPage {
         frame.field(),
         now.stopped() ? "resume" : "stop",
         Html.when(!now.stopped(), new Html(" class=\"danger\"")),
-        now.stopped() ? "Let them go on" : "Stop all assistants");
+        now.stopped() ? "Let them continue" : "Stop all assistants");
   }
 
   private static Html told(String title, List<String> all) {

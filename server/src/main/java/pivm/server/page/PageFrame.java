@@ -107,8 +107,9 @@ public record PageFrame(
             "<p class=\"as-of\" role=\"status\">As of {}. Refreshing.</p>",
             MomentText.past(past.seen()))
         : Html.of(
-            "<p class=\"as-of\" role=\"status\"><strong>{} has been unreachable since {}.</strong>"
-                + " This is its state of {}. PIVM changes nothing until it is back.</p>",
+            "<p class=\"as-of\" role=\"status\"><strong>{} has been unreachable since"
+                + " {}.</strong> This is its state as of {}. PIVM changes nothing until it is"
+                + " back.</p>",
             banner.cluster(),
             MomentText.since(past.away()),
             MomentText.past(past.seen()));

@@ -49,8 +49,9 @@ public final class UpdatesPage {
         Html.when(
             seen.containersToo(),
             Html.of(
-                "<p class=\"with-note after\"><a class=\"button\" href=\"{}\">Update containers"
-                    + " now</a><small>Shows which ones first; each gets a snapshot.</small></p>",
+                "<p class=\"with-note after\"><a class=\"button\" href=\"{}\">Update"
+                    + " containers now</a><small>Shows which ones first; each one gets a"
+                    + " snapshot.</small></p>",
                 PageRequestForm.address(new PageRequest(Verb.UPDATE_CONTAINERS, "", "")))),
         next(seen.nodesNext()),
         next(seen.containersNext()),
@@ -86,7 +87,7 @@ public final class UpdatesPage {
         node.name(),
         node.known()
             ? packages.isEmpty() ? "Up to date" : CountedNouns.of(packages.size(), "package")
-            : "Proxmox doesn’t report the pending packages",
+            : "Proxmox didn’t report the pending packages",
         Html.when(
             node.kernel(),
             new Html("<p><strong class=\"stir\">Restarts</strong> for a new kernel</p>")),

@@ -143,7 +143,7 @@ public final class ServiceSocket implements AutoCloseable {
     }
     Object service = all.get(asked.text("of", ""));
     if (service == null) {
-      throw new AccessRefused(false, "There is no such cluster any more.");
+      throw new AccessRefused(false, "This cluster no longer exists.");
     }
     return call(service, api, name, asked.list("with"));
   }

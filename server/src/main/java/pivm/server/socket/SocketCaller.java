@@ -109,7 +109,7 @@ public final class SocketCaller implements InvocationHandler {
       return JsonText.read(WireFormat.line(reader)).asObject();
     } catch (IOException away) {
       throw new ServiceUnavailable(
-          "PIVM's manager doesn't answer. On its node, see: systemctl status pivm-serve", away);
+          "PIVM's manager isn't responding. On its node, run: systemctl status pivm-serve", away);
     }
   }
 }

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  *     accepted
  */
 record CrossSiteGuard(Supplier<Set<String>> hosts) {
-  static final String OTHER_NAME = "This server is not known by that name.";
+  static final String OTHER_NAME = "This server doesn't accept that host name.";
 
   private static final String POLICY =
       "default-src 'none'; style-src 'self'; font-src 'self'; img-src 'self'; script-src 'self';"

@@ -52,7 +52,7 @@ final class ErrorPages extends ErrorHandler {
   private static String sentence(int code, @Nullable Throwable cause) {
     for (Throwable one = cause; one != null; one = one.getCause()) {
       if (one instanceof TimeoutException) {
-        return "The cluster hasn't answered within half a minute.";
+        return "The cluster didn't respond within 30 seconds.";
       }
     }
     return code < HttpStatus.INTERNAL_SERVER_ERROR_500
@@ -64,7 +64,7 @@ final class ErrorPages extends ErrorHandler {
   static String next(Request request) {
     return request.getMethod().equals("GET")
         ? "Nothing was changed. Reload the page in a minute."
-        : "It is not known whether anything was done. Look at the guest and at the history before"
+        : "It is unknown whether anything was done. Check the guest and the history before"
             + " you try again.";
   }
 }

@@ -258,7 +258,7 @@ final class LoginHandler {
             .filter(Realm::elsewhere)
             .anyMatch(one -> one.name().equals(realm));
     if (!offered) {
-      throw new AccessRefused(false, "There is no such way to log in.");
+      throw new AccessRefused(false, "This login method doesn't exist.");
     }
     Duration wait = limit.begin("@" + realm, Request.getRemoteAddr(request));
     if (wait.isPositive()) {
@@ -284,7 +284,7 @@ final class LoginHandler {
       return new Reply(
           HttpStatus.UNAUTHORIZED_401,
           "",
-          page("", false, "This login was not begun in this browser. Begin it here.", ""));
+          page("", false, "This login was not started in this browser. Start it again here.", ""));
     }
     if (query.text("code").isEmpty()) {
       String why = query.text("error_description");
@@ -294,7 +294,7 @@ final class LoginHandler {
           page(
               "",
               false,
-              "Your provider didn't let you in" + (why.isEmpty() ? "." : ": " + why),
+              "Your provider rejected the login" + (why.isEmpty() ? "." : ": " + why),
               ""));
     }
     LoginResult opening = service.signedOn(state, query.text("code"), redirect(request));

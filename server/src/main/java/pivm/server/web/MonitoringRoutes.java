@@ -48,7 +48,7 @@ record MonitoringRoutes(ClusterService service, LoginLimit limit) {
       response.getHeaders().put("WWW-Authenticate", "Bearer");
       return new Said(
           HttpStatus.UNAUTHORIZED_401,
-          "This takes a token of Proxmox: Authorization: Bearer USER@REALM!NAME=SECRET\n");
+          "This requires a Proxmox API token: Authorization: Bearer USER@REALM!NAME=SECRET\n");
     }
     String token = header.substring(BEARER.length()).strip();
     // Behind a proxy all clients have the same address, so failed attempts with one token must not
@@ -56,7 +56,7 @@ record MonitoringRoutes(ClusterService service, LoginLimit limit) {
     String name = METRICS + " " + token.replaceFirst("=.*", "");
     if (limit.begin(name, from).isPositive()) {
       return new Said(
-          HttpStatus.TOO_MANY_REQUESTS_429, "Too many wrong tokens. Try again later.\n");
+          HttpStatus.TOO_MANY_REQUESTS_429, "Too many invalid tokens. Try again later.\n");
     }
     try {
       String text = service.metrics(token);

@@ -221,7 +221,7 @@ final class PageRoutes extends Handler.Abstract {
             ? views.page(path, request, session)
             : views.plan(
                 unsent,
-                "Your session had expired. Look at it again and send it.",
+                "Your session had expired. Check the form and submit it again.",
                 request,
                 session));
   }
@@ -229,7 +229,7 @@ final class PageRoutes extends Handler.Abstract {
   private void post(String path, Request request, Response response, Callback callback)
       throws IOException {
     if (!CrossSiteGuard.ownForm(request)) {
-      throw new AccessRefused(false, "This was sent by another site. Nothing was done.");
+      throw new AccessRefused(false, "This request came from another site. Nothing was done.");
     }
     if (path.equals("/login")) {
       FormData form = FormData.sent(request, FormData.LARGEST_LOGIN);

@@ -77,8 +77,8 @@ public final class PageServer implements AutoCloseable {
       throws Exception {
     if (keys == null && !address.getAddress().isLoopbackAddress()) {
       throw new IllegalArgumentException(
-          "without a certificate, pages are only served on this machine: passwords would be sent"
-              + " unencrypted");
+          "without a certificate, pages are only served on this machine, because passwords"
+              + " would be sent unencrypted");
     }
     var threads = new QueuedThreadPool(16, 2);
     threads.setName("pages");
@@ -160,7 +160,7 @@ public final class PageServer implements AutoCloseable {
     try {
       server.stop();
     } catch (Exception stuck) {
-      throw new IllegalStateException("the page's server does not end", stuck);
+      throw new IllegalStateException("the web server did not stop", stuck);
     }
   }
 }

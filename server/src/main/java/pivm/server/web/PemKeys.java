@@ -55,19 +55,19 @@ public final class PemKeys {
                             .getBytes(StandardCharsets.US_ASCII))));
     Matcher key = BLOCK.matcher(text);
     if (!key.find() || chain.isEmpty()) {
-      throw new GeneralSecurityException("there is no certificate with its key");
+      throw new GeneralSecurityException("no certificate with a matching key was found");
     }
     byte[] bytes = Base64.getMimeDecoder().decode(key.group(2));
     boolean rsa = key.group(1).startsWith("RSA");
     if (key.group(1).startsWith("EC")) {
       throw new GeneralSecurityException(
-          "the key is in an old form; convert it: openssl pkcs8 -topk8 -nocrypt -in KEY");
+          "the key is in an old format; convert it: openssl pkcs8 -topk8 -nocrypt -in KEY");
     }
     var store = KeyStore.getInstance("PKCS12");
     store.load(null, null);
     PrivateKey read = key(rsa ? wrapped(bytes) : bytes, chain.getFirst());
     if (!fits(read, chain.getFirst())) {
-      throw new GeneralSecurityException("the key doesn't belong to the certificate");
+      throw new GeneralSecurityException("the key doesn't match the certificate");
     }
     store.setKeyEntry(ALIAS, read, new char[0], chain.toArray(Certificate[]::new));
     return store;

@@ -32,7 +32,7 @@ class PageRequestsTest {
                 new TreeSet<>(List.of(100)), new GuestActionPlanner.Snapshot("before", "")));
     assertThatThrownBy(() -> PageRequests.request(new PageRequest(Verb.SNAPSHOT, "100", "1 a")))
         .isInstanceOf(AccessRefused.class)
-        .hasMessageContaining("A snapshot's name is 2 to 40 letters");
+        .hasMessageContaining("A snapshot name must have 2 to 40 letters");
     assertThatThrownBy(() -> PageRequests.request(new PageRequest(Verb.START, "", "")))
         .isInstanceOf(AccessRefused.class);
   }

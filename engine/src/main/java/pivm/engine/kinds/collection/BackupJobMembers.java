@@ -48,7 +48,7 @@ public final class BackupJobMembers {
                           + job.place()
                           + " "
                           + other
-                          + "; say it in one place"));
+                          + "; declare it in one place only"));
             }
           }
         });

@@ -33,7 +33,8 @@ final class BackupJobRules implements CollectionRules {
             .count();
     if (ways > 1) {
       return List.of(
-          "it selects guests in several ways; write one of: all with exclude, pool, vmid");
+          "it selects guests in more than one way; use only one of: all with exclude, pool,"
+              + " vmid");
     }
     return "0".equals(entry.value("all")) && all
         ? List.of("exclude needs \"all\": true")
@@ -82,7 +83,7 @@ final class BackupJobRules implements CollectionRules {
                       + id
                       + ", which only backs up the pool "
                       + pool
-                      + "; give the guest this pool, or name another job");
+                      + "; add the guest to this pool, or choose another job");
             }
           }
         });
@@ -124,7 +125,8 @@ final class BackupJobRules implements CollectionRules {
     Inventory inventory = facts.inventory();
     if (!"1".equals(after.get("all")) && !after.containsKey("pool") && !after.containsKey("vmid")) {
       review.block(
-          "it would back up no existing guest, which Proxmox refuses; write all, pool or vmid, or name it as a guest's backup_job");
+          "it would not back up any existing guest, which Proxmox doesn't allow; set all,"
+              + " pool or vmid, or use it as a guest's backup_job");
     }
     if (change.written().get("storage") instanceof Setting.Value(String id)
         && ClusterCollections.STORAGES.toSee(id).holds(inventory.rights())) {
@@ -133,7 +135,7 @@ final class BackupJobRules implements CollectionRules {
         review.block(
             storage == null
                 ? "there is no storage " + id
-                : "storage " + id + " doesn't have backup in its content");
+                : "storage " + id + " doesn't allow the content type backup");
       }
     }
     if (change.written().get("pool") instanceof Setting.Value(String id)

@@ -189,7 +189,7 @@ public record CollectionField(
       case SET ->
           words(value).stream()
               .filter(word -> isVmids() && !word.matches("[1-9]\\d{2,8}"))
-              .map(word -> "has '" + word + "', which is no VMID")
+              .map(word -> "has '" + word + "', which is not a VMID")
               .findFirst()
               .orElse(null);
       case PARTS ->

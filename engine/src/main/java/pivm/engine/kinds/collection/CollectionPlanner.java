@@ -215,7 +215,7 @@ public record CollectionPlanner(
   private static UnreadPart unseen(String subject, RequiredPrivileges missing) {
     return new UnreadPart(
         subject,
-        "can't be seen without "
+        "can't be read without "
             + missing.privileges().getFirst()
             + " on "
             + missing.paths().getFirst());

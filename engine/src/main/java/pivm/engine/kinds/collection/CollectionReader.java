@@ -162,7 +162,8 @@ public final class CollectionReader {
       found.error(
           member.value().start(),
           member.name()
-              + " must not be in a manifest; write {\"secret\": \"env:NAME\"} (or file:PATH, systemd:NAME) and keep it there");
+              + " must not be stored in a manifest; write {\"secret\": \"env:NAME\"} (or"
+              + " file:PATH, systemd:NAME) and store the value there");
       return null;
     }
     return new Setting.Secret(reference);
@@ -172,7 +173,7 @@ public final class CollectionReader {
     String text = field.normal(json(value));
     String problem =
         !fits(field, value)
-            ? "is " + value.what() + ", which this field can't hold"
+            ? "is " + value.what() + ", which is not valid for this field"
             : !text.isEmpty()
                 ? field.problem(text)
                 : CollectionSchema.isNullable(row, field)

@@ -19,7 +19,7 @@ public final class CollectionSchema {
               "others",
               new FieldShape.Choice(List.of("ignore", "report", "remove")),
               false,
-              "Treatment of objects that aren't declared; default: ignore");
+              "What to do with objects that aren't declared; default: ignore");
 
   private static final String SECRET_FORM = "(env|file|systemd):.+";
 
@@ -50,7 +50,9 @@ public final class CollectionSchema {
   }
 
   private static String description(ClusterCollection row, CollectionField field) {
-    return (field.description().isEmpty() ? "Proxmox's option of this name" : field.description())
+    return (field.description().isEmpty()
+            ? "The Proxmox option with this name"
+            : field.description())
         + (field.form() == CollectionField.Form.SECRET ? ", as a secret" : "")
         + (field.fixed() ? "; can't be changed later" : "")
         + (row.onlyRoot.contains(field.name()) ? "; compared, but never written" : "");

@@ -73,14 +73,14 @@ public record ObjectReview(
       block(
           "Proxmox doesn't accept this id for a new "
               + row.kind().noun()
-              + "; write a letter, followed by letters, digits or dashes");
+              + "; use a letter followed by letters, digits or dashes");
     }
     for (CollectionField field : row.fields().values()) {
       String name = field.name();
       if (created
           && !change.written().containsKey(name)
           && (field.needed() || ofType.contains(name))) {
-        block("it doesn't exist, and creating it needs the field " + name);
+        block("it doesn't exist, and creating it requires the field " + name);
       } else if (change.changes(name) && (field.fixed() || ofType.contains(name))) {
         block(
             name
@@ -92,7 +92,7 @@ public record ObjectReview(
         block(
             "only root@pam may set "
                 + name
-                + ", so PIVM doesn't; leave it out of the entry, or set it on a node");
+                + ", so PIVM can't; remove it from the entry, or set it on a node");
       }
     }
   }

@@ -35,7 +35,7 @@ final class PoolRules implements CollectionRules {
     if (change.action() == ChangeAction.CREATE
         && slash > 0
         && !facts.objects().containsKey(id.substring(0, slash))) {
-      review.block("there is no pool " + id.substring(0, slash) + " to hold it; declare that too");
+      review.block("the parent pool " + id.substring(0, slash) + " doesn't exist; declare it too");
     }
     if (!change.removes()) {
       return;

@@ -123,7 +123,7 @@ final class StorageRules implements CollectionRules {
             .objects()
             .forEach(one -> volumes.add(one.text("volid", "")));
       } else {
-        review.block(node + " is offline, and may hold volumes on it");
+        review.block(node + " is offline and may have volumes on it");
       }
     }
     if (!volumes.isEmpty()) {

@@ -44,7 +44,7 @@ import pivm.proxmox.config.GuestConfig;
 /** Plans a patching run. Free of side effects. */
 final class PatchPlan {
   private static final String LATELY = "it was already patched within the last three hours";
-  private static final String WINDOWS = "Windows isn't covered: leave it to Windows Update";
+  private static final String WINDOWS = "Windows isn't supported: use Windows Update";
   private static final long SECONDS_AT_LEAST = 10;
   private static final long SECONDS_A_PACKAGE = 2;
 
@@ -158,7 +158,8 @@ final class PatchPlan {
         new Obstacle(
             null,
             "exclude " + excluded.word(),
-            "no guest has that name, so it could mean any guest; correct it or remove it"));
+            "no guest has that name, so it is unclear which one is meant; correct or remove"
+                + " it"));
     meant.forEach(guest -> left.putIfAbsent(guest.vmid(), why));
   }
 
@@ -209,14 +210,16 @@ final class PatchPlan {
     }
     List<String> notes = new ArrayList<>();
     if (starts) {
-      notes.add("it is stopped; it is started for the update and shut down again afterwards");
+      notes.add("it is stopped; it will be started for the update and shut down again afterwards");
     }
     if (!groups.others(vmid).isEmpty()) {
-      notes.add("one of its group at a time; after a failure, the rest of the group is left alone");
+      notes.add(
+          "its group is updated one guest at a time; after a failure, the rest of the group is"
+              + " skipped");
     }
     String system =
         runs == null
-            ? "its system is detected once it has started"
+            ? "its operating system is detected after it starts"
             : runs.name() + ", by " + runs.manager();
     change(guest, new FieldChange("packages", "as installed", "upgraded", effect, system), notes);
   }
@@ -282,7 +285,7 @@ final class PatchPlan {
           guest,
           new FieldChange(
               "running since", "before its upgrade", "after it", ChangeEffect.RESTART, due),
-          List.of("it was patched already, and not restarted since"));
+          List.of("it is already patched, but hasn't been restarted since"));
     } else if (reason != null) {
       left.put(
           guest.vmid(),
@@ -291,7 +294,7 @@ final class PatchPlan {
               : reason
                   + "; it still needs a restart ("
                   + due
-                  + "), which is left to you (reboot: never)");
+                  + "), which you have to do yourself (reboot: never)");
     }
   }
 
@@ -317,11 +320,11 @@ final class PatchPlan {
       return "it is a template";
     }
     if (hasFailed(guest.vmid())) {
-      return "its update has failed; to try it again: " + again(guest);
+      return "its update failed; to retry: " + again(guest);
     }
     for (int other : groups.others(guest.vmid())) {
       if (hasFailed(other)) {
-        return "the update of " + other + ", which is in its group, has failed";
+        return "the update of " + other + " in the same group failed";
       }
     }
     if (isWindows(guest)) {
@@ -353,7 +356,7 @@ final class PatchPlan {
     GuestConfig config = guest.config();
     if (guest.type() == GuestType.QEMU && config != null && !GuestAgent.on(config)) {
       return "its guest agent is disabled; add \"options\": {\"agent\": 1}, and install"
-          + " qemu-guest-agent in it";
+          + " qemu-guest-agent in the VM";
     }
     return switch (guest.power()) {
       case RUNNING -> unsupported(found.get(guest.vmid()));

@@ -58,7 +58,7 @@ final class PatchRestart {
       after = result.withDown(failedServices(result.services()), null);
       sick = healthProblem();
     } catch (GuestSession.Silent silent) {
-      sick = "it has not answered since its restart: " + silent.getMessage();
+      sick = "it has not responded since its restart: " + silent.getMessage();
     }
     if (sick != null) {
       after = after.with(Outcome.UNHEALTHY, sick);
@@ -111,7 +111,7 @@ final class PatchRestart {
     }
     return check == null
         ? null
-        : "its health check has failed since its restart, "
+        : "its health check has been failing since its restart, "
             + said.replaceFirst("^health (\\d+) *", "ending with $1: ");
   }
 }

@@ -246,7 +246,7 @@ public record PatchResult(
     if (!kept.isEmpty()) {
       return "nothing could be upgraded";
     }
-    return dead.isEmpty() ? "up to date already" : "nothing newer in the other package sources";
+    return dead.isEmpty() ? "already up to date" : "nothing newer in the other package sources";
   }
 
   /** Summarizes the result in one sentence, without the container's name. */
@@ -272,7 +272,7 @@ public record PatchResult(
     if (!dead.isEmpty()) {
       said.add(
           CountedNouns.of(dead.size(), "package source")
-              + " could not be read, so newer packages there are not known ("
+              + " could not be read, so updates from there are unknown ("
               + String.join("; ", dead)
               + ")");
     }

@@ -97,9 +97,9 @@ final class PatchSettlement {
     if (context.now().isAfter(latest)) {
       return PatchUndo.told(
           result,
-          "not rolled back after so long, because later changes would be lost; pivm rollback "
-              + upgrade.vmid()
-              + " does it anyway");
+          "not rolled back, because later changes would be lost; to roll back anyway: pivm"
+              + " rollback "
+              + upgrade.vmid());
     }
     boolean start = !upgrade.starts() && guest.running();
     return PatchUndo.told(

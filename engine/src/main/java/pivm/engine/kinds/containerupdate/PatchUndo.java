@@ -25,7 +25,7 @@ final class PatchUndo {
   /** Tolerance for clock differences between nodes. */
   private static final Duration SKEW = Duration.ofMinutes(1);
 
-  static final String MARK = "going back to the snapshot";
+  static final String MARK = "rolling back to the snapshot";
 
   private final WorkContext context;
   private final GuestSession guest;
@@ -61,7 +61,7 @@ final class PatchUndo {
 
   static String words(TaskEnd end) {
     return end.ok()
-        ? "rolled back to " + OwnSnapshot.NAME + " of this run"
+        ? "rolled back to " + OwnSnapshot.NAME + " from this run"
         : "the rollback failed: " + end.exitStatus();
   }
 
@@ -103,9 +103,9 @@ final class PatchUndo {
         Instant taken = Instant.ofEpochSecond(one.integer("snaptime", 0));
         return ours && !taken.isBefore(from) && !taken.isAfter(until)
             ? null
-            : "its snapshot " + OwnSnapshot.NAME + " is not of this run";
+            : "its snapshot " + OwnSnapshot.NAME + " is not from this run";
       }
     }
-    return "it has no snapshot of this run";
+    return "it has no snapshot from this run";
   }
 }

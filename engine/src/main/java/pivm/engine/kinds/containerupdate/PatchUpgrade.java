@@ -53,14 +53,14 @@ final class PatchUpgrade {
       String busy = guest.begin(id, upgrade.terms().lockWait(), upgrade.terms().healthCheck());
       if (busy != null) {
         return stopIfStarted(
-            WorkEnd.skipped("another upgrade (" + busy + ") runs in it; run again later"));
+            WorkEnd.skipped("another upgrade (" + busy + ") is running in it; try again later"));
       }
       result = followed(id, deadline());
     } catch (GuestSession.Silent silent) {
       result = interrupted(silent);
       if (result == null) {
         return WorkEnd.unsettled(
-            silent.getMessage() + "; its upgrade may still be running: `pivm resume` checks");
+            silent.getMessage() + "; its upgrade may still be running: check with `pivm resume`");
       }
     }
     result = rolledBack(result);
@@ -79,12 +79,11 @@ final class PatchUpgrade {
       case ENDED -> PatchResult.parse(answer.result());
       case RUNNING ->
           PatchResult.failed(
-              "it has not finished within "
+              "it did not finish within "
                   + CountedNouns.of(upgrade.terms().timeout(), "minute")
-                  + " and is left running; its log in the "
+                  + " and is still running; its log in the "
                   + upgrade.kind().noun()
-                  + " is"
-                  + " /var/lib/pivm-patch/"
+                  + " is /var/lib/pivm-patch/"
                   + id
                   + "/log");
       case DIED -> PatchResult.failed(CUT_OFF);

@@ -37,7 +37,8 @@ public final class FileSystemWorker implements OperationWorker {
     if (guest == null || before == null) {
       return WorkEnd.failed(
           disk
-              + " has grown, but the guest agent names no ext4, XFS or Btrfs partition on it; enlarge the file system in the VM");
+              + " has grown, but the guest agent reports no ext4, XFS or Btrfs partition on"
+              + " it; enlarge the file system in the VM");
     }
     String commands = before.growCommands();
     String left = disk + " has grown, but its file system has not: ";
@@ -68,7 +69,7 @@ public final class FileSystemWorker implements OperationWorker {
     }
     FileSystemUse after = largest(guest, disk, context);
     return after != null && after.total() > before.total()
-        ? WorkEnd.done("the file system has " + SpelledNumbers.size(after.total()) + " now")
+        ? WorkEnd.done("the file system is now " + SpelledNumbers.size(after.total()))
         : WorkEnd.failed("the guest agent doesn't report a larger file system" + next);
   }
 
@@ -86,7 +87,7 @@ public final class FileSystemWorker implements OperationWorker {
   @Override
   public CallSettlement settle(CutOff cutOff, WorkContext context) {
     return new CallSettlement.Done(
-        "the commands continue in the VM if they were started",
-        List.of("pivm guest show shows the size of the file system"));
+        "if the commands were started, they keep running in the VM",
+        List.of("to see the size of the file system, use pivm guest show"));
   }
 }

@@ -64,7 +64,7 @@ final class CloudInit {
         VendorData.text(
             script, id, setup.packages(), own, GuestAgent.on(config), config.next("citype"));
     if (text.length() > VendorData.LARGEST) {
-      throw new IOException(setup.script() + " is too large for cloud-init, which takes 1 MiB");
+      throw new IOException(setup.script() + " is too large for cloud-init, whose limit is 1 MiB");
     }
     snippets.give(new SetupSnippet(setup.storage(), id), setup.vmid(), node, text, context);
   }
@@ -156,7 +156,7 @@ final class CloudInit {
       context.proxmox().call(ApiCall.put("/nodes/" + node + "/qemu/" + vmid + "/cloudinit"));
     } catch (ProxmoxException refused) {
       context.remark(
-          "its cloud-init drive holds its setup until its next start: " + refused.getMessage());
+          "its cloud-init drive contains its setup until the next start: " + refused.getMessage());
     }
   }
 

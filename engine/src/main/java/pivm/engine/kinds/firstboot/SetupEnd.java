@@ -28,9 +28,9 @@ final class SetupEnd {
       case ENDED ->
           answer.result().contains("outcome done") ? null : message(answer.result()) + again(setup);
       case RUNNING ->
-          "it has not finished within "
+          "it did not finish within "
               + SetupWorker.LONGEST.toMinutes()
-              + " minutes and is left running; "
+              + " minutes and is still running; "
               + log(id);
       case DIED -> "it was interrupted" + again(setup);
       case UNSTARTED, ABSENT -> "it did not start" + again(setup);

@@ -66,7 +66,7 @@ public final class SetupWorker implements OperationWorker {
         case SetupHandOver setup -> handOver(setup, step.node(), context);
         case SetupTakeBack back -> {
           cloudInit.takeBack(back.vmid(), step.node(), context);
-          yield WorkEnd.done("nothing of its setup is left in its configuration");
+          yield WorkEnd.done("its setup has been removed from its configuration");
         }
         case SetupOperation setup -> setUp(setup, step.node(), context);
         default -> WorkEnd.failed("not a guest setup");
@@ -163,7 +163,7 @@ public final class SetupWorker implements OperationWorker {
     try {
       String said = begin(id, setup, text, guest);
       if (said.startsWith("busy ")) {
-        return WorkEnd.skipped("another setup runs in it; run again later");
+        return WorkEnd.skipped("another setup is running in it; try again later");
       }
       due.begun(setup.vmid());
       String failure = SetupEnd.failure(guest.follow(id, began.plus(LONGEST)), id, setup);
@@ -171,7 +171,7 @@ public final class SetupWorker implements OperationWorker {
     } catch (GuestSession.Silent silent) {
       if (guest.running()) {
         return WorkEnd.unsettled(
-            silent.getMessage() + "; its setup may still be running: `pivm resume` checks");
+            silent.getMessage() + "; its setup may still be running: check with `pivm resume`");
       }
       due.begun(setup.vmid());
       return WorkEnd.failed("it was interrupted" + SetupEnd.again(setup));
@@ -197,7 +197,7 @@ public final class SetupWorker implements OperationWorker {
         case SetupTakeBack back -> {
           cloudInit.takeBack(back.vmid(), cutOff.node(), context);
           yield new CallSettlement.Done(
-              "nothing of its setup is left in its configuration", List.of());
+              "its setup has been removed from its configuration", List.of());
         }
         case SetupOperation setup -> settle(setup, cutOff, context);
         default -> new CallSettlement.Unclear("not a guest setup");

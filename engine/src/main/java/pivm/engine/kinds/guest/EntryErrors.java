@@ -103,7 +103,7 @@ public record EntryErrors(List<Finding> errors, List<UnreadPart> unseen) {
   private void checkNewGuest(
       DesiredGuest guest, SortedMap<String, Finding> doubts, Inventory inventory) {
     if (!doubts.isEmpty() && !inventory.wouldShow(guest.vmid())) {
-      unseen.add(new UnreadPart(guest.subject(), "whether it exists can't be seen"));
+      unseen.add(new UnreadPart(guest.subject(), "PIVM can't tell whether it exists"));
       return;
     }
     errors.addAll(doubts.values());

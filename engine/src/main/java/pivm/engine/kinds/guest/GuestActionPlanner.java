@@ -244,7 +244,7 @@ public sealed interface GuestActionPlanner {
                   later,
                   null,
                   ChangeEffect.NONE,
-                  "taken later by PIVM; it would prevent the rollback"));
+                  "PIVM took it later; it would prevent the rollback"));
         }
         ChangeEffect effect = guest.running() ? ChangeEffect.RESTART : ChangeEffect.NONE;
         chain.add(

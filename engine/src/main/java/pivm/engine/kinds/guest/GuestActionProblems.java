@@ -30,7 +30,7 @@ final class GuestActionProblems {
       case GuestActionPlanner.Reboot _ when guest.power() == PowerState.STOPPED ->
           "it is stopped, so there is nothing to restart: pivm guest start " + guest.vmid();
       case GuestActionPlanner.Snapshot(String name, _) when Boolean.TRUE.equals(has(guest, name)) ->
-          "it already has a snapshot " + name + "; use another name, or delete that one first";
+          "it already has a snapshot " + name + "; use another name, or delete the old one first";
       case GuestActionPlanner.DeleteSnapshot(String name)
           when Boolean.FALSE.equals(has(guest, name)) ->
           missing(guest, name);

@@ -98,7 +98,7 @@ public final class GuestChoice {
     if (named.size() > 1 && selector instanceof GuestSelector.Name name && name.exact()) {
       List<String> ids = named.stream().map(String::valueOf).toList();
       throw new IllegalArgumentException(
-          "More than one guest is called " + name.pattern() + ": " + String.join(", ", ids));
+          "More than one guest is named " + name.pattern() + ": " + String.join(", ", ids));
     }
     return named;
   }

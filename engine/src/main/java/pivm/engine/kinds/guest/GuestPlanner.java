@@ -112,7 +112,7 @@ public final class GuestPlanner implements KindPlanner {
       return done(
           GuestPlan.unknown(
               guest.subject(),
-              "whether it exists can't be seen without VM.Audit on /vms/" + guest.vmid()));
+              "PIVM can't tell whether it exists without VM.Audit on /vms/" + guest.vmid()));
     }
     if (observed == null) {
       return guest.power() == DesiredGuest.Power.ABSENT
@@ -131,8 +131,8 @@ public final class GuestPlanner implements KindPlanner {
                   + observed.subject()
                   + " on "
                   + observed.node()
-                  + ", which is of another type; use another vmid in the entry ('pivm next-id'"
-                  + " prints a free one)"));
+                  + ", which is a different type of guest; use another vmid in the entry"
+                  + " ('pivm next-id' prints a free one)"));
     }
     if (!inventory.online(observed.node())) {
       return done(
@@ -149,7 +149,7 @@ public final class GuestPlanner implements KindPlanner {
     if (observed.power() == PowerState.UNKNOWN && guest.power() == DesiredGuest.Power.ABSENT) {
       return done(
           GuestPlan.unknown(
-              guest.subject(), "whether it runs on " + observed.node() + " is not known"));
+              guest.subject(), "it is unknown whether it is running on " + observed.node()));
     }
     if (guest.power() == DesiredGuest.Power.ABSENT) {
       return done(GuestRemoval.plan(guest, observed, options));
@@ -199,8 +199,8 @@ public final class GuestPlanner implements KindPlanner {
     return (guest.beingMade() ? "it has the lock \"" + lock + "\"" : "it has no root disk")
         + " on "
         + guest.node()
-        + ", so it is still being created, or that was interrupted; plan again when its task has"
-        + " finished, or if none is running, remove it: `"
+        + ", so it is still being created, or its creation was interrupted; plan again when"
+        + " its task has finished, or if none is running, remove it: `"
         + command
         + " unlock "
         + guest.vmid()

@@ -63,7 +63,7 @@ final class HaContradiction {
         + source(ha, state)
         + ": "
         + problem
-        + "; declare the same in both, or leave one of them out";
+        + "; make them match, or remove one of them";
   }
 
   /** The default state of a new HA resource is "started". */

@@ -132,7 +132,7 @@ final class DownloadPlanner {
           + storage.id()
           + " doesn't allow "
           + file.content()
-          + "; to change that: pvesm set "
+          + "; to allow it: pvesm set "
           + storage.id()
           + " --content "
           + String.join(",", storage.content())
@@ -146,12 +146,12 @@ final class DownloadPlanner {
       return file.name()
           + " does not fit on "
           + place
-          + ": it takes "
+          + ": it needs "
           + DataAmounts.bytes(size)
-          + ", and "
+          + ", but only "
           + DataAmounts.bytes(free)
           + " are free"
-          + (promised == 0 ? "" : ", of which the others take " + DataAmounts.bytes(promised))
+          + (promised == 0 ? "" : ", of which other images need " + DataAmounts.bytes(promised))
           + "; free some space or use another storage";
     }
     return null;
@@ -189,11 +189,11 @@ final class DownloadPlanner {
     return switch (operation()) {
       case ImageOperation.Transfer _ ->
           file.packed() == Compression.NONE
-              ? "PIVM fetches and uploads it"
-              : "PIVM fetches, unpacks and uploads it";
+              ? "PIVM downloads and uploads it"
+              : "PIVM downloads, unpacks and uploads it";
       case ImageOperation.Pull _ -> "the node pulls it from its registry";
-      case ImageOperation.Template _ -> "the node fetches it from Proxmox's list";
-      default -> "the node fetches it";
+      case ImageOperation.Template _ -> "the node downloads it from Proxmox's template list";
+      default -> "the node downloads it";
     };
   }
 

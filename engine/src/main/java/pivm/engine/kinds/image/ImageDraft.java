@@ -223,7 +223,7 @@ final class ImageDraft {
           place.toString(),
           "another entry needs "
               + WebAddresses.shown(other)
-              + " under the same name; give a filename");
+              + " under the same name; set a filename");
       return;
     }
     if (!held.isClaimedBy(fetching.volume(), entry)) {
@@ -261,7 +261,7 @@ final class ImageDraft {
       Storage.Volume there) {
     ImageRecord kept = observation.find(place, there.id());
     if (kept == null || !changed(kept, offer)) {
-      String note = kept == null ? "not fetched by PIVM" : "";
+      String note = kept == null ? "not downloaded by PIVM" : "";
       state(place, entry, offer, fetching, there, ImageState.State.PRESENT, note);
       return;
     }

@@ -56,8 +56,8 @@ public record ImageFile(String name, String content, Compression packed) {
       throw new Unfit(
           "unknown file type: "
               + name
-              + "; give a filename that ends in .iso or .img, .tar.zst or another archive, .qcow2,"
-              + " .raw, .vmdk or .ova");
+              + "; set a filename that ends in .iso or .img, .tar.zst or another archive,"
+              + " .qcow2, .raw, .vmdk or .ova");
     }
     if (used.equals("vztmpl")) {
       return checked(new ImageFile(name, used, Compression.NONE));
@@ -70,7 +70,7 @@ public record ImageFile(String name, String content, Compression packed) {
       throw new Unfit(
           file.name
               + " starts with a dot, and storages don't list such files (pve-storage,"
-              + " src/PVE/Storage/Plugin.pm); give another filename");
+              + " src/PVE/Storage/Plugin.pm); set another filename");
     }
     if (file.name.length() > LONGEST) {
       throw new Unfit(
@@ -91,7 +91,7 @@ public record ImageFile(String name, String content, Compression packed) {
           file.name
               + " can't be stored as "
               + file.content
-              + "; give a filename that ends in "
+              + "; set a filename that ends in "
               + endings(file.content));
     }
     return file;

@@ -46,7 +46,7 @@ public record ImagePlaces(
 
   private static @Nullable String problem(String id, @Nullable Storage found, Inventory inventory) {
     if (found == null) {
-      return "there is no storage " + id + "; there is " + names(inventory);
+      return "there is no storage " + id + "; the cluster has " + names(inventory);
     }
     if (!FILES.contains(found.type())) {
       return "storage "
@@ -56,7 +56,7 @@ public record ImagePlaces(
           + "; use one that can: "
           + names(inventory);
     }
-    return found.enabled() ? null : "storage " + id + " is disabled; enable it or name another";
+    return found.enabled() ? null : "storage " + id + " is disabled; enable it or choose another";
   }
 
   private static String names(Inventory inventory) {
@@ -65,7 +65,7 @@ public record ImagePlaces(
             .filter(storage -> FILES.contains(storage.type()) && storage.enabled())
             .map(Storage::id)
             .toList();
-    return names.isEmpty() ? "none that holds files" : String.join(", ", names);
+    return names.isEmpty() ? "none that can hold files" : String.join(", ", names);
   }
 
   private static ImagePlaces shared(DesiredImage image, Storage storage, Inventory inventory) {
@@ -75,7 +75,7 @@ public record ImagePlaces(
             List.of(new ImagePlace(storage.id(), node, true)), List.of(), List.of());
       }
     }
-    var nowhere = new UnreadPart("storage " + storage.id(), "no node that has it is online");
+    var nowhere = new UnreadPart("storage " + storage.id(), "no node with this storage is online");
     return new ImagePlaces(List.of(), List.of(), List.of(nowhere));
   }
 
@@ -101,10 +101,11 @@ public record ImagePlaces(
         problems.add(
             "there is no node "
                 + node
-                + "; there is "
+                + "; the cluster has "
                 + String.join(", ", inventory.nodes().keySet()));
       } else if (!storage.onNode(node)) {
-        problems.add("storage " + storage.id() + " is not for node " + node + "; name another");
+        problems.add(
+            "storage " + storage.id() + " is not available on node " + node + "; choose another");
       } else if (!inventory.online(node)) {
         unknown.add(UnreadPart.offline("node " + node, "it is offline"));
       } else if (!reachable(storage, node, inventory)) {

@@ -85,7 +85,7 @@ final class ImageUses {
   /** Returns why the users of a file can't be determined; null if all guests were checked. */
   @Nullable String unread() {
     if (seen == null) {
-      return "not checked whether it is in use";
+      return "PIVM didn't check whether it is in use";
     }
     if (seen.unread().isEmpty()) {
       return null;

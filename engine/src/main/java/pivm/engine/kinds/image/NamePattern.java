@@ -120,7 +120,7 @@ public final class NamePattern {
     @Override
     public char charAt(int index) {
       if (++looks > MOST) {
-        throw new ImageFile.Unfit("the pattern takes too long on " + text + "; make it simpler");
+        throw new ImageFile.Unfit("the pattern takes too long on " + text + "; simplify it");
       }
       return text.charAt(index);
     }

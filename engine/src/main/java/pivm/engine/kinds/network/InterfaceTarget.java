@@ -53,7 +53,8 @@ final class InterfaceTarget {
       return new Outcome(
           now,
           name
-              + " is a physical card, which can't be removed; leave it out, or unset its settings");
+              + " is a physical card, which can't be removed; remove its entry, or unset its"
+              + " settings");
     }
     if (now != null && now.type().startsWith("OVS")) {
       return new Outcome(now, wrongType(now, "absent"));
@@ -63,14 +64,14 @@ final class InterfaceTarget {
 
   private static String wrongType(NetworkInterface now, String wanted) {
     if (now.type().startsWith("OVS")) {
-      return now.name() + " is of type " + now.type() + "; Open vSwitch is left as it is";
+      return now.name() + " is of type " + now.type() + "; PIVM doesn't manage Open vSwitch";
     }
     return now.name()
         + " is of type "
         + now.type()
         + ", not "
         + wanted
-        + "; a type can't be changed: give the new one another name";
+        + "; the type can't be changed, so give the new interface another name";
   }
 
   private String cards() {
@@ -122,7 +123,8 @@ final class InterfaceTarget {
       return now.name()
           + " has IPv6 options ("
           + String.join("; ", now.options6())
-          + ") that Proxmox's API drops with any change; edit /etc/network/interfaces on the node";
+          + ") that Proxmox's API would drop on any change; edit /etc/network/interfaces on"
+          + " the node";
     }
     return null;
   }
@@ -136,9 +138,9 @@ final class InterfaceTarget {
     return now.name()
         + " gets its "
         + family
-        + " address by "
+        + " address from "
         + method
-        + ", which Proxmox's API drops with any change; declare "
+        + ", which Proxmox's API would drop on any change; declare "
         + key
         + ", or edit /etc/network/interfaces on the node";
   }

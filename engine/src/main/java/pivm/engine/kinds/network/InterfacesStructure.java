@@ -44,7 +44,7 @@ final class InterfacesStructure {
           String.join(" and ", with)
               + " both have an "
               + family
-              + " gateway; a node has one default gateway");
+              + " gateway; a node can only have one default gateway");
     }
   }
 
@@ -79,7 +79,7 @@ final class InterfacesStructure {
     for (String name : bridge.members()) {
       NetworkInterface port = port(name);
       if (port == null) {
-        problems.add(bridge.name() + " names the port " + name + ", which the node does not have");
+        problems.add(bridge.name() + " has the port " + name + ", which doesn't exist on the node");
         continue;
       }
       if (port.settings().containsKey("cidr") || port.settings().containsKey("cidr6")) {
@@ -87,7 +87,7 @@ final class InterfacesStructure {
             name
                 + " has an address and is a port of "
                 + bridge.name()
-                + "; the address belongs to the bridge");
+                + "; move the address to the bridge");
       }
       mtu(port, bridge);
     }
@@ -113,17 +113,22 @@ final class InterfacesStructure {
     for (String name : bond.members()) {
       NetworkInterface card = all.get(name);
       if (card == null) {
-        problems.add(bond.name() + " names the card " + name + ", which the node does not have");
+        problems.add(bond.name() + " uses the card " + name + ", which doesn't exist on the node");
       } else if (!Set.of("eth", "bond").contains(card.type())) {
         problems.add(
-            bond.name() + " names " + name + ", which is of type " + card.type() + "; use cards");
+            bond.name()
+                + " uses "
+                + name
+                + ", which is of type "
+                + card.type()
+                + "; use physical network cards");
       } else {
         mtu(bond, card);
       }
     }
     String primary = bond.setting("bond-primary");
     if (primary != null && !bond.members().contains(primary)) {
-      problems.add("bond-primary " + primary + " is not a card of " + bond.name());
+      problems.add("bond-primary " + primary + " is not a member of " + bond.name());
     }
   }
 
@@ -131,7 +136,7 @@ final class InterfacesStructure {
     String raw = vlan.rawDevice();
     NetworkInterface parent = raw == null ? null : all.get(raw);
     if (parent == null) {
-      problems.add(vlan.name() + " is on " + raw + ", which the node does not have");
+      problems.add(vlan.name() + " is on " + raw + ", which doesn't exist on the node");
     } else if (!Set.of("eth", "bridge", "bond", "vlan").contains(parent.type())) {
       problems.add(
           vlan.name()
@@ -159,11 +164,11 @@ final class InterfacesStructure {
               + wanted
               + ", but "
               + below.name()
-              + " carries "
+              + " has "
               + carried
-              + "; give "
+              + "; raise the MTU of "
               + below.name()
-              + " as much");
+              + " to match");
     }
   }
 }

@@ -76,11 +76,11 @@ final class NetworkChecks {
 
   private void bond(NetworkInterface bond, String mode) {
     if (bond.members().isEmpty()) {
-      problems.add(bond.name() + " has no cards; name them in slaves");
+      problems.add(bond.name() + " has no members; list them in slaves");
     }
     if (bond.settings().containsKey("bond-primary") && !mode.equals("active-backup")) {
       problems.add(
-          bond.name() + " has a bond-primary, which its mode " + mode + " ignores; unset it: null");
+          bond.name() + " has a bond-primary, which its mode " + mode + " ignores; set it to null");
     }
     if (bond.settings().containsKey("bond_xmit_hash_policy")
         && !Set.of("balance-xor", "802.3ad").contains(mode)) {
@@ -88,7 +88,7 @@ final class NetworkChecks {
           bond.name()
               + " has a bond_xmit_hash_policy, which its mode "
               + mode
-              + " ignores; unset it: null");
+              + " ignores; set it to null");
     }
   }
 
@@ -102,10 +102,10 @@ final class NetworkChecks {
           one.name()
               + " has the gateway "
               + router
-              + " and no address; unset it, or give it "
+              + " but no address; unset it, or give it "
               + cidr);
     } else if (router.equals(own.address())) {
-      problems.add(one.name() + " has its own address " + router + " for a gateway");
+      problems.add(one.name() + " uses its own address " + router + " as its gateway");
     } else if (!own.holds(router) && !router.startsWith("fe80:")) {
       problems.add(one.name() + " has the gateway " + router + ", which is not in " + own);
     }
@@ -115,7 +115,7 @@ final class NetworkChecks {
     NetworkInterface now = before.get(one.name());
     boolean had = now != null && now.settings().containsKey(gateway);
     if (had && after.values().stream().noneMatch(any -> any.settings().containsKey(gateway))) {
-      notes.add(node + " is left without a default gateway (" + route + ")");
+      notes.add(node + " would be left without a default gateway (" + route + ")");
     }
   }
 
@@ -180,7 +180,7 @@ final class NetworkChecks {
     } else if (!Objects.equals(had.setting(key), has.setting(key))) {
       notes.add(
           address
-              + " stays where it is, with another prefix: "
+              + " keeps its address, but with a different prefix: "
               + had.setting(key)
               + " → "
               + has.setting(key));
@@ -231,9 +231,9 @@ final class NetworkChecks {
       } else if (then == null && !facts.unseen().isEmpty()) {
         problems.add(
             bridge.name()
-                + " would be removed, and the cards of "
+                + " would be removed, and PIVM can't see the network devices of "
                 + listed(facts.unseen())
-                + " can't be seen; grant VM.Audit on /vms");
+                + "; grant VM.Audit on /vms");
       } else if (then != null) {
         stillConnected(bridge, then, users);
       }
@@ -248,7 +248,7 @@ final class NetworkChecks {
           bridge.name()
               + " would no longer be VLAN-aware, but "
               + listed(tagged)
-              + " use VLAN tags on it; leave it VLAN-aware");
+              + " use VLAN tags on it; keep it VLAN-aware");
     }
     if (!users.isEmpty() && !bridge.members().isEmpty() && then.members().isEmpty()) {
       notes.add(bridge.name() + " loses its last port: " + listed(users) + " will be cut off");
@@ -279,11 +279,11 @@ final class NetworkChecks {
       under.retainAll(changed);
       if (!under.isEmpty()) {
         notes.add(
-            "corosync's link "
+            "corosync link "
                 + link
-                + " runs over "
+                + " uses "
                 + String.join(", ", under)
-                + ", which changes: "
+                + ", which will change: "
                 + node
                 + " may lose quorum for a moment");
       }

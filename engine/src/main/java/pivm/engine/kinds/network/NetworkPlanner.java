@@ -120,7 +120,7 @@ public final class NetworkPlanner implements KindPlanner {
                 0,
                 locks));
     List<String> notes = new ArrayList<>();
-    notes.add("all interfaces go back to their state before the last confirmed change");
+    notes.add("all interfaces revert to their state before the last confirmed change");
     notes.add(
         "the node reverts automatically unless you confirm within "
             + options.seconds()
@@ -187,7 +187,7 @@ public final class NetworkPlanner implements KindPlanner {
                 "there is no node "
                     + node
                     + (near == null ? "" : "; did you mean " + near + "?")
-                    + "; nodes are "
+                    + "; the cluster has "
                     + String.join(", ", known)));
       }
     }
@@ -241,8 +241,8 @@ public final class NetworkPlanner implements KindPlanner {
         unknown.add(
             new UnreadPart(
                 "network of " + node,
-                "changes that PIVM did not write are pending there, and Proxmox only shows those;"
-                    + " apply or revert them on the node's Network page"));
+                "the node has pending changes that PIVM didn't make, and they hide the"
+                    + " active network; apply or revert them on the node's Network page"));
       }
       if (!plan.interfaces().isEmpty()) {
         apply(node, plan.interfaces(), network);
@@ -312,7 +312,7 @@ public final class NetworkPlanner implements KindPlanner {
               ChangeAction.CHANGE,
               "pending",
               List.of(),
-              List.of("pending changes by PIVM that are no longer declared are reverted")));
+              List.of("PIVM's pending changes that are no longer declared will be reverted")));
       var stage = new NetworkOperation.Stage(node, List.of(), network.network().fingerprint());
       steps.add(step(node + "/revert", stage, new TreeSet<>()));
     }

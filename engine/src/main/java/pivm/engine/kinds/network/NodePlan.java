@@ -150,7 +150,7 @@ record NodePlan(
         obstacles.add(
             obstacle(
                 "network",
-                "Proxmox would refuse these changes in any order; make them in two steps"));
+                "Proxmox would refuse these changes in any order; apply them in two steps"));
       }
       return calls == null ? List.of() : calls;
     }

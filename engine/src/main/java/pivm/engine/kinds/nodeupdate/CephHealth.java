@@ -82,8 +82,7 @@ public final class CephHealth {
       // A single node stops all of Ceph together with its guests.
       if (problem == null && proxmox.call(ApiCall.get("/nodes")).objects().size() > 1) {
         List<String> objections = new CephDaemons(proxmox, node).objections(status);
-        problem =
-            objections.isEmpty() ? null : "Ceph can't do without " + String.join(", ", objections);
+        problem = objections.isEmpty() ? null : "Ceph depends on " + String.join(", ", objections);
       }
       return recovery(problem, status.get("pgmap").asObject());
     } catch (ProxmoxException refused) {
@@ -113,7 +112,7 @@ public final class CephHealth {
     List<String> problems = new ArrayList<>();
     Json.Obj groups = status.get("pgmap").asObject();
     if (!groups.has("num_pgs")) {
-      problems.add("the states of its placement groups are missing");
+      problems.add("the states of its placement groups weren't reported");
     }
     long told = 0;
     for (Json.Obj one : groups.get("pgs_by_state").objects()) {

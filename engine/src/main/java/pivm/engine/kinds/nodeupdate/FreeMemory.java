@@ -100,7 +100,7 @@ final class FreeMemory {
     }
     return switch (targets(seen, groups, begun).choose(guest, assigned)) {
       case NodePlacement.None(String reason) ->
-          new Found(null, "there is no room elsewhere: " + reason, guest, seen);
+          new Found(null, "there is no room on other nodes: " + reason, guest, seen);
       case NodePlacement.Chosen(String node, _) ->
           anywhere || node.equals(assigned)
               ? reserve(guest, node, seen, begun)

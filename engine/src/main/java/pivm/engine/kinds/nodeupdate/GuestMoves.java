@@ -82,7 +82,7 @@ final class GuestMoves {
       problem =
           guest.subject() + " could not be moved to " + move.target() + ": " + end.exitStatus();
     } else if (!await(guest, now -> now.node().equals(move.target()), "move to " + move.target())) {
-      problem = guest.subject() + " has not reached " + move.target() + " in time";
+      problem = guest.subject() + " did not arrive on " + move.target() + " in time";
     }
     if (problem == null) {
       room.done(guest.vmid(), context.now());
@@ -158,7 +158,7 @@ final class GuestMoves {
     }
     return await(guest, now -> !node.runs(now), "shut down")
         ? null
-        : guest.subject() + " has not shut down in time";
+        : guest.subject() + " did not shut down in time";
   }
 
   /**
@@ -184,7 +184,7 @@ final class GuestMoves {
     if (!end.ok() && !node.runs(guest)) {
       return guest.subject() + " could not be started again: " + end.exitStatus();
     }
-    return await(guest, node::runs, "start") ? null : guest.subject() + " has not started in time";
+    return await(guest, node::runs, "start") ? null : guest.subject() + " did not start in time";
   }
 
   /** Waits until the cluster's list shows that guests run, and so counts their memory. */

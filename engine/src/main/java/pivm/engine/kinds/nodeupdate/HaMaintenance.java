@@ -51,7 +51,7 @@ record HaMaintenance(NodeUpdate node, DrainRecord record) {
     while (!left.isEmpty() || !isOn()) {
       if (idle.compareTo(STUCK) >= 0 || !node.context().now().isBefore(deadline)) {
         return left.isEmpty()
-            ? "HA has not put " + node.name() + " into maintenance; see ha-manager status"
+            ? "HA has not put " + node.name() + " into maintenance mode; see ha-manager status"
             : "HA has not moved "
                 + node.subjects(left)
                 + " away from "
@@ -61,7 +61,7 @@ record HaMaintenance(NodeUpdate node, DrainRecord record) {
       node.context()
           .waiting(
               left.isEmpty()
-                  ? "HA puts " + node.name() + " into maintenance"
+                  ? "HA puts " + node.name() + " into maintenance mode"
                   : "HA moves " + node.subjects(left) + " away");
       node.context().pause(PAUSE);
       SortedSet<Integer> now = leaving(stay);
@@ -83,9 +83,9 @@ record HaMaintenance(NodeUpdate node, DrainRecord record) {
     Instant until = node.context().now().plus(STUCK);
     while (isOn() && inUse()) {
       if (!node.context().now().isBefore(until)) {
-        return node.name() + " is still in HA maintenance; see ha-manager status";
+        return node.name() + " is still in HA maintenance mode; see ha-manager status";
       }
-      node.context().waiting("HA ends the maintenance of " + node.name());
+      node.context().waiting("HA takes " + node.name() + " out of maintenance mode");
       node.context().pause(PAUSE);
     }
     record.set(DrainRecord.MAINTENANCE, false);

@@ -128,7 +128,7 @@ final class HostPlan {
             ChangeAction.CHANGE,
             "asked",
             List.of(),
-            List.of("it has restarted: once it is healthy, its guests are brought back")));
+            List.of("it has restarted; its guests will return once it is healthy")));
     add(node, "undrain", undrain(node), ChangeEffect.NONE);
   }
 
@@ -166,10 +166,10 @@ final class HostPlan {
           "its package lists can't be read: "
               + said.stale()
               + (lacksSubscription(said, facts)
-                  ? "; they use the enterprise repository, but the node has no active subscription"
-                      + " ("
+                  ? "; they use the enterprise repository, but the node has no active"
+                      + " subscription ("
                       + said.subscription()
-                      + "): enter one, or use the no-subscription repository"
+                      + "): add one, or use the no-subscription repository"
                   : ""));
     }
   }
@@ -188,15 +188,13 @@ final class HostPlan {
     space(node, "/boot", facts.freeBootMib(), manifest.minFreeMib() / 4);
     if (facts.removes().contains("proxmox-ve") && !manifest.securityOnly()) {
       obstacle(
-          node,
-          "the upgrade would remove proxmox-ve; its package sources are wrong or not complete");
+          node, "the upgrade would remove proxmox-ve; its package sources are wrong or incomplete");
     }
     facts
         .essential()
         .forEach(name ->
             obstacle(
-                node,
-                "the upgrade would remove " + name + ", which the system" + " can't be without"));
+                node, "the upgrade would remove " + name + ", which is essential to the system"));
     if (!restarts(node)) {
       return;
     }
@@ -210,7 +208,7 @@ final class HostPlan {
     if (preflight != null && !preflight.keepsQuorum()) {
       obstacle(
           node,
-          "the cluster would lose its quorum while it restarts: "
+          "the cluster would lose quorum while it restarts: "
               + preflight.quorum()
               + "; add a QDevice, or set reboot: never");
     }
@@ -227,7 +225,7 @@ final class HostPlan {
 
   private void space(String node, String part, @Nullable Long free, int least) {
     if (free != null && free < least) {
-      obstacle(node, part + " has " + free + " MiB free, and " + least + " are required");
+      obstacle(node, part + " has " + free + " MiB free, but needs " + least);
     }
   }
 
@@ -341,18 +339,18 @@ final class HostPlan {
     } else {
       note(
           notes,
-          "it is not restarted, since these keep running on it",
+          "it is not restarted, because these guests keep running on it",
           guests(node, fate -> fate.way() == Evacuation.Way.STAYS));
     }
     if (facts != null && said != null && lacksSubscription(said, facts)) {
       notes.add(
-          "warning: its package sources name the enterprise repository, and it has no active"
-              + " subscription ("
+          "warning: it uses the enterprise repository, but has no active subscription ("
               + said.subscription()
               + ")");
     }
     if (facts != null && facts.zfsRoot() != null) {
-      notes.add("its root is ZFS " + facts.zfsRoot() + ": it gets a snapshot first");
+      notes.add(
+          "its root file system is on ZFS " + facts.zfsRoot() + ", so a snapshot is taken first");
     }
     String to =
         facts == null

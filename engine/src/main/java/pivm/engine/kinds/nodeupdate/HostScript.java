@@ -50,7 +50,7 @@ final class HostScript {
     command.addAll(List.of(words));
     NodeShell.Result result = shell.run(node, new NodeShell.Task(command, null, limit));
     if (result.exitCode() == NodeShell.Result.TIMED_OUT) {
-      throw new IOException(node + " did not answer within " + limit.toSeconds() + " s");
+      throw new IOException(node + " did not respond within " + limit.toSeconds() + " s");
     }
     if (!result.ok()) {
       String said = (result.output() + result.errors()).strip();

@@ -118,7 +118,8 @@ final class HostWorker implements OperationWorker {
                 String.join(" ", upgrade.hold()))
             .strip();
     if (said.startsWith("busy ")) {
-      return WorkEnd.skipped("another upgrade (" + said.substring(5) + ") runs on " + node.name());
+      return WorkEnd.skipped(
+          "another upgrade (" + said.substring(5) + ") is running on " + node.name());
     }
     ScriptAnswer answer = node.follow(id, since.plus(Duration.ofMinutes(upgrade.timeout())));
     PatchResult result =
@@ -126,10 +127,9 @@ final class HostWorker implements OperationWorker {
           case ENDED -> PatchResult.parse(answer.result());
           case RUNNING ->
               PatchResult.failed(
-                  "it has not finished within "
+                  "it did not finish within "
                       + CountedNouns.of(upgrade.timeout(), "minute")
-                      + " and is left running; its log on the node is"
-                      + " /var/lib/pivm-patch/"
+                      + " and is still running; its log on the node is /var/lib/pivm-patch/"
                       + id
                       + "/log");
           case DIED -> PatchResult.failed("it was interrupted; dpkg may need repair");
@@ -199,7 +199,7 @@ final class HostWorker implements OperationWorker {
                     ha,
                     false));
     if (problems.isEmpty()) {
-      return WorkEnd.done("no guest runs on " + node.name());
+      return WorkEnd.done("no guests are running on " + node.name());
     }
     problems.add("it is not restarted");
     problems.addAll(revert(node, drain.timeout()));
@@ -280,7 +280,7 @@ final class HostWorker implements OperationWorker {
     }
     List<String> problems = revert(node, undrain.timeout());
     if (!problems.isEmpty()) {
-      return WorkEnd.failed(String.join("; ", problems) + "; to try it again: " + AGAIN);
+      return WorkEnd.failed(String.join("; ", problems) + "; to retry: " + AGAIN);
     }
     records.restarted(node.name());
     records.done(node.name());
@@ -303,7 +303,7 @@ final class HostWorker implements OperationWorker {
         case HostOperation.Upgrade upgrade -> upgraded(node, upgrade, cutOff);
         case HostOperation.Drain _ ->
             new CallSettlement.NotDone(
-                "what was done with its guests is recorded; to bring them back: " + AGAIN);
+                "the changes to its guests were recorded; to bring them back: " + AGAIN);
         case HostOperation.Reboot reboot -> rebooted(node, reboot, cutOff);
         case HostOperation.Undrain _ -> new CallSettlement.NotDone("to resume: " + AGAIN);
       };

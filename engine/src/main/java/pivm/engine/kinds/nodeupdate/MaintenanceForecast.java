@@ -62,7 +62,7 @@ public record MaintenanceForecast(
       return "There is no node " + node + ".";
     }
     if (inventory.node(node) != null && !inventory.online(node)) {
-      return node + (out == null ? " is offline." : " is out of service, and offline.");
+      return node + (out == null ? " is offline." : " is out of service and offline.");
     }
     if (plan.isEmpty()) {
       if (returns) {

@@ -61,7 +61,7 @@ record MaintenancePools(Proxmox proxmox) {
       throw new PivmException(
           ExitCode.FAILED,
           List.of(
-              "The comment of the pool " + pool + " was edited, and is no longer valid JSON.",
+              "The comment of the pool " + pool + " was edited and is no longer valid JSON.",
               "Repair it, or delete the pool and move the node's guests back yourself."),
           edited);
     }

@@ -104,7 +104,7 @@ final class MaintenanceWorker implements OperationWorker {
       throws IOException, InterruptedException {
     var pools = new MaintenancePools(node.context().proxmox());
     if (!pools.all().containsKey(node.name())) {
-      return WorkEnd.done(node.name() + " is in service already");
+      return WorkEnd.done(node.name() + " is already in service");
     }
     DrainRecord record = pools.of(node.name());
     record.set(MaintenancePools.EMPTIED, false);
@@ -159,6 +159,6 @@ final class MaintenanceWorker implements OperationWorker {
             : known == null;
     return done
         ? new CallSettlement.Done("it had finished", List.of())
-        : new CallSettlement.NotDone("what it has done is recorded. " + again(operation));
+        : new CallSettlement.NotDone("its progress was recorded. " + again(operation));
   }
 }

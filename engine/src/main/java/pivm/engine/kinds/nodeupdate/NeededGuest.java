@@ -46,7 +46,7 @@ public record NeededGuest(WorkContext context, NodeShell shell) {
         problem = name + ": " + String.valueOf(unread.getMessage()).strip();
       }
       if (context.stopping() || !context.now().isBefore(until)) {
-        context.remark(problem + "; the guests that need it are started anyway");
+        context.remark(problem + "; the guests that depend on it are started anyway");
         return;
       }
       context.waiting(problem);

@@ -81,7 +81,8 @@ final class NodeDrain {
               .map(Guest::subject)
               .toList();
       if (!left.isEmpty()) {
-        problems.add("these guests still run on " + node.name() + ": " + String.join(", ", left));
+        problems.add(
+            "these guests are still running on " + node.name() + ": " + String.join(", ", left));
       }
     }
     return problems;
@@ -128,7 +129,7 @@ final class NodeDrain {
       moves.awaitListed(DrainRecord.vmids(record.read(), DrainRecord.BY_HA));
       return problem == null ? List.of() : List.of(problem);
     } catch (IOException failed) {
-      return List.of("HA's maintenance could not be turned on: " + failed.getMessage());
+      return List.of("HA maintenance mode could not be enabled: " + failed.getMessage());
     }
   }
 

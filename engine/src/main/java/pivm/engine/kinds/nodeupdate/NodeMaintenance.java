@@ -137,7 +137,8 @@ public record NodeMaintenance(
             && guests.fates().stream().allMatch(fate -> fate.way() == Way.STAYS);
     if (usesHa && !ha) {
       plan.note(
-          "warning: HA can still place guests on it, since HA's maintenance mode takes root on a node");
+          "warning: HA can still place guests on it, since HA maintenance mode requires"
+              + " root on a node");
     }
     checkWindow(terms, plan);
     Plan made =
@@ -183,7 +184,7 @@ public record NodeMaintenance(
     for (ObservedGuest guest : inventory.guests().values()) {
       DesiredGuest entry = terms.declared().entries().guest(guest.vmid());
       if (guest.config() != null && own.test(guest)) {
-        bound.put(guest.vmid(), "PIVM runs in it; do this from another machine");
+        bound.put(guest.vmid(), "PIVM is running in it; run this from another machine");
       } else if (entry != null
           && entry.restart() == DesiredGuest.Restart.WINDOW
           && !terms.windowed()
@@ -204,7 +205,7 @@ public record NodeMaintenance(
       ObservedGuest guest = inventory.guest(vmid);
       boolean here = guest != null && guest.node().equals(terms.node());
       if (!here && (out == null || !out.away().contains(vmid))) {
-        plan.obstacle("guest " + vmid + " is not one of its guests");
+        plan.obstacle("guest " + vmid + " is not on this node");
       }
     }
   }
@@ -225,7 +226,7 @@ public record NodeMaintenance(
       for (String other : inventory.cluster().outOfService()) {
         if (!other.equals(node) && !daemons.osds(other).isEmpty()) {
           plan.obstacle(
-              other + " is out of service too, and both hold data of Ceph; bring it back first");
+              other + " is out of service too, and both store Ceph data; bring it back first");
         }
       }
       return true;
@@ -244,7 +245,7 @@ public record NodeMaintenance(
       risks.add(fate.guest().subject() + " keeps running on it");
     }
     if (!inventory.rights().has("/vms", "VM.Audit")) {
-      risks.add("guests that PIVM may not see can run on it");
+      risks.add("it may be running guests that PIVM can't see");
     }
     var others = new TreeMap<>(inventory.nodes());
     others
@@ -253,7 +254,7 @@ public record NodeMaintenance(
     HostPreflight votes =
         new HostReader(proxmox, shell).read(node, inventory.withNodes(others), now);
     if (!votes.keepsQuorum()) {
-      risks.add("the cluster would lose its quorum: " + votes.quorum());
+      risks.add("the cluster would lose quorum: " + votes.quorum());
     }
     String ceph = CephHealth.read(proxmox, node).problem();
     if (ceph != null) {
@@ -333,7 +334,7 @@ public record NodeMaintenance(
               guest,
               Way.REFUSES,
               "",
-              "HA moves it back by itself, so it can't be left where it is",
+              "HA moves it back automatically, so it can't stay where it is",
               0)
           : new Fate(guest, Way.STAYS, "", "", 0);
     }

@@ -86,7 +86,7 @@ final class NodeRestart {
     while (true) {
       String problem = problem(boot, failedBefore);
       if (problem == null) {
-        return WorkEnd.done(node.name() + " is back, healthy and in quorum");
+        return WorkEnd.done(node.name() + " is back, healthy and part of the quorum");
       }
       if (!node.context().now().isBefore(deadline)) {
         return WorkEnd.failed(
@@ -109,10 +109,10 @@ final class NodeRestart {
     try {
       HostFacts now = node.state();
       if (now.boot().equals(boot)) {
-        return "it did not start again";
+        return "it did not come back up";
       }
       if (!node.inQuorum()) {
-        return "it is not in quorum";
+        return "it is not part of the quorum";
       }
       List<String> failed =
           now.failed().stream().filter(unit -> !failedBefore.contains(unit)).toList();
@@ -123,12 +123,12 @@ final class NodeRestart {
         try {
           node.once(LIMIT, "check", check);
         } catch (IOException sick) {
-          return "its health check fails (" + sick.getMessage() + ")";
+          return "its health check is failing (" + sick.getMessage() + ")";
         }
       }
       return null;
     } catch (IOException silent) {
-      return "it does not answer (" + silent.getMessage() + ")";
+      return "it is not responding (" + silent.getMessage() + ")";
     }
   }
 }

@@ -140,7 +140,7 @@ final class NodeReturn {
         TaskEnd end = moves.tried(ApiCall.put(path).with("onboot", true));
         if (!end.ok()) {
           problems.add(
-              "the start at boot of " + guest.subject() + " is still off: " + end.exitStatus());
+              "start at boot is still disabled for " + guest.subject() + ": " + end.exitStatus());
           return;
         }
       }
@@ -165,7 +165,7 @@ final class NodeReturn {
               vmid, guest.node(), checked || !guest.node().equals(node.name()), node.context());
       problem =
           found.node() == null
-              ? guest.subject() + " is not started again: " + found.reason()
+              ? guest.subject() + " was not started again: " + found.reason()
               : moves.start(guest);
       if (problem == null) {
         room.done(vmid, node.context().now());

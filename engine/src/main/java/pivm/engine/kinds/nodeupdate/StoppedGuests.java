@@ -64,7 +64,7 @@ final class StoppedGuests {
         notes.add(
             "pending changes of "
                 + guest.subject()
-                + " become active: "
+                + " take effect: "
                 + String.join(", ", changes));
       }
     }

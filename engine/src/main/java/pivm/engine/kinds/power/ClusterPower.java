@@ -87,7 +87,7 @@ public record ClusterPower(
     ShutdownRecord record = ShutdownRecord.read(store);
     return record.isEmpty()
         ? null
-        : "the cluster's shutdown has left " + record.words() + ": pivm cluster start";
+        : "the cluster shutdown left " + record.words() + "; run pivm cluster start";
   }
 
   /** Returns what a start should wait for; null if the cluster is ready, or wasn't shut down. */

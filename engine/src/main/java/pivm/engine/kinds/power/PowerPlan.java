@@ -125,11 +125,11 @@ final class PowerPlan {
                 waves
                     .duration(guest -> Math.min(times.seconds(guest), limit.applyAsInt(guest)))
                     .plus(before))
-            + " until the nodes begin to power off ("
+            + " until the nodes start to power off ("
             + times.basis(guests)
             + ")");
     notes.add(
-        "a guest that doesn't shut down in time is powered off; if none does, it takes "
+        "a guest that doesn't shut down in time is powered off; at worst, this takes "
             + SpelledNumbers.passed(waves.duration(limit::applyAsInt).plus(before)));
     return plan(ChangeAction.STOP, "running", "off");
   }
@@ -137,13 +137,14 @@ final class PowerPlan {
   private void describe(Arming arming) {
     switch (arming) {
       case ARMED -> notes.add("HA is disarmed first");
-      case DISARMING, DISARMED -> notes.add("HA is disarmed already");
+      case DISARMING, DISARMED -> notes.add("HA is already disarmed");
       case FROZEN ->
           obstacle(
               "HA is frozen, so its guests can't be shut down; first run: ha-manager crm-command arm-ha");
       case UNSUPPORTED ->
           obstacle(
-              "this version of Proxmox VE can't disarm HA, which would move guests and reset nodes; update it to 9.2");
+              "this version of Proxmox VE can't disarm HA, so HA would move guests and"
+                  + " reset nodes; upgrade to 9.2");
     }
   }
 
@@ -171,11 +172,11 @@ final class PowerPlan {
             + (first.isEmpty() ? "" : String.join(", ", first) + ", then ")
             + String.join(", then ", last));
     if (own != null) {
-      notes.add("PIVM runs in " + own.subject() + ", which its node shuts down");
+      notes.add("PIVM runs in " + own.subject() + ", which is shut down by its node");
     }
     inventory.nodes().keySet().stream()
         .filter(node -> !online.contains(node))
-        .forEach(node -> notes.add("node " + node + " is offline, and left as it is"));
+        .forEach(node -> notes.add("node " + node + " is offline and is skipped"));
   }
 
   private void warnOfPending(ObservedGuest guest) {
@@ -212,7 +213,7 @@ final class PowerPlan {
           List.of(),
           0,
           new TreeSet<>());
-      notes.add("waits until Ceph serves its data");
+      notes.add("waits until Ceph is available");
     }
     PowerWaves waves = PowerWaves.toStart(guests, needs);
     Set<Integer> starting = guests.stream().map(ObservedGuest::vmid).collect(Collectors.toSet());
@@ -252,7 +253,7 @@ final class PowerPlan {
       notes.add(
           "takes about "
               + SpelledNumbers.passed(takes)
-              + ", without the time in which guests boot ("
+              + ", plus the time that guests need to boot ("
               + times.basis(guests)
               + ")");
     }

@@ -64,7 +64,7 @@ final class PowerWorker implements OperationWorker {
       };
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
-      return WorkEnd.unsettled("interrupted; pivm cluster start takes the shutdown back");
+      return WorkEnd.unsettled("interrupted; to undo the shutdown: pivm cluster start");
     }
   }
 
@@ -97,7 +97,7 @@ final class PowerWorker implements OperationWorker {
       throws InterruptedException {
     ShutdownRecord.add(store, begin);
     if (!begin.disarm()) {
-      return WorkEnd.done("the running guests are noted");
+      return WorkEnd.done("the list of running guests is saved");
     }
     var switches = new ClusterSwitches(context.proxmox());
     switches.disarm();
@@ -107,7 +107,7 @@ final class PowerWorker implements OperationWorker {
     return problem == null
         ? WorkEnd.done("HA is disarmed")
         : WorkEnd.failed(
-            "nothing was shut down: " + problem + "; to withdraw the request: pivm cluster start");
+            "nothing was shut down: " + problem + "; to cancel the request: pivm cluster start");
   }
 
   /** Never fails, since too many failures would end the run with the nodes still on. */
@@ -130,7 +130,7 @@ final class PowerWorker implements OperationWorker {
     }
     return problem == null
         ? WorkEnd.done(name + " is shut down")
-        : WorkEnd.skipped(name + " is left to the shutdown of its node: " + problem);
+        : WorkEnd.skipped(name + " will be stopped when its node shuts down: " + problem);
   }
 
   private static ApiCall call(ObservedGuest guest, String verb) {
@@ -160,7 +160,7 @@ final class PowerWorker implements OperationWorker {
       problems.add("HA has not released its watchdogs, which may reset nodes");
     }
     if (context.stopping()) {
-      return WorkEnd.skipped("the nodes stay on; pivm cluster start takes the shutdown back");
+      return WorkEnd.skipped("the nodes stay on; to undo the shutdown: pivm cluster start");
     }
     if (off.noout()) {
       attempt("Ceph's noout could not be set", problems, () -> switches.noout(true));
@@ -176,14 +176,14 @@ final class PowerWorker implements OperationWorker {
     }
     off.last().forEach(node -> powerOff(node, context, problems));
     return problems.isEmpty()
-        ? WorkEnd.done("all nodes are told to power off")
+        ? WorkEnd.done("all nodes were told to power off")
         : WorkEnd.failed(String.join("; ", problems));
   }
 
   private static void powerOff(String node, WorkContext context, Queue<String> problems) {
     ApiCall call = ApiCall.post("/nodes/" + node + "/status").with("command", "shutdown");
     attempt(
-        node + " has not confirmed that it powers off",
+        node + " has not confirmed that it is powering off",
         problems,
         () -> context.proxmox().call(call));
   }
@@ -199,7 +199,7 @@ final class PowerWorker implements OperationWorker {
   private static WorkEnd awaitCeph(WorkContext context) throws InterruptedException {
     String problem = await(context, CEPH, new ClusterSwitches(context.proxmox())::cephInactive);
     return problem == null
-        ? WorkEnd.done("Ceph serves its data")
+        ? WorkEnd.done("Ceph is available")
         : WorkEnd.failed("Ceph isn't ready (" + problem + "); guests are started anyway");
   }
 
@@ -221,7 +221,7 @@ final class PowerWorker implements OperationWorker {
       ObservedGuest now = problem == null ? null : context.observer().guest(on.guest());
       if (problem != null && (now == null || !now.running())) {
         return WorkEnd.failed(
-            name + " could not be started: " + problem + "; to try it again: pivm cluster start");
+            name + " could not be started: " + problem + "; to retry: pivm cluster start");
       }
       context.pause(Duration.ofSeconds(on.delay()));
     }
@@ -260,19 +260,19 @@ final class PowerWorker implements OperationWorker {
     ShutdownRecord left = ShutdownRecord.read(store);
     armed.addAll(unset);
     if (!armed.isEmpty()) {
-      return WorkEnd.failed(String.join("; ", armed) + "; to try it again: pivm cluster start");
+      return WorkEnd.failed(String.join("; ", armed) + "; to retry: pivm cluster start");
     }
     if (!left.isEmpty()) {
       context.remark(
           "this leaves " + left.words() + "; run pivm cluster start again, or with --forget");
     }
-    return WorkEnd.done(left.isEmpty() ? "the shutdown is taken back" : "a part is left");
+    return WorkEnd.done(left.isEmpty() ? "the shutdown was undone" : "a part is left");
   }
 
   @Override
   public CallSettlement settle(CutOff cutOff, WorkContext context) {
     return cutOff.marks().contains(TOLD)
-        ? new CallSettlement.Unclear("it isn't known which nodes were told to power off")
-        : new CallSettlement.NotDone("the next shutdown or start of the cluster does what is left");
+        ? new CallSettlement.Unclear("it is unknown which nodes were told to power off")
+        : new CallSettlement.NotDone("the next cluster shutdown or start will finish the rest");
   }
 }

@@ -37,7 +37,7 @@ record CopyChange(NodeShell shell, WorkContext context, CopyNetwork network, Gue
       made =
           BooleanText.isOn(config.value("unprivileged"))
               ? upgrade(original)
-              : InsideCheck.Said.unknown("upgrades can't be tried in a privileged container");
+              : InsideCheck.Said.unknown("upgrades can't be tested in a privileged container");
       if (made.state() != HealthDiagnosis.State.WORKS) {
         return made;
       }
@@ -64,7 +64,7 @@ record CopyChange(NodeShell shell, WorkContext context, CopyNetwork network, Gue
     return end.ok()
         ? made
         : new InsideCheck.Said(
-            HealthDiagnosis.State.FAILS, "Proxmox refuses the change", List.of(end.exitStatus()));
+            HealthDiagnosis.State.FAILS, "Proxmox rejected the change", List.of(end.exitStatus()));
   }
 
   private TaskEnd send(Operation.Call call) {

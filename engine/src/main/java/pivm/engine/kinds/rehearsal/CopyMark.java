@@ -46,7 +46,7 @@ final class CopyMark {
   static @Nullable String kept(ObservedGuest guest) {
     GuestConfig config = guest.config();
     if (config == null || !isOn(guest)) {
-      return "PIVM didn't make it as a copy";
+      return "PIVM didn't create it as a copy";
     }
     if (guest.ha() != null || config.isProtected()) {
       return "somebody has " + (config.isProtected() ? "protected it" : "added it to HA");

@@ -68,10 +68,10 @@ record CopyRemoval(WorkContext context, GuestUnlocker unlocker) {
     if (restore != null && isCutOff(guest, restore)) {
       return unlocker.unlock(guest.node(), guest.type(), guest.vmid())
           ? remove(guest)
-          : guest.subject() + " is left from an interrupted restore, and can't be unlocked";
+          : guest.subject() + " is left over from an interrupted restore and can't be unlocked";
     }
     String kept = CopyMark.kept(guest);
-    return kept == null ? remove(guest) : guest.subject() + " is left alone, since " + kept;
+    return kept == null ? remove(guest) : guest.subject() + " is left alone, because " + kept;
   }
 
   /**
@@ -145,6 +145,6 @@ record CopyRemoval(WorkContext context, GuestUnlocker unlocker) {
             + guest.vmid()
             + " can't be removed: "
             + problem
-            + "; pivm rehearse --clean tries again";
+            + "; to retry: pivm rehearse --clean";
   }
 }

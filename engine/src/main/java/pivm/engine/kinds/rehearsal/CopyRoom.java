@@ -52,11 +52,11 @@ public record CopyRoom(RailPolicy policy, int storagePercent) {
       return "nothing can be started on " + node + ": " + reason;
     }
     if (memory > memory(seen, node)) {
-      return "it takes "
+      return "it needs "
           + SpelledNumbers.memory(memory)
-          + " of memory, and "
+          + " of memory, but "
           + node
-          + " can spare "
+          + " can only spare "
           + SpelledNumbers.memory(memory(seen, node))
           + " ("
           + policy.ramHeadroomPercent()
@@ -65,11 +65,11 @@ public record CopyRoom(RailPolicy policy, int storagePercent) {
     for (var disk : disks.entrySet()) {
       long space = space(seen, node, disk.getKey());
       if (disk.getValue() > space) {
-        return "it may take "
+        return "it may need "
             + SpelledNumbers.size(disk.getValue())
             + " on "
             + disk.getKey()
-            + ", which can spare "
+            + ", which can only spare "
             + SpelledNumbers.size(space)
             + " on "
             + node

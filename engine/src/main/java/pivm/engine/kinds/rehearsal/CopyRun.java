@@ -215,7 +215,7 @@ final class CopyRun {
     }
     if (!left.isEmpty()) {
       throw new NotTried(
-          "its copy was not started, since it shares "
+          "its copy was not started, because it shares "
               + SpelledNumbers.list(left)
               + " with the original");
     }

@@ -84,7 +84,7 @@ final class GroupRun {
     RehearsalResult result =
         missing == null || member.needed()
             ? run.run(parts.room(), rehearsal.storage())
-            : run.failed("it needs " + missing + ", which didn't come back", List.of());
+            : run.failed("it depends on " + missing + ", which didn't come back up", List.of());
     parts.records().add(result);
     failed |= result.failed();
     if (missing == null && member.needed() && result.failed()) {

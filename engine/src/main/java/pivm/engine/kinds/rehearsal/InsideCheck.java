@@ -55,8 +55,7 @@ record InsideCheck(NodeShell shell, WorkContext context, GuestLocation copy, Gue
     if (health == null || (vm && !GuestAgent.on(config))) {
       context.pause(PAUSE);
       return running()
-          ? Said.unknown(
-              health == null ? "no health check is declared" : "it has no guest agent to ask")
+          ? Said.unknown(health == null ? "no health check is declared" : "it has no guest agent")
           : stopped();
     }
     Instant until = context.now().plus(health.within()).plus(vm ? VM_BOOT : Duration.ZERO);
@@ -77,7 +76,7 @@ record InsideCheck(NodeShell shell, WorkContext context, GuestLocation copy, Gue
   }
 
   private static Said stopped() {
-    return new Said(HealthDiagnosis.State.FAILS, "it stopped by itself after its start", List.of());
+    return new Said(HealthDiagnosis.State.FAILS, "it stopped on its own after starting", List.of());
   }
 
   private boolean running() {
@@ -98,7 +97,7 @@ record InsideCheck(NodeShell shell, WorkContext context, GuestLocation copy, Gue
         if (silent.concernsAllCalls() || silent instanceof ProxmoxException.Forbidden) {
           throw silent;
         }
-        return new Said(HealthDiagnosis.State.FAILS, "its guest agent doesn't answer", List.of());
+        return new Said(HealthDiagnosis.State.FAILS, "its guest agent isn't responding", List.of());
       }
     }
     String page = health.http();
@@ -115,13 +114,13 @@ record InsideCheck(NodeShell shell, WorkContext context, GuestLocation copy, Gue
               page == null ? "" : page.substring(slash),
               Objects.toString(health.command(), "")));
     } catch (IOException silent) {
-      return Said.unknown("it can't be asked: " + silent.getMessage());
+      return Said.unknown("it can't be queried: " + silent.getMessage());
     }
   }
 
   private static Said parsed(List<String> lines) {
     String[] last = (lines.isEmpty() ? "" : lines.getLast()).split(" ", 2);
-    String reason = last.length < 2 ? "its answer can't be read" : last[1];
+    String reason = last.length < 2 ? "its response can't be read" : last[1];
     return switch (last[0]) {
       case "ok" -> new Said(HealthDiagnosis.State.WORKS, "", List.of());
       case "fails" ->

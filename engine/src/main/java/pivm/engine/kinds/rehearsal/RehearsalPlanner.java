@@ -126,7 +126,8 @@ public final class RehearsalPlanner {
               ? guest.node() + " is offline"
               : desired.guest(guest.vmid()) != null ? "it is in a manifest" : CopyMark.kept(guest);
       if (kept != null) {
-        remarks.add(guest.subject() + " has the tags of a copy, but is left alone, since " + kept);
+        remarks.add(
+            guest.subject() + " has the tags of a copy, but is left alone, because " + kept);
         continue;
       }
       var removal = new RehearsalOperation.RemoveCopy(guest.type(), guest.vmid());
@@ -175,9 +176,10 @@ public final class RehearsalPlanner {
     List<String> nodes = nodes(group);
     if (nodes.isEmpty()) {
       if (upgrades(group)) {
-        return "its upgrades can only be tried on its own node, which can't read all the backups";
+        return "its upgrades can only be tested on its own node, which can't read all the backups";
       }
-      return "no node can read both its latest backup and those of the guests that it needs; back them up to a shared storage";
+      return "no node can read both its latest backup and those of the guests it depends on; back"
+          + " them up to a shared storage";
     }
     return nodes.stream().anyMatch(node -> unfit(group, node) == null)
         ? null
@@ -190,7 +192,7 @@ public final class RehearsalPlanner {
       return guest == null ? "it doesn't exist" : "it is a template or a copy";
     }
     if (backup(guest) == null) {
-      return "no backup of it was found; make one: pivm guest backup " + vmid;
+      return "no backup of it was found; create one: pivm guest backup " + vmid;
     }
     GuestConfig config = guest.config();
     if (config == null) {

@@ -34,10 +34,10 @@ public record RehearsalWorker(
         }
       };
     } catch (IOException away) {
-      return WorkEnd.unsettled(away.getMessage() + "; pivm resume removes what is left");
+      return WorkEnd.unsettled(away.getMessage() + "; to clean up: pivm resume");
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
-      return WorkEnd.unsettled("interrupted; pivm resume removes what is left");
+      return WorkEnd.unsettled("interrupted; to clean up: pivm resume");
     }
   }
 
@@ -63,7 +63,7 @@ public record RehearsalWorker(
         case RehearsalOperation.RemoveCopy left -> {
           String problem = remove(left, cutOff.node(), context);
           yield problem == null
-              ? new CallSettlement.Done("the copy is removed", List.of())
+              ? new CallSettlement.Done("the copy was removed", List.of())
               : new CallSettlement.Unclear(problem);
         }
       };
@@ -96,7 +96,7 @@ public record RehearsalWorker(
       problems.add("its bridges stay until " + cutOff.node() + " restarts: " + away.getMessage());
     }
     return problems.isEmpty()
-        ? new CallSettlement.NotDone("the rehearsal was interrupted; its copies are removed")
+        ? new CallSettlement.NotDone("the rehearsal was interrupted; its copies were removed")
         : new CallSettlement.Unclear(String.join("; ", problems));
   }
 }

@@ -51,7 +51,7 @@ public record Trials(SortedMap<Integer, RehearsalOperation.Trial> byGuest, List<
             (guest == null
                     ? "the creation of guest " + vmid
                     : "the destruction of " + guest.subject())
-                + " can't be tried on a copy");
+                + " can't be tested on a copy");
         continue;
       }
       var left = new TreeSet<String>();
@@ -62,7 +62,7 @@ public record Trials(SortedMap<Integer, RehearsalOperation.Trial> byGuest, List<
       }
       if (!left.isEmpty()) {
         untried.add(
-            guest.subject() + ": " + SpelledNumbers.list(left) + " can't be tried on a copy");
+            guest.subject() + ": " + SpelledNumbers.list(left) + " can't be tested on a copy");
       }
     }
     return new Trials(byGuest, untried);

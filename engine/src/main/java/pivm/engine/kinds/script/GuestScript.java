@@ -176,7 +176,7 @@ public final class GuestScript {
 
   private static String output(String way, NodeShell.Result result) throws IOException {
     if (result.exitCode() == NodeShell.Result.TIMED_OUT) {
-      throw new IOException(way + " did not answer within " + LONGEST.toSeconds() + " s");
+      throw new IOException(way + " did not respond within " + LONGEST.toSeconds() + " s");
     }
     if (!result.ok()) {
       String said = result.errors().strip();
@@ -194,7 +194,7 @@ public final class GuestScript {
           said.text("out-data", ""),
           said.text("err-data", ""));
     } catch (JsonText.Malformed nonsense) {
-      throw new IOException("the guest agent's answer can't be read", nonsense);
+      throw new IOException("the guest agent's response can't be read", nonsense);
     }
   }
 

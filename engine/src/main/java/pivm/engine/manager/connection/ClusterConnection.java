@@ -74,7 +74,8 @@ public record ClusterConnection(
       throw new PivmException(
           ExitCode.WRONG_USAGE,
           List.of(
-              "Node commands (via cli) need root on a Proxmox VE node, and this is not one.",
+              "Node commands (via cli) need root on a Proxmox VE node, but this machine"
+                  + " isn't one.",
               "Run it there, or leave out --via cli."),
           null);
     }
@@ -84,8 +85,8 @@ public record ClusterConnection(
           List.of(
               "No connection to Proxmox VE is configured.",
               "Set PIVM_ENDPOINT=https://NODE:8006, PIVM_TOKEN=USER@REALM!NAME=SECRET and"
-                  + " PIVM_FINGERPRINT (or section proxmox of variables.json).",
-              "To look around without a cluster: pivm demo"),
+                  + " PIVM_FINGERPRINT (or the proxmox section of variables.json).",
+              "To try PIVM without a cluster: pivm demo"),
           null);
     }
     String user = token(site, SettingKeys.TOKEN).owner();
@@ -99,7 +100,7 @@ public record ClusterConnection(
           ExitCode.WRONG_USAGE,
           List.of(
               "There is no folder " + folder + " to read the cluster file system from.",
-              "--pmxcfs takes /etc/pve on a node, or a copy of it."),
+              "--pmxcfs expects /etc/pve on a node, or a copy of it."),
           null);
     }
     if (endpoint == null) {
@@ -175,7 +176,8 @@ public record ClusterConnection(
           ExitCode.WRONG_USAGE,
           List.of(
               "No API token is set.",
-              "Make one with pivm setup --token-only, and set PIVM_TOKEN=USER@REALM!NAME=SECRET."),
+              "Create one with pivm setup --token-only, and set"
+                  + " PIVM_TOKEN=USER@REALM!NAME=SECRET."),
           null);
     }
     boolean literal =
@@ -205,7 +207,7 @@ public record ClusterConnection(
             .read(new SecretReference(source, reference.substring(colon + 1)));
       }
     }
-    throw new IllegalArgumentException(reference + " is not a reference to a secret");
+    throw new IllegalArgumentException(reference + " is not a secret reference");
   }
 
   /**
@@ -228,9 +230,9 @@ public record ClusterConnection(
       throw new PivmException(
           ExitCode.FAILED,
           List.of(
-              "Proxmox VE at " + place + " doesn't show the certificate of its cluster.",
-              "Without it PIVM can't tell which holds and approvals are this cluster's. On a node:"
-                  + " pvenode cert info"),
+              "Proxmox VE at " + place + " doesn't provide its cluster's certificate.",
+              "Without it PIVM can't tell which holds and approvals belong to this"
+                  + " cluster. To check, run on a node: pvenode cert info"),
           null);
     }
     return shown;
@@ -279,7 +281,7 @@ public record ClusterConnection(
     @Override
     public Answer answer(ApiCall call) {
       throw new ProxmoxException.Unreachable(
-          call, folder + " is only files: there is no Proxmox VE to ask", false, null);
+          call, folder + " only contains files, so there is no Proxmox VE to query", false, null);
     }
 
     @Override

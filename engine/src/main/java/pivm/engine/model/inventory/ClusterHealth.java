@@ -110,7 +110,7 @@ public record ClusterHealth(
       if (node.online() && node.memoryTotal() == null) {
         unknown.add(
             new UnreadPart(
-                "processors and memory of node " + node.name(),
+                "CPU and memory of node " + node.name(),
                 "reading them requires Sys.Audit on /nodes/" + node.name()));
       }
     }
@@ -129,7 +129,7 @@ public record ClusterHealth(
                 task.node(),
                 Cause.TASK_STUCK,
                 null,
-                "runs on "
+                "has been running on "
                     + task.node()
                     + " for "
                     + age.toHours()
@@ -149,7 +149,7 @@ public record ClusterHealth(
               node,
               Cause.SERVICE_FAILED,
               null,
-              "failed: " + String.join(", ", failed) + "; see systemctl status there"));
+              "failed: " + String.join(", ", failed) + "; run systemctl status on the node"));
     }
     String kernel = conditions.waitingKernels().get(node);
     if (kernel != null) {
@@ -159,7 +159,9 @@ public record ClusterHealth(
               node,
               Cause.REBOOT_PENDING,
               null,
-              "a reboot is pending: the kernel " + kernel + " is installed, an older one runs"));
+              "a reboot is pending: kernel "
+                  + kernel
+                  + " is installed, but an older one is running"));
     }
   }
 

@@ -81,7 +81,7 @@ public final class DiskText {
       }
     }
     if (file == null || file.isEmpty()) {
-      throw wrong("names no storage or volume");
+      throw wrong("doesn't specify a storage or volume");
     }
     return file;
   }
@@ -119,7 +119,7 @@ public final class DiskText {
 
   private DiskSetting imported(String file, String source, @Nullable Long second) {
     if (type == GuestType.LXC) {
-      throw wrong("imports a disk, which only a VM can");
+      throw wrong("imports a disk, which is only possible for VMs");
     }
     Named named = Named.in(file);
     if (named != null && Size.isSize(named.name)) {
@@ -142,8 +142,8 @@ public final class DiskText {
     if (named == null) {
       throw wrong(
           Size.isSize(file)
-              ? "names no storage; write STORAGE:" + file
-              : "is no disk; write STORAGE:SIZE, STORAGE:VOLUME or an absolute path");
+              ? "doesn't specify a storage; write STORAGE:" + file
+              : "is not a valid disk; write STORAGE:SIZE, STORAGE:VOLUME or an absolute path");
     }
     if (!Size.isSize(named.name)) {
       if (Size.isMeantAsSize(named.name)) {
@@ -152,7 +152,7 @@ public final class DiskText {
       return new DiskSetting.Attach(file, bytes, options);
     }
     if (key.startsWith("unused")) {
-      throw wrong("is for a volume that exists; write STORAGE:VOLUME");
+      throw wrong("is only for existing volumes; write STORAGE:VOLUME");
     }
     return allocate(named.storage, only(Size.parse(named.name), bytes));
   }
@@ -160,7 +160,7 @@ public final class DiskText {
   /** Proxmox ignores a second size, so the guest would never match it. */
   private long only(long size, @Nullable Long second) {
     if (second != null && second != size) {
-      throw wrong("names two sizes; leave out size=");
+      throw wrong("has two sizes; remove size=");
     }
     return size;
   }

@@ -109,7 +109,7 @@ public record NetworkCard(
       for (String gateway : gateways) {
         boolean same = network.isV6() == gateway.indexOf(':') >= 0;
         if (same && network.address().equals(Subnet.address(gateway))) {
-          doubts.add("names its own address " + gateway + " as its gateway; correct one of them");
+          doubts.add("uses its own address " + gateway + " as its gateway; correct one of them");
         } else if (same && !network.holds(gateway) && !reachedOtherwise(network, gateway)) {
           doubts.add(
               "has the gateway "

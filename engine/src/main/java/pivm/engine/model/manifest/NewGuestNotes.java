@@ -26,7 +26,7 @@ public final class NewGuestNotes {
       case Origin.DiskImage _ ->
           has(guest, "sshkeys") || has(guest, "cipassword") || has(guest, "cicustom")
               ? null
-              : MISSING + "there is no way to log in to it";
+              : MISSING + "you won't be able to log in to it";
       // A clone keeps the logins of its source, and an installer asks for one.
       case Origin.Clone _, Origin.Iso _, Origin.Blank _, Origin.Existing _ -> null;
     };
@@ -39,7 +39,7 @@ public final class NewGuestNotes {
 
   /** Returns the note about the storage that was chosen for the disk. */
   public static String storage(String id) {
-    return STORAGE + "its disk goes to " + id + ", which can snapshot it";
+    return STORAGE + "its disk goes to " + id + ", which supports snapshots";
   }
 
   /** True if every view must show this note of a plan. */

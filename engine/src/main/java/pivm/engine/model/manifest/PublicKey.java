@@ -30,17 +30,17 @@ public final class PublicKey {
       return null;
     }
     if (text.contains("PRIVATE KEY")) {
-      return "holds a private key; write the public one (*.pub)";
+      return "contains a private key; use the public key (*.pub)";
     }
     if (PercentEncoding.looksEncoded(text) && text.contains("%20")) {
-      return "holds a URL-encoded key; write it as in the file *.pub, with its blanks";
+      return "contains a URL-encoded key; write it as it appears in the *.pub file, with spaces";
     }
     if (!text.contains(" ") && (text.contains("/") || text.endsWith(".pub"))) {
-      return "holds the path " + text + "; write the key itself, the line in that file";
+      return "contains the path " + text + "; write the key itself, as it appears in that file";
     }
-    return "holds '"
+    return "contains '"
         + (text.length() > 40 ? text.substring(0, 40) + "…" : text)
-        + "', which is no complete public key; write the whole line of a file *.pub";
+        + "', which is not a complete public key; write the whole line from the *.pub file";
   }
 
   /** A line can have options before the key and a comment after it. */

@@ -101,7 +101,7 @@ public final class Size {
     String unit = size.group(2);
     var bytes = new BigDecimal(size.group(1)).multiply(BigDecimal.valueOf(unit(unit, bare)));
     if (bytes.compareTo(BigDecimal.valueOf(Long.MAX_VALUE)) > 0) {
-      throw new IllegalArgumentException("'" + text + "' is more than any storage holds");
+      throw new IllegalArgumentException("'" + text + "' is too large for any storage");
     }
     return bytes.longValue();
   }

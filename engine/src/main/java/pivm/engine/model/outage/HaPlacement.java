@@ -82,10 +82,10 @@ final class HaPlacement {
   String obstacle(ObservedGuest guest) {
     List<String> preferred = affinity.preferred(service(guest), nodes);
     if (nodes.isEmpty()) {
-      return "no other node is available to HA";
+      return "HA has no other node available";
     }
     return preferred.isEmpty()
         ? "its strict HA rule allows no other node"
-        : "an HA rule keeps it apart from guests on " + String.join(", ", preferred);
+        : "an HA rule separates it from guests on " + String.join(", ", preferred);
   }
 }

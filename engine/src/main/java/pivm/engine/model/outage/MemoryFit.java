@@ -67,7 +67,8 @@ final class MemoryFit {
         checked.add(
             with(one, Fate.UNKNOWN, Cause.UNREAD, "the memory of " + node + " could not be read"));
       } else if (after > Math.max(total, taken.getOrDefault(host.name(), 0L))) {
-        checked.add(with(one, Fate.NO_ROOM, Cause.MEMORY, node + " lacks the memory for it"));
+        checked.add(
+            with(one, Fate.NO_ROOM, Cause.MEMORY, node + " doesn't have enough memory for it"));
       } else {
         sum.put(host.name(), after);
         checked.add(one);

@@ -120,7 +120,7 @@ final class OutagePrediction {
         new ArrayList<>(down(lost, Cause.NO_QUORUM, "nothing starts without quorum"));
     for (ObservedGuest guest : guests) {
       if (guest.running() && fenced.contains(guest.node())) {
-        String reason = guest.node() + " uses HA, so it resets itself without quorum";
+        String reason = guest.node() + " uses HA, so it resets itself when it loses quorum";
         outcomes.add(GuestOutcome.down(guest, Cause.SELF_FENCED, reason));
       }
     }
@@ -304,7 +304,12 @@ final class OutagePrediction {
   private static GuestOutcome stoppedNow(GuestOutcome one) {
     return one.fate() == Fate.STARTS
         ? new GuestOutcome(
-            one.guest(), Fate.STARTS, one.node(), Cause.STOPPED_NOW, "it is stopped now", null)
+            one.guest(),
+            Fate.STARTS,
+            one.node(),
+            Cause.STOPPED_NOW,
+            "it is currently stopped",
+            null)
         : one;
   }
 

@@ -70,7 +70,7 @@ final class StartAttempt {
     Node host = facts.inventory().node(node);
     Integer cores = host == null ? null : host.cores();
     if (cores != null && needs.cpus() > cores) {
-      fails(Cause.CPUS, "it has " + needs.cpus() + " CPUs, " + node + " only " + cores);
+      fails(Cause.CPUS, "it has " + needs.cpus() + " CPUs, but " + node + " has only " + cores);
     }
     if (!config.pending().isEmpty()) {
       String keys = String.join(", ", config.pending().keySet());
@@ -154,7 +154,7 @@ final class StartAttempt {
   private void hostDevice(Item item) {
     if (!node.equals(guest.node())) {
       String reason =
-          "it needs " + item.name() + " (" + item.key() + "), which " + node + " may lack";
+          "it needs " + item.name() + " (" + item.key() + "), which " + node + " may not have";
       findings.add(outcome(Fate.UNKNOWN, Cause.DEVICE, reason));
     }
   }

@@ -153,7 +153,7 @@ public record Plan(
             .map(Change::subject)
             .findFirst()
             .orElse("guest " + vmid);
-    return new Obstacle(vmid, subject, "it needs " + step + " first, which is left out");
+    return new Obstacle(vmid, subject, "it depends on " + step + ", which is left out");
   }
 
   /** Returns a copy for a command about one guest, without the list of undeclared guests. */

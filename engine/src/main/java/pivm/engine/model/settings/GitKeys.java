@@ -11,13 +11,17 @@ public final class GitKeys {
       new SettingKey("gitops", "branch", new SettingType.Text(), "main", "its branch");
   public static final SettingKey FOLDER =
       new SettingKey(
-          "gitops", "folder", new SettingType.Text(), null, "where in it the manifests are");
+          "gitops",
+          "folder",
+          new SettingType.Text(),
+          null,
+          "the manifest folder in the repository");
   public static final SettingKey INTERVAL =
       new SettingKey(
           "gitops", "interval", new SettingType.Duration(), "60s", "how often it is checked");
   public static final SettingKey KEY =
       new SettingKey(
-          "gitops", "key", new SettingType.AbsolutePath(), null, "the ssh key that reads it");
+          "gitops", "key", new SettingType.AbsolutePath(), null, "the ssh key for reading it");
   public static final SettingKey HOSTS =
       new SettingKey(
           "gitops",
@@ -27,7 +31,7 @@ public final class GitKeys {
           "the git server's host keys");
   public static final SettingKey TOKEN =
       new SettingKey(
-          "gitops", "token", new SettingType.Secret(), null, "where the token for https is kept");
+          "gitops", "token", new SettingType.Secret(), null, "where the https token is stored");
   public static final SettingKey SIGNERS =
       new SettingKey(
           "gitops",
@@ -58,27 +62,31 @@ public final class GitKeys {
           "rest",
           new SettingType.Duration(),
           "1h",
-          "time before it continues to this one");
+          "delay before a change reaches this cluster");
   public static final SettingKey FORGE =
       new SettingKey(
-          "gitops", "forge", new SettingType.Text(), null, "the forge's page, if not https://HOST");
+          "gitops",
+          "forge",
+          new SettingType.Text(),
+          null,
+          "the forge's address, if not https://HOST");
   public static final SettingKey FORGE_TOKEN =
       new SettingKey(
           "gitops",
           "forgeToken",
           new SettingType.Secret(),
           null,
-          "where the token for proposals is kept");
+          "where the token for proposals is stored");
   public static final SettingKey PUSH_KEY =
       new SettingKey(
           "gitops",
           "pushKey",
           new SettingType.AbsolutePath(),
           null,
-          "the ssh key that sends proposals");
+          "the ssh key for pushing proposals");
   public static final SettingKey SECRETS =
       new SettingKey(
-          "gitops", "secrets", new SettingType.Text(), null, "secrets that its manifests may name");
+          "gitops", "secrets", new SettingType.Text(), null, "secrets that its manifests may use");
 
   static final List<SettingKey> ALL =
       List.of(

@@ -6,7 +6,7 @@ import java.util.List;
 public final class NotificationKeys {
   public static final SettingKey MAIL =
       new SettingKey(
-          "notifications", "mail", new SettingType.Text(), null, "addresses notified by mail");
+          "notifications", "mail", new SettingType.Text(), null, "email addresses to notify");
   public static final SettingKey SENDMAIL =
       new SettingKey(
           "notifications",
@@ -20,31 +20,27 @@ public final class NotificationKeys {
           "smtp",
           new SettingType.Text(),
           null,
-          "the mail server instead: smtp://USER@HOST:587 or smtps://USER@HOST");
+          "a mail server to use instead: smtp://USER@HOST:587 or smtps://USER@HOST");
   public static final SettingKey SMTP_PASSWORD =
       new SettingKey(
           "notifications",
           "smtpPassword",
           new SettingType.Secret(),
           null,
-          "where the password of its user is kept");
+          "where the mail password is stored");
   public static final SettingKey FROM =
       new SettingKey(
           "notifications",
           "from",
           new SettingType.Text(),
           null,
-          "the sender's address for that server");
+          "the sender address for that server");
   public static final SettingKey WEBHOOK =
       new SettingKey(
           "notifications", "webhook", new SettingType.Text(), null, "the webhook's address");
   public static final SettingKey TOKEN =
       new SettingKey(
-          "notifications",
-          "token",
-          new SettingType.Secret(),
-          null,
-          "where the token for it is kept");
+          "notifications", "token", new SettingType.Secret(), null, "where its token is stored");
   public static final SettingKey TEMPLATE =
       new SettingKey(
           "notifications",
@@ -58,7 +54,7 @@ public final class NotificationKeys {
           "events",
           new SettingType.Text(),
           "approval blocked failed drift backup",
-          "what is notified; done can be added");
+          "events to report; you can add done");
 
   static final List<SettingKey> ALL =
       List.of(MAIL, SENDMAIL, SMTP, SMTP_PASSWORD, FROM, WEBHOOK, TOKEN, TEMPLATE, EVENTS);

@@ -8,10 +8,10 @@ public final class RehearsalKeys {
           "firstVmid",
           new SettingType.Whole(100, 999_000_000),
           "990000",
-          "the lowest VMID of a copy");
+          "the lowest VMID for copies");
   public static final SettingKey STORAGE =
       new SettingKey(
-          "rehearsal", "storage", new SettingType.Text(), null, "where the disks of copies go");
+          "rehearsal", "storage", new SettingType.Text(), null, "storage for the disks of copies");
   public static final SettingKey SCHEDULE =
       new SettingKey(
           "rehearsal",

@@ -9,14 +9,14 @@ public final class SettingKeys {
   public static final SettingKey ENDPOINT =
       key("proxmox", "endpoint", new SettingType.Endpoint(), null, "address of the Proxmox VE API");
   public static final SettingKey TOKEN =
-      key("proxmox", "token", new SettingType.Secret(), null, "where the API token is kept");
+      key("proxmox", "token", new SettingType.Secret(), null, "where the API token is stored");
   public static final SettingKey LOOK_TOKEN =
       key(
           "proxmox",
           "lookToken",
           new SettingType.Secret(),
           null,
-          "where a read-only token is kept");
+          "where a read-only token is stored");
   public static final SettingKey FINGERPRINT =
       key(
           "proxmox",
@@ -66,7 +66,7 @@ public final class SettingKeys {
           "foreign",
           new SettingType.Choice(List.of("ignore", "warn", "block")),
           "warn",
-          "the effect of guests that are in no manifest");
+          "how to treat guests that aren't in a manifest");
   public static final SettingKey REQUIRE_BACKUP =
       key(
           "rails",
@@ -80,37 +80,37 @@ public final class SettingKeys {
           "recentBackup",
           new SettingType.Duration(),
           "7d",
-          "how old a recent backup may be");
+          "maximum age of a recent backup");
   public static final SettingKey FALLBACK_AGE =
       key(
           "rails",
           "fallbackBackupMaxAge",
           new SettingType.Duration(),
           "24h",
-          "how long a backup counts in place of a snapshot");
+          "how long a backup can replace a snapshot");
   public static final SettingKey BACKUP_STORAGE =
-      key("rails", "backupStorage", new SettingType.Text(), null, "where such backups go");
+      key("rails", "backupStorage", new SettingType.Text(), null, "storage for such backups");
   public static final SettingKey BLAST_SHARE =
       key(
           "rails",
           "blastSharePercent",
           new SettingType.Whole(1, 100),
           "30",
-          "share of guests changed without approval");
+          "share of guests that can change without approval");
   public static final SettingKey BLAST_MINIMUM =
       key(
           "rails",
           "blastMinimum",
           new SettingType.Whole(0, 10_000),
           "3",
-          "number that never needs approval");
+          "number of guests that never needs approval");
   public static final SettingKey MAX_FAILURES =
       key(
           "rails",
           "maxFailures",
           new SettingType.Whole(1, 10_000),
           "5",
-          "failed steps after which a run stops");
+          "number of failed steps that stops a run");
   public static final SettingKey LOCK_WAIT =
       key("rails", "lockWait", new SettingType.Duration(), "2m", "time to wait for a locked guest");
   public static final SettingKey WINDOW =
@@ -129,21 +129,26 @@ public final class SettingKeys {
           "how long it lasts");
 
   public static final SettingKey CPU_LIMIT =
-      key("health", "cpuPercent", new SettingType.Whole(1, 100), "80", "cpu use that is a risk");
+      key(
+          "health",
+          "cpuPercent",
+          new SettingType.Whole(1, 100),
+          "80",
+          "CPU usage that counts as a risk");
   public static final SettingKey MEMORY_LIMIT =
       key(
           "health",
           "memoryUsedPercent",
           new SettingType.Whole(1, 100),
           "90",
-          "used memory that is a risk");
+          "memory usage that counts as a risk");
   public static final SettingKey PROMISED_LIMIT =
       key(
           "health",
           "memoryPromisedPercent",
           new SettingType.Whole(1, 1000),
           "80",
-          "allocated memory that is a risk");
+          "allocated memory that counts as a risk");
   public static final SettingKey STORAGE_LIMIT =
       key(
           "health",
@@ -176,7 +181,7 @@ public final class SettingKeys {
           "LOG_FILE",
           new SettingType.AbsolutePath(),
           "/var/log/pivm/pivm.log",
-          "what timers write to");
+          "the log that timers write to");
   public static final SettingKey LOCK_FILE =
       key(
           "setup",
@@ -205,14 +210,9 @@ public final class SettingKeys {
           "MANIFEST",
           new SettingType.Text(),
           null,
-          "the guests' manifest, or a folder");
+          "the guest manifest, or a folder");
   public static final SettingKey PARALLEL =
-      key(
-          "proxmox_dsc",
-          "PARALLEL",
-          new SettingType.Whole(1, 64),
-          "4",
-          "steps at a time on one node");
+      key("proxmox_dsc", "PARALLEL", new SettingType.Whole(1, 64), "4", "parallel steps per node");
   public static final SettingKey DRY_RUN =
       key("proxmox_dsc", "DRY_RUN", new SettingType.Flag(), "false", "only plan, never apply");
 
@@ -225,12 +225,7 @@ public final class SettingKeys {
           "realms with the same users on all clusters of this manager");
 
   public static final SettingKey NETWORK_MANIFEST =
-      key(
-          "proxmox_network",
-          "MANIFEST",
-          new SettingType.Text(),
-          null,
-          "the nodes' network manifest");
+      key("proxmox_network", "MANIFEST", new SettingType.Text(), null, "the network manifest");
   public static final SettingKey NETWORK_SECONDS =
       key(
           "proxmox_network",
@@ -250,14 +245,14 @@ public final class SettingKeys {
           "MANIFEST",
           new SettingType.Text(),
           null,
-          "the manifest of container patching");
+          "the container update manifest");
   public static final SettingKey LXC_LOGS =
       key(
           "proxmox_lxc_autoupdate",
           "LOG_DIR",
           new SettingType.Text(),
           null,
-          "logs of container patching");
+          "logs of container updates");
   public static final SettingKey LXC_DRY_RUN =
       key(
           "proxmox_lxc_autoupdate",
@@ -271,7 +266,7 @@ public final class SettingKeys {
           "MANIFEST",
           new SettingType.Text(),
           null,
-          "the manifest of host update");
+          "the node update manifest");
   public static final SettingKey HOST_DRY_RUN =
       key(
           "proxmox_autoupdate",

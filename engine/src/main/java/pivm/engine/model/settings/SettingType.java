@@ -92,7 +92,7 @@ public sealed interface SettingType {
 
     @Override
     public @Nullable String fault(String text) {
-      return FORM.matcher(text).matches() ? null : "it must be a unit's name without its suffix";
+      return FORM.matcher(text).matches() ? null : "it must be a unit name without the suffix";
     }
   }
 
@@ -118,8 +118,8 @@ public sealed interface SettingType {
     public @Nullable String fault(String text) {
       return FORM.matcher(text).matches()
           ? null
-          : "it must be an address such as https://pve-01:8006, or several with commas between"
-              + " them";
+          : "it must be an address such as https://pve-01:8006, or several separated by"
+              + " commas";
     }
   }
 

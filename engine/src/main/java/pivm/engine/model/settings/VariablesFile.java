@@ -72,7 +72,7 @@ public record VariablesFile(
 
     void root(JsonParser parser) {
       if (parser.nextToken() != JsonToken.START_OBJECT) {
-        error(place(parser), "the file must be an object of sections");
+        error(place(parser), "the file must contain an object with sections");
         return;
       }
       for (String name = parser.nextName(); name != null; name = parser.nextName()) {
@@ -86,7 +86,7 @@ public record VariablesFile(
           }
           section(parser, name);
         } else {
-          error(place, name + " must be an object: a section with settings");
+          error(place, name + " must be an object with the section's settings");
           parser.skipChildren();
         }
       }
@@ -102,7 +102,7 @@ public record VariablesFile(
           continue;
         }
         if (text == null) {
-          error(place, path + " must be a text, a number, true or false");
+          error(place, path + " must be a string, a number, true or false");
         } else if (entries.put(path, new Entry(text, place)) != null) {
           error(place, path + " is a duplicate");
         }

@@ -59,7 +59,7 @@ public final class AgentShell {
       time.sleep(pause);
       waited = waited.plus(pause);
     }
-    throw new IOException("the guest agent did not answer in time");
+    throw new IOException("the guest agent did not respond in time");
   }
 
   /**

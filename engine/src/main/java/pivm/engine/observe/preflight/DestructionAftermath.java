@@ -127,7 +127,7 @@ final class DestructionAftermath {
       uses.unreadBut(guest.subject()).forEach(unread -> all.add("perhaps " + unread));
     }
     return all.isEmpty() && uses == null
-        ? Reading.unreadable("not looked for, as its volumes are left alone")
+        ? Reading.unreadable("not checked, because its volumes are kept")
         : Reading.of(all.stream().distinct().toList());
   }
 
@@ -151,7 +151,7 @@ final class DestructionAftermath {
         job ->
             Arrays.asList(job.text("vmid", "").split(",", -1))
                     .contains(Integer.toString(guest.vmid()))
-                ? "its place in the backup job " + job.text("id", "")
+                ? "its membership in the backup job " + job.text("id", "")
                 : "");
     jobPlaces = List.copyOf(all);
     note(
@@ -195,9 +195,9 @@ final class DestructionAftermath {
     inventory
         .cluster()
         .haRulesOf(OperationCalls.serviceId(guest.type(), guest.vmid()))
-        .forEach(rule -> all.add("its place in the HA rule " + rule));
+        .forEach(rule -> all.add("its membership in the HA rule " + rule));
     if (guest.pool() != null) {
-      all.add("its place in the pool " + guest.pool());
+      all.add("its membership in the pool " + guest.pool());
     }
     all.addAll(refused);
     return Reading.of(List.copyOf(all));

@@ -183,7 +183,7 @@ public final class PreflightReader {
     }
     ServiceListing listing = ServiceListing.parse(output);
     if (listing == null) {
-      return Services.unreadable(guest, "the answer was cut off");
+      return Services.unreadable(guest, "the response was truncated");
     }
     List<String> names = listing.services();
     return new Services(
@@ -191,7 +191,7 @@ public final class PreflightReader {
             ? Reading.unreadable(
                 "services of "
                     + guest.subject()
-                    + " can't be read: it runs neither systemd, OpenRC nor s6")
+                    + " can't be read: it doesn't use systemd, OpenRC or s6")
             : Reading.of(names),
         Reading.of(listing.ports()));
   }

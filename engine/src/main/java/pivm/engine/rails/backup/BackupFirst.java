@@ -66,7 +66,9 @@ public final class BackupFirst {
             + "."
             + (lacks.isEmpty()
                 ? ""
-                : " It lacks " + SpelledNumbers.list(lacks) + ", which backups don't include."),
+                : " It doesn't contain "
+                    + SpelledNumbers.list(lacks)
+                    + ", which backups don't include."),
         "");
   }
 
@@ -134,7 +136,7 @@ public final class BackupFirst {
           guest.subject()
               + " was approved to be destroyed after a backup, but no backup is possible: "
               + backup.refusal()
-              + "; withdraw that approval to be asked again: pivm approve");
+              + "; withdraw that approval to decide again: pivm approve");
       return;
     }
     Step saved = made.step("backup", operation, first, first.after());

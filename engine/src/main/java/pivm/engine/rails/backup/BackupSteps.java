@@ -181,7 +181,7 @@ final class BackupSteps {
                 + ", and "
                 + reason
                 + (wanted
-                    ? "; it was approved with a backup before it"
+                    ? "; it was approved on condition of a backup"
                     : "; add a storage for backups, or accept it with \"snapshot\": "
                         + "\"unavailable-accepted\" in its entry"
                         + (request.actor() instanceof Actor.Assistant

@@ -82,7 +82,7 @@ sealed interface FallbackBackup {
     for (String key : touched) {
       // An unused disk that doesn't exist yet was detached after the backup was made.
       if (GuestDisk.isUnused(key) && (config == null || config.value(key) != null)) {
-        return key + " is in no snapshot and in no backup; attach it first to protect it";
+        return key + " is not covered by any snapshot or backup; attach it first to protect it";
       }
       for (GuestDisk disk : disks) {
         if (disk.key().equals(key) && !disk.inBackup()) {
@@ -181,13 +181,13 @@ sealed interface FallbackBackup {
       if (served.isBy(guest, storage)) {
         reasons.add(storage.id() + " lies in " + guest.subject() + " itself");
       } else if (available == null) {
-        reasons.add("the free space of " + storage.id() + " on " + node + " is not known");
+        reasons.add("the free space of " + storage.id() + " on " + node + " is unknown");
       } else if (available < bytes) {
         reasons.add(
             storage.id()
                 + " has "
                 + SpelledNumbers.size(available)
-                + " free, the backup may take "
+                + " free, but the backup may need "
                 + SpelledNumbers.size(bytes));
       } else if (full != null && older.stream().noneMatch(one -> isOn(one, storage))) {
         reasons.add(full);
@@ -233,7 +233,7 @@ sealed interface FallbackBackup {
 
   private static String disturbance(ObservedGuest guest, String mode) {
     if (!guest.running()) {
-      return "it does not run";
+      return "it is not running";
     }
     return mode.equals("suspend") ? "it is suspended during the copy" : "it keeps running";
   }

@@ -89,8 +89,8 @@ public final class GuestProtection {
     String path = "/vms/" + vmid;
     String advice =
         request.inventory().rights().has(path, "VM.Audit")
-            ? "try again when " + of.node() + " answers: pivm health"
-            : "that needs VM.Audit on " + path;
+            ? "try again when " + of.node() + " responds: pivm health"
+            : "this requires VM.Audit on " + path;
     String unread = "the snapshots of " + of.subject() + " could not be read";
     changes.forEach(step -> made.blocked(step, unread + ", so it can't be protected; " + advice));
     for (Step move : moves) {
@@ -144,10 +144,9 @@ public final class GuestProtection {
           of.subject()
               + " cannot be moved: its snapshot "
               + SpelledNumbers.list(others)
-              + " depends on what only "
+              + " uses a disk or CD-ROM image that only exists on "
               + of.node()
-              + " has, a disk or a CD-ROM image that Proxmox does not move; remove it first: pivm"
-              + " snapshot "
+              + " and that Proxmox can't move; remove it first: pivm snapshot "
               + vmid
               + " "
               + others.getFirst()
@@ -163,9 +162,8 @@ public final class GuestProtection {
         vmid
             + " "
             + OwnSnapshot.NAME
-            + " is removed before the move, since it depends on what only "
-            + of.node()
-            + " has");
+            + " is removed before the move, because it uses a volume that only exists on "
+            + of.node());
   }
 
   /** True if a snapshot of the guest in its current state would prevent a migration. */
@@ -198,7 +196,7 @@ public final class GuestProtection {
             + " "
             + OwnSnapshot.NAME
             + " before the change"
-            + (there ? ", in place of the older one" : "")
+            + (there ? ", replacing the older one" : "")
             + " ("
             + consistency(of)
             + ")");
@@ -217,25 +215,25 @@ public final class GuestProtection {
                   + of.subject()
                   + " has the snapshot "
                   + SpelledNumbers.list(others)
-                  + ", which PIVM did not make; remove it first"));
+                  + ", which PIVM did not create; remove it first"));
       return;
     }
     new BackupSteps(of, changes, request, made)
-        .add("Proxmox refuses this change on a guest with snapshots");
+        .add("Proxmox doesn't allow this change on a guest with snapshots");
     own.removeBefore(strict, "");
   }
 
   private static String consistency(ObservedGuest of) {
     if (!of.running()) {
-      return "it does not run";
+      return "it is not running";
     }
     if (of.type() == GuestType.LXC) {
-      return "file-system consistent: it is frozen for a moment";
+      return "file-system consistent: it is briefly frozen";
     }
     PropertyString agent = of.config() == null ? null : GuestAgent.options(of.config());
     return agent != null && !"0".equals(agent.get("freeze-fs"))
-        ? "file-system consistent if the guest agent answers, else crash consistent"
-        : "crash consistent: no guest agent freezes its file systems";
+        ? "file-system consistent if the guest agent responds, otherwise crash consistent"
+        : "crash consistent: there is no guest agent to freeze its file systems";
   }
 
   private String description() {

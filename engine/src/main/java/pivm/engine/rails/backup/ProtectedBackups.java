@@ -28,7 +28,7 @@ final class ProtectedBackups {
             + there.size()
             + " protected backups of "
             + guest.vmid()
-            + ", and Proxmox allows no more there; remove the protection of one"
+            + ", which is the maximum there; unprotect one"
             + there.stream()
                 .min(Comparator.comparingLong(Storage.Volume::created))
                 .map(oldest -> ", such as " + oldest.id())

@@ -66,8 +66,7 @@ final class SmallEdit {
         why
             + "; "
             + vmid
-            + " is changed without a backup, as its manifest says (snapshot: disks-only): no disk"
-            + " is touched, and pivm undo sets the old values back",
+            + " is changed without a backup, as its manifest says (snapshot: disks-only): no disk is affected, and pivm undo restores the old values",
         new Protection(Means.NONE, ""));
     return true;
   }
@@ -79,6 +78,6 @@ final class SmallEdit {
     }
     return isAccepted()
         ? ". Its manifest says snapshot: disks-only" + Question.ONLY_BY_PERSON
-        : ". With \"snapshot\": \"disks-only\" in its entry this change needs none";
+        : ". With \"snapshot\": \"disks-only\" in its entry, this change doesn't need one";
   }
 }

@@ -39,7 +39,7 @@ public record SnapshotAbility(List<String> obstacles) {
       return new SnapshotAbility(List.of("its configuration was not read"));
     }
     if (guest.template()) {
-      return new SnapshotAbility(List.of("Proxmox takes no snapshot of a template"));
+      return new SnapshotAbility(List.of("Proxmox can't take snapshots of templates"));
     }
     List<String> obstacles = new ArrayList<>();
     for (GuestDisk disk : GuestDisk.of(config)) {
@@ -59,7 +59,7 @@ public record SnapshotAbility(List<String> obstacles) {
     String id = disk.storage();
     Storage storage = id == null ? null : inventory.storage(id);
     if (storage == null) {
-      return "is on " + disk.volume() + ", a storage that can't be seen";
+      return "is on " + disk.volume() + ", a storage that PIVM can't see";
     }
     return supports(storage.type(), disk)
         ? null
@@ -97,7 +97,7 @@ public record SnapshotAbility(List<String> obstacles) {
                 id
                     + " has "
                     + SpelledNumbers.size(available)
-                    + " free, a snapshot needs "
+                    + " free, but a snapshot needs "
                     + SpelledNumbers.size(needed(total)));
           }
         });

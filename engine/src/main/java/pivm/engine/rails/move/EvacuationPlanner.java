@@ -62,7 +62,7 @@ public record EvacuationPlanner(
       switch (targets.choose(guest, null)) {
         case NodePlacement.Chosen(String node, _) -> target = node;
         case NodePlacement.None(String reason) ->
-            hindrance = "there is no room elsewhere: " + reason;
+            hindrance = "there is no room on other nodes: " + reason;
       }
     }
     if (hindrance != null || chosen.has(guest.vmid())) {
@@ -103,13 +103,13 @@ public record EvacuationPlanner(
     }
     String why = bound.get(guest.vmid());
     if (way == Way.SHUT_DOWN && why != null) {
-      return refusal(guest, reason, "it can't be shut down, since " + why);
+      return refusal(guest, reason, "it can't be shut down, because " + why);
     }
     if (way == Way.STAYS && haMaintenance && guest.byHa() && !confined(guest)) {
       return refusal(
           guest,
           reason,
-          "it can't stay, since HA would try to move it again and again; shut it down, or tie it"
+          "it can't stay, because HA would keep trying to move it; shut it down, or pin it"
               + " to its node with a strict HA rule");
     }
     return new Fate(guest, way, "", reason, 0);

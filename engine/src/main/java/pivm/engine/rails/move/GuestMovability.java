@@ -52,7 +52,7 @@ public record GuestMovability(List<String> hindrances, List<String> own) {
           own.add(one.name());
         } else {
           hindrances.add(
-              "its snapshot " + one.name() + " depends on what only " + guest.node() + " has");
+              "its snapshot " + one.name() + " uses a volume that only exists on " + guest.node());
         }
       }
     }

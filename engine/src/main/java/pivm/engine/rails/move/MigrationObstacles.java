@@ -136,18 +136,18 @@ public final class MigrationObstacles {
       found.add(
           new Hindrance(
               key,
-              key + " holds " + volume + ", and " + target + " has no storage " + storage,
+              key + " contains " + volume + ", and " + target + " has no storage " + storage,
               empty(key)));
     } else if (!on.shared()) {
       found.add(
           new Hindrance(
               key,
               key
-                  + " holds "
+                  + " contains "
                   + volume
-                  + ", which is on a storage of "
+                  + ", which is on a local storage of "
                   + node()
-                  + " alone, and Proxmox does not copy CD-ROM images",
+                  + ", and Proxmox does not copy CD-ROM images",
               empty(key) + ", or put the image on shared storage"));
     }
   }
@@ -162,7 +162,7 @@ public final class MigrationObstacles {
           new Hindrance(
               key,
               key + " is " + path + " of " + node(),
-              "take it out first, or mark it shared=1 if " + target + " has the same"));
+              "remove it first, or mark it shared=1 if it also exists on " + target));
     }
   }
 
@@ -177,7 +177,7 @@ public final class MigrationObstacles {
     Matcher owner = OWNER.matcher(volume);
     String why = null;
     if (!COPIED.contains(on.type())) {
-      why = "which is local, and Proxmox copies nothing of the type " + on.type();
+      why = "which is local, and Proxmox can't copy volumes of type " + on.type();
     } else if (LINKED.matcher(volume).find()) {
       why = "a linked clone on local storage, which Proxmox does not copy";
     } else if (owner.find() && !owner.group(1).equals(String.valueOf(guest.vmid()))) {
@@ -208,14 +208,14 @@ public final class MigrationObstacles {
         !on.onNode(target)
             ? "and " + target + " has no storage " + storage
             : !on.content().contains(content)
-                ? "which may not hold that (its content lacks " + content + ")"
+                ? "which doesn't allow the content type " + content
                 : null;
     if (why != null) {
       found.add(
           new Hindrance(
               key,
               key + " is on " + storage + ", " + why,
-              "move it to a storage that both nodes have first"));
+              "first move it to a storage that both nodes have"));
     }
     return why == null;
   }

@@ -158,7 +158,7 @@ public final class MoveTargets {
       if (total != null && available != null) {
         long free = available - space.getOrDefault(List.of(target, disks.getKey()), 0L);
         if (free - disks.getValue() < total / 100 * DISK_HEADROOM) {
-          return "would keep less than " + DISK_HEADROOM + " % of " + disks.getKey() + " free";
+          return "would leave less than " + DISK_HEADROOM + " % of " + disks.getKey() + " free";
         }
       }
     }

@@ -50,7 +50,7 @@ final class MovedDevices {
           new Hindrance(
               one.getKey(),
               one.getKey() + " " + one.getValue(),
-              running ? "take it out, or stop the VM first" : "take it out first"));
+              running ? "remove it, or stop the VM first" : "remove it first"));
     }
     return found;
   }
@@ -59,12 +59,12 @@ final class MovedDevices {
     return switch (key.replaceAll("\\d+$", "")) {
       case "usb" -> usb(key, value);
       case "hostpci" -> pci(key, value);
-      case "serial" -> value.equals("socket") ? null : nodes("is a serial device of its node");
-      case "parallel" -> nodes("is a parallel device of its node");
-      case "hostusb" -> nodes("is a USB device of its node");
-      case "ivshmem" -> nodes("is memory shared on its node");
+      case "serial" -> value.equals("socket") ? null : nodes("is a serial device on its node");
+      case "parallel" -> nodes("is a parallel device on its node");
+      case "hostusb" -> nodes("is a USB device on its node");
+      case "ivshmem" -> nodes("is shared memory on its node");
       case "virtiofs" ->
-          running ? "is a directory of its node, which prevents live migration" : null;
+          running ? "is a directory on its node, which prevents live migration" : null;
       case "amd-sev", "intel-tdx" -> running && !forced ? "prevents live migration" : null;
       default -> null;
     };
@@ -79,18 +79,18 @@ final class MovedDevices {
       return null;
     }
     if (part(key, value, "mapping") == null) {
-      return nodes("is a USB device of its node");
+      return nodes("is a USB device on its node");
     }
     return running ? "is a mapped USB device, which prevents live migration" : null;
   }
 
   private @Nullable String pci(String key, String value) {
     if (part(key, value, "mapping") == null) {
-      return nodes("is a PCI device of its node");
+      return nodes("is a PCI device on its node");
     }
     return running
-        ? "is a mapped PCI device, which only allows live migration if its mapping is marked"
-            + " live-migration-capable, which its configuration does not show"
+        ? "is a mapped PCI device; live migration requires a mapping marked"
+            + " live-migration-capable, and its configuration doesn't show that"
         : null;
   }
 

@@ -109,7 +109,7 @@ public final class NodePlacement {
                     memory.total() - after,
                     memory.total()));
           } else {
-            reasons.add(node.name() + " would keep only " + free(memory, after) + " % free");
+            reasons.add(node.name() + " would have only " + free(memory, after) + " % free");
           }
         }
       }
@@ -139,7 +139,7 @@ public final class NodePlacement {
     return new None(
         reasons.isEmpty()
             ? "no node is known"
-            : "no node fits (at least "
+            : "no node has enough room (at least "
                 + policy.ramHeadroomPercent()
                 + " % of the memory must stay free): "
                 + String.join("; ", reasons));

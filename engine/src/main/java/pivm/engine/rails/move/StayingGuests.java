@@ -22,7 +22,7 @@ public record StayingGuests(SortedSet<Integer> shutDown, SortedSet<Integer> runn
     for (int vmid : shutDown) {
       if (running.contains(vmid)) {
         throw new IllegalArgumentException(
-            "guest " + vmid + " can't both be shut down and keep running");
+            "guest " + vmid + " can't be shut down and left running at the same time");
       }
     }
   }

@@ -262,16 +262,18 @@ final class PlanQuestions {
     if (answer.isApproval()) {
       return invalid.isEmpty()
           ? ""
-          : "the approval by " + answer.by() + " no longer holds: " + invalid;
+          : "the approval by " + answer.by() + " is no longer valid: " + invalid;
     }
     if (!invalid.isEmpty()) {
-      return "confirmation " + answer.question().id() + " no longer holds: " + invalid;
+      return "confirmation " + answer.question().id() + " is no longer valid: " + invalid;
     }
     return switch (request.actor()) {
       case Actor.Human _ -> "";
       case Actor.Timer timer ->
-          timerMayUse(answer) ? "" : "the timer " + timer.unit() + " can't approve for a person";
-      case Actor.Commit commit -> "commit " + commit.id() + " can't approve for a person";
+          timerMayUse(answer)
+              ? ""
+              : "the timer " + timer.unit() + " can't approve on behalf of a person";
+      case Actor.Commit commit -> "commit " + commit.id() + " can't approve on behalf of a person";
       case Actor.Assistant assistant -> assistant.client() + " can't confirm: only a person can";
     };
   }

@@ -243,9 +243,9 @@ final class PlanReview {
                   Rail.PLAN,
                   stop.id(),
                   request.subject(stop.vmid())
-                      + " is not stopped, since "
+                      + " is not stopped, because "
                       + start.id()
-                      + ", which starts it again, is blocked"));
+                      + ", which would start it again, is blocked"));
           found = true;
         }
       }

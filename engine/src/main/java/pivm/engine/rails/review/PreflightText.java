@@ -103,7 +103,7 @@ public final class PreflightText {
                 + " old"
                 + (last.certain()
                     ? ""
-                    : "; it is no longer known when this guest was created, so it may be of an"
+                    : "; this guest's creation time is unknown, so it may belong to an"
                         + " earlier "
                         + check.vmid());
       }

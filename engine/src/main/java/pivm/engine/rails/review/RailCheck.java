@@ -22,7 +22,7 @@ public record RailCheck(Rail rail, State state, String text) {
     /** Something is postponed. */
     WAITS("waits"),
     /** Some facts could not be read, or a manifest permits an exception. */
-    OPEN("not checked in full"),
+    OPEN("not fully checked"),
     PASSED("passed");
 
     private final String word;

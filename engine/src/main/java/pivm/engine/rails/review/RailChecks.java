@@ -97,7 +97,7 @@ public final class RailChecks {
               rail,
               State.ASKS,
               names.isEmpty()
-                  ? "so much at once needs a person’s approval"
+                  ? "a change this large needs a person’s approval"
                   : some(names)
                       + (names.size() == 1 ? " needs" : " need")
                       + " a person’s approval"));
@@ -221,7 +221,7 @@ public final class RailChecks {
         Rail.MANAGERS,
         apart.isEmpty(),
         apart.isEmpty()
-            ? "no other manager changes the cluster meanwhile"
+            ? "no other manager can change the cluster at the same time"
             : reason(apart.getFirst()));
   }
 
@@ -298,11 +298,15 @@ public final class RailChecks {
       add(
           Rail.RAM,
           true,
-          "free afterwards: " + some(new LinkedHashSet<>(free)) + "; " + limit + " % must stay");
+          "free afterwards: "
+              + some(new LinkedHashSet<>(free))
+              + "; "
+              + limit
+              + " % must stay free");
     } else if (hidden) {
-      add(Rail.RAM, true, "at least " + limit + " % of each node stay free");
+      add(Rail.RAM, true, "at least " + limit + " % of each node stays free");
     } else if (!told(Rail.RAM)) {
-      add(Rail.RAM, true, "no guest takes more memory");
+      add(Rail.RAM, true, "no guest needs more memory");
     }
   }
 
@@ -339,12 +343,12 @@ public final class RailChecks {
     if (!destroyed.isEmpty()) {
       said.add(
           CountedNouns.of(destroyed.size(), "guest is", "guests are")
-              + " destroyed, and backed up first only if that is chosen");
+              + " destroyed, and backed up first only on request");
     }
     if (without > 0) {
       said.add(
           CountedNouns.of(without, "guest is", "guests are")
-              + " changed without, as their manifest accepts");
+              + " changed without one, as their manifest allows");
     }
     if (!said.isEmpty()) {
       add(Rail.SNAPSHOT, without == 0 && destroyed.isEmpty(), String.join("; ", said));

@@ -135,7 +135,7 @@ final class StepRecheck {
               step.id(),
               "the approval for "
                   + situation.subject(step)
-                  + " is void: "
+                  + " is no longer valid: "
                   + String.join(", ", changed)
                   + "; plan again"));
     }
@@ -161,7 +161,7 @@ final class StepRecheck {
           blocked(
               worse,
               guest.subject()
-                  + " can't be snapshotted any more: "
+                  + " can no longer be snapshotted: "
                   + (ability.possible() ? String.join("; ", full) : ability.reason()));
         }
       }
@@ -191,9 +191,9 @@ final class StepRecheck {
                 Rail.EXISTENCE,
                 step.id(),
                 of.subject()
-                    + " can't be moved to "
+                    + " can no longer be moved to "
                     + migrate.target()
-                    + " any more: "
+                    + ": "
                     + hindrance.sentence()));
       }
     }
@@ -205,9 +205,9 @@ final class StepRecheck {
       blocked(
           worse,
           of.subject()
-              + " has the snapshot "
+              + " now has the snapshot "
               + SpelledNumbers.list(snapshots.stream().map(Snapshot::name).toList())
-              + " now, so Proxmox refuses this; remove it, then run again");
+              + ", so Proxmox refuses this; remove it, then try again");
     }
   }
 
@@ -229,7 +229,7 @@ final class StepRecheck {
       blocked(
           worse,
           backup.storage()
-              + " has no room for the backup any more: "
+              + " no longer has room for the backup: "
               + SpelledNumbers.size(needed)
               + " may be needed, "
               + (available == null
@@ -251,7 +251,7 @@ final class StepRecheck {
           Verdict.blocked(
               Rail.RAM,
               step.id(),
-              "the memory that " + situation.subject(step) + " would take is unknown"));
+              "the memory that " + situation.subject(step) + " would need is unknown"));
       return;
     }
     String refusal =

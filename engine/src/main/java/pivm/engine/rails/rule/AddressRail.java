@@ -75,7 +75,7 @@ public final class AddressRail implements RailRule {
             + " has on "
             + address.segment()
             + (address.kind().equals("MAC")
-                ? "; leave it out, and Proxmox chooses one"
-                : "; give it one of its own"));
+                ? "; remove it to let Proxmox choose one"
+                : "; give it a unique one"));
   }
 }

@@ -112,7 +112,7 @@ public final class DestructiveRail implements RailRule {
             + " is the base of the linked clone"
             + (clones.size() == 1 ? " " : "s ")
             + SpelledNumbers.list(clones.stream().map(before.request()::subject).toList())
-            + "; destroy those first, or move their disks to full copies";
+            + "; destroy those first, or turn their disks into full copies";
       }
       if (before.request().policy().requireBackupBeforeDestroy()
           && backupAge(step.vmid(), before.request()) == null) {

@@ -27,7 +27,7 @@ public final class DiskKeeperRail implements RailRule {
             Rail.DECISION,
             step.id(),
             before.subject(step)
-                + " was being re-created when that was interrupted, and its data disks are in "
+                + " was interrupted while being re-created, and its data disks are in "
                 + keeper.subject()
                 + "; finish it first: pivm guest recreate "
                 + vmid));

@@ -83,7 +83,9 @@ public final class ExistenceRail implements RailRule {
         ? List.of()
         : List.of(
             blocked(
-                step, guest.subject() + " has another type than in the plan; it is not touched"));
+                step,
+                guest.subject()
+                    + " is a different type of guest than in the plan, so it is left unchanged"));
   }
 
   private static Verdict free(Step step, String node, String name, ProjectedCluster before) {
@@ -104,7 +106,10 @@ public final class ExistenceRail implements RailRule {
     if (claim != null && !returnsToItsJobs(step)) {
       return blocked(
           step,
-          step.vmid() + " is not free: " + claim + " names it; remove that or choose another id");
+          step.vmid()
+              + " is not free: "
+              + claim
+              + " refers to it; remove that or choose another id");
     }
     for (ProjectedGuest other : before.guests()) {
       if (!name.isEmpty() && other.name().equalsIgnoreCase(name)) {

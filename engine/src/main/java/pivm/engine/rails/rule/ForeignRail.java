@@ -34,7 +34,7 @@ public final class ForeignRail implements RailRule {
               ? List.of(Verdict.allowed(Rail.FOREIGN, null, message))
               : List.of(
                   Verdict.blocked(
-                      Rail.FOREIGN, null, message + ", which rails.foreign: block asks for"));
+                      Rail.FOREIGN, null, message + ", as rails.foreign: block requires"));
     };
   }
 
@@ -59,7 +59,8 @@ public final class ForeignRail implements RailRule {
             Rail.FOREIGN,
             step.id(),
             guest.subject()
-                + " is in no manifest, so it is not touched; adopt it first: pivm import "
+                + " is not in any manifest, so it is left unchanged; import it first: pivm"
+                + " import "
                 + step.vmid()));
   }
 }

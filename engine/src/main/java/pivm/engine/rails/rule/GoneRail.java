@@ -47,13 +47,13 @@ public final class GoneRail implements RailRule {
                 Rail.DECISION,
                 step.id(),
                 before.subject(step)
-                    + " existed and is gone ("
+                    + " no longer exists ("
                     + trace
-                    + "), so it waits for a decision: "
+                    + "), so you have to decide: "
                     + (backup == null ? "" : "restore it (pivm guest restore " + vmid + "), ")
                     + "re-create it empty (pivm guest recreate "
                     + vmid
-                    + "), or take it out of the manifest (pivm guest remove "
+                    + "), or remove it from the manifest (pivm guest remove "
                     + vmid
                     + ")"));
   }

@@ -122,7 +122,7 @@ record KeyPrivileges(List<RequiredPrivileges> requirements, List<String> rootOnl
             KeyAuthority.USB, "use a USB mapping (mapping=NAME), or ",
             KeyAuthority.PCI, "use a PCI mapping (mapping=NAME), or ");
     if (type == GuestType.LXC && key.authority() == KeyAuthority.MOUNT) {
-      return "use a volume of a storage instead, or " + shell;
+      return "use a storage volume instead, or " + shell;
     }
     return mappings.getOrDefault(key.authority(), "") + shell;
   }

@@ -35,7 +35,7 @@ public final class LockRail implements RailRule {
               Verdict.blocked(
                   Rail.LOCK,
                   step.id(),
-                  guest.subject() + " is suspended to disk; start it, then run again"));
+                  guest.subject() + " is suspended to disk; start it, then try again"));
     }
     String bound = SpelledNumbers.age(before.request().policy().lockWait());
     return List.of(
@@ -48,7 +48,7 @@ public final class LockRail implements RailRule {
                     + lock
                     + ") after "
                     + bound
-                    + " and left out; run again once that has ended")
+                    + " and was skipped; try again once it is unlocked")
             : Verdict.allowed(
                 Rail.LOCK,
                 step.id(),

@@ -57,17 +57,17 @@ public final class NamingRail implements RailRule {
           blocked(
               step,
               name
-                  + " must carry the tag "
+                  + " must have the tag "
                   + AutoName.TAG
                   + ", which the datacenter's user-tag-access forbids; allow it there"));
     } else if (!tags.contains(AutoName.TAG)) {
       verdicts.add(
           blocked(
-              step, name + " must carry the tag " + AutoName.TAG + "; add it to the entry's tags"));
+              step, name + " must have the tag " + AutoName.TAG + "; add it to the entry's tags"));
     } else {
       verdicts.add(
           Verdict.allowed(
-              Rail.NAMING, step.id(), name + " is named and tagged as made by an assistant"));
+              Rail.NAMING, step.id(), name + " is named and tagged as created by an assistant"));
     }
     return verdicts;
   }
@@ -91,10 +91,7 @@ public final class NamingRail implements RailRule {
       verdicts.add(
           blocked(
               step,
-              before.subject(step)
-                  + " must keep the tag "
-                  + AutoName.TAG
-                  + "; leave it in its tags"));
+              before.subject(step) + " must keep the tag " + AutoName.TAG + "; don't remove it"));
     }
     return verdicts;
   }
@@ -110,7 +107,7 @@ public final class NamingRail implements RailRule {
   private static Verdict wrongName(Step step, String name) {
     return blocked(
         step,
-        "what an assistant makes is named auto-[service]-[vmid]: '"
+        "guests created by assistants are named auto-[service]-[vmid]: '"
             + name
             + "' must be "
             + AutoName.closest(name, step.vmid()));

@@ -21,7 +21,7 @@ public final class OtherManagersRail implements RailRule {
         Verdict.allowed(
             Rail.MANAGERS,
             null,
-            "other managers of this cluster are not kept apart from this one: that takes"
+            "PIVM can't lock out other managers of this cluster, because that requires"
                 + " Pool.Allocate and Pool.Audit on "
                 + POOLS
                 + "; grant them: "

@@ -28,9 +28,9 @@ public final class OutOfServiceRail implements RailRule {
             Rail.MAINTENANCE,
             step.id(),
             before.subject(step)
-                + " waits for "
+                + " is waiting for "
                 + node
-                + ", which is out of service. Bring it back: pivm node maintenance "
+                + ", which is out of service. To bring it back: pivm node maintenance "
                 + node
                 + " --end"));
   }

@@ -25,10 +25,9 @@ public final class QuorumRail implements RailRule {
           Verdict.blocked(
               Rail.QUORUM,
               null,
-              "whether the cluster "
+              "the quorum status of the cluster "
                   + cluster.name()
-                  + " has quorum could not be read, so nothing is changed; on a node: pvecm"
-                  + " status"));
+                  + " could not be read, so nothing is changed; on a node: pvecm status"));
     }
     if (quorate != null && !quorate) {
       return List.of(
@@ -52,8 +51,8 @@ public final class QuorumRail implements RailRule {
       return "the cluster " + cluster.name() + " has quorum";
     }
     return cluster.quorate() == null
-        ? "whether there is quorum could not be read; without it Proxmox refuses every change"
-        : "a single node needs no quorum";
+        ? "the quorum status could not be read; without quorum, Proxmox rejects all changes"
+        : "a single node doesn't need quorum";
   }
 
   @Override

@@ -29,9 +29,9 @@ public final class RamRail implements RailRule {
               step.id(),
               "the memory that "
                   + before.subject(step)
-                  + " would take on "
+                  + " would need on "
                   + effect.node()
-                  + " is unknown, so it can't be allocated; grant VM.Audit to read its"
+                  + " is unknown, so PIVM can't check that it fits; grant VM.Audit to read its"
                   + " configuration"));
     }
     return bytes <= 0 ? tooLarge(step, before) : List.of(judge(step, effect.node(), bytes, before));
@@ -134,7 +134,7 @@ public final class RamRail implements RailRule {
 
   private static String basis(RailPolicy policy) {
     return policy.ramBasis() == RailPolicy.RamBasis.USED
-        ? ", by memory in use alone: rails.ramBasis is used"
+        ? "; based only on memory in use: rails.ramBasis is used"
         : "";
   }
 
@@ -161,6 +161,7 @@ public final class RamRail implements RailRule {
         + SpelledNumbers.memory(promised)
         + " are allocated; "
         + SpelledNumbers.memory(after - limit)
-        + " are missing; give the guest less memory, choose another node, or stop something there";
+        + " more are needed; give the guest less memory, choose another node, or stop other guests"
+        + " there";
   }
 }

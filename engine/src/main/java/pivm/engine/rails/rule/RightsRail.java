@@ -63,8 +63,8 @@ public final class RightsRail implements RailRule {
               work.subject()
                   + " needs a root shell on "
                   + node
-                  + ", and there is none from here; run this as root"
-                  + " on a node of the cluster"));
+                  + ", which isn't available from here; run this as root on a node of the"
+                  + " cluster"));
     }
     AccessRights rights = before.inventory().rights();
     if (rights.everything()) {

@@ -53,7 +53,7 @@ public final class SelfProtectionRail implements RailRule {
           step,
           "PIVM runs in "
               + before.subject(step)
-              + " and could not go on without it. Do this from another machine");
+              + " and can't continue without it. Run this from another machine");
     }
     Actor actor = before.request().actor();
     // Scheduled updates were set up by users, and a git server needs them too.
@@ -64,7 +64,7 @@ public final class SelfProtectionRail implements RailRule {
             step,
             (vital == Vital.PIVM ? "PIVM runs in " : "The git server is ")
                 + before.subject(step)
-                + ", so that only a person interrupts it: "
+                + ", so only a person may interrupt it: "
                 + (actor instanceof Actor.Commit ? "pivm gitops reset " : "pivm apply ")
                 + step.vmid());
   }

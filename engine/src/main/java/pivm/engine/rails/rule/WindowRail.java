@@ -29,7 +29,7 @@ public final class WindowRail implements RailRule {
           Verdict.blocked(
               Rail.WINDOW,
               step.id(),
-              before.subject(step) + " is restarted later: pivm guest reboot " + step.vmid()));
+              before.subject(step) + " needs a restart later: pivm guest reboot " + step.vmid()));
     }
     DesiredGuest entry = request.entry(step.vmid());
     boolean declared = entry != null && entry.restart() == DesiredGuest.Restart.WINDOW;

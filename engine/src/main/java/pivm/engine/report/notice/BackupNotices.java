@@ -34,7 +34,7 @@ public final class BackupNotices {
       notices.add(
           new Notice(
               Notice.Event.BACKUP,
-              "Some backups were never proven by a rehearsal.",
+              "Some backups have never passed a rehearsal.",
               List.of(),
               "pivm backups"));
     }

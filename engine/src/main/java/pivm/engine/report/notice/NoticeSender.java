@@ -90,7 +90,7 @@ public final class NoticeSender {
       try {
         channels.add(mail(site, List.of(mail.strip().split("[,\\s]+"))));
       } catch (SecretUnavailable | IllegalArgumentException wrong) {
-        site.remark("No mail is sent: " + wrong.getMessage() + ".");
+        site.remark("No mail was sent: " + wrong.getMessage() + ".");
       }
     }
     String address = settings.text(NotificationKeys.WEBHOOK);
@@ -98,10 +98,10 @@ public final class NoticeSender {
       try {
         channels.add(webhook(site, address));
       } catch (SecretUnavailable missing) {
-        site.remark("No webhook is called: " + missing.getMessage() + ".");
+        site.remark("No webhook was called: " + missing.getMessage() + ".");
       } catch (IllegalArgumentException wrong) {
         // The address isn't shown, because it may contain a token.
-        site.remark("No webhook is called: notifications.webhook is not an address.");
+        site.remark("No webhook was called: notifications.webhook is not a valid URL.");
       }
     }
     String events = Objects.requireNonNull(settings.text(NotificationKeys.EVENTS));
@@ -144,7 +144,7 @@ public final class NoticeSender {
   private static Webhook webhook(Workspace site, String address) {
     URI place = URI.create(address);
     if (place.getHost() == null) {
-      throw new IllegalArgumentException("it names no server");
+      throw new IllegalArgumentException("it doesn't specify a server");
     }
     return new Webhook(
         place,

@@ -70,7 +70,7 @@ record SmtpMail(URI server, @Nullable String password, String from, List<String>
       }
       if (!offers.contains("STARTTLS")) {
         throw new IOException(
-            server.getHost() + " offers no encryption, so that the password was not sent");
+            server.getHost() + " doesn't offer encryption, so the password was not sent");
       }
       talk.ask("STARTTLS", "2");
       try (var hidden = new Talk(encrypted(socket))) {
@@ -150,7 +150,7 @@ record SmtpMail(URI server, @Nullable String password, String from, List<String>
     private final String line;
 
     Answered(String line) {
-      super("the mail server answered: " + line);
+      super("the mail server replied: " + line);
       this.line = line;
     }
 
@@ -203,7 +203,7 @@ record SmtpMail(URI server, @Nullable String password, String from, List<String>
           return said.toString();
         }
       }
-      throw new IOException("the mail server's answer has no end");
+      throw new IOException("the mail server's reply doesn't end");
     }
 
     @Override

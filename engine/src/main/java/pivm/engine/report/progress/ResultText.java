@@ -84,9 +84,9 @@ final class ResultText {
       if (!images && one instanceof Operation.Resize grown && grown.type() == GuestType.QEMU) {
         facts.add(
             grown.disk()
-                + " has "
+                + " is now "
                 + SpelledNumbers.size(grown.bytes())
-                + "; the file system inside is not enlarged");
+                + "; the file system inside was not enlarged");
       }
     }
     return facts;

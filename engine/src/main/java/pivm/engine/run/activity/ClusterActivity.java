@@ -182,7 +182,7 @@ public record ClusterActivity(List<ActivityEntry> deeds, List<String> gaps) {
         return;
       }
       if (rows.size() >= MOST) {
-        gaps.add("the oldest tasks of " + node + ": it has more than " + MOST + " since then");
+        gaps.add("the oldest tasks of " + node + ": it has had more than " + MOST + " since then");
       }
       for (Json.Obj row : rows) {
         String type = row.text("type", "");

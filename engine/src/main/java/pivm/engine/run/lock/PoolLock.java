@@ -152,7 +152,7 @@ public final class PoolLock implements ClusterLock {
       if (held != null) {
         return held;
       }
-      String reason = "for " + holderOf(seen) + " to end its changes to this cluster";
+      String reason = "for " + holderOf(seen) + " to finish changing this cluster";
       // On a slow cluster, it can take longer than the time limit to recognise that a holder has
       // crashed, so a silent holder extends the wait.
       boolean silent = unchanged.compareTo(RENEWED_WITHIN) >= 0;
@@ -217,8 +217,7 @@ public final class PoolLock implements ClusterLock {
 
   private static String busy(LockPools.View seen) {
     if (seen.isEmpty()) {
-      return "other managers are changing this cluster one after the other; apply"
-          + " again when they have finished.";
+      return "other managers keep changing this cluster; apply again when they have finished.";
     }
     return holderOf(seen)
         + " is changing this cluster and holds its lock, the resource pool "

@@ -81,7 +81,7 @@ public final class CallSettler {
         }
       } catch (ProxmoxException refused) {
         return new CallSettlement.OutOfReach(
-            "Proxmox refuses to show the result: " + refused.getMessage());
+            "Proxmox won't return the result: " + refused.getMessage());
       }
       patience.whileRunning(limits.pauseAfter(tries));
     }
@@ -147,7 +147,7 @@ public final class CallSettler {
       return new CallSettlement.NotDone("there is no task for it on node " + flight.node());
     }
     return TaskTypes.repeatable(operation)
-        ? new CallSettlement.NotDone("it can safely be repeated")
+        ? new CallSettlement.NotDone("it is safe to repeat")
         : new CallSettlement.Unclear("the guest has changed, but not as requested");
   }
 

@@ -94,9 +94,8 @@ public final class RestartSettlement {
         guest.subject()
             + " was shut down for a restart and stays stopped, because "
             + why
-            + "; pivm guest start "
-            + guest.vmid()
-            + " starts it");
+            + "; to start it: pivm guest start "
+            + guest.vmid());
   }
 
   private @Nullable Upid other(

@@ -260,13 +260,13 @@ public final class TaskLeftovers {
           guest.subject()
               + " has the lock \""
               + lock
-              + "\", possibly from another task; when no task is working on the guest, `"
+              + "\", possibly from another task; once no task is working on the guest, clear"
+              + " it with `"
               + guest.type().command()
               + " unlock "
               + vmid
               + "` on "
-              + guest.node()
-              + " clears it");
+              + guest.node());
     }
     String what = "the lock \"" + lock + "\" that the task left on " + guest.subject();
     return List.of(

@@ -90,7 +90,7 @@ public final class AgeFile {
     byte[] given = bytes(header.substring(mark + END.length()).strip());
     int body = end + KEY;
     if (!MessageDigest.isEqual(expected, given) || file.length < body + TAG) {
-      throw new IllegalArgumentException("it was modified after its encryption");
+      throw new IllegalArgumentException("it was modified after it was encrypted");
     }
     if (file.length > body + CHUNK + TAG) {
       throw new IllegalArgumentException("it is too long for a secret");
@@ -195,7 +195,7 @@ public final class AgeFile {
       cipher.init(mode, new SecretKeySpec(key, "ChaCha20"), new IvParameterSpec(nonce));
       return Objects.requireNonNull(cipher.doFinal(content));
     } catch (GeneralSecurityException changed) {
-      throw new IllegalArgumentException("it was modified after its encryption", changed);
+      throw new IllegalArgumentException("it was modified after it was encrypted", changed);
     }
   }
 

@@ -50,7 +50,7 @@ public record SealedSecret(SortedSet<Integer> vmids, String key, String value) {
     try {
       form = JsonText.read(new String(content, StandardCharsets.UTF_8)).asObject();
     } catch (JsonText.Malformed other) {
-      throw new IllegalArgumentException("it doesn't name its guests and field");
+      throw new IllegalArgumentException("it doesn't specify its guests and field");
     }
     var vmids = new TreeSet<Integer>();
     for (Json vmid : form.get("vmids").elements()) {

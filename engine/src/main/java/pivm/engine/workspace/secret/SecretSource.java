@@ -74,7 +74,7 @@ public final class SecretSource implements SecretReader {
       throw new SecretUnavailable(
           reference,
           "the manager's settings don't allow a repository to use it",
-          "add it there to gitops.secrets");
+          "add it to gitops.secrets there");
     }
     String secret =
         switch (reference.source()) {
@@ -83,7 +83,7 @@ public final class SecretSource implements SecretReader {
           case SYSTEMD -> credential(reference);
           case AGE ->
               throw new SecretUnavailable(
-                  reference, "it is only valid for a guest's setting", "name another source here");
+                  reference, "it is only valid for a guest's setting", "use another source here");
         };
     String text = secret.endsWith("\n") ? secret.substring(0, secret.length() - 1) : secret;
     if (text.isEmpty()) {
@@ -151,10 +151,10 @@ public final class SecretSource implements SecretReader {
       return content(
           reference,
           file,
-          "write the secret into that file, readable for PIVM's user only (mode 0600)");
+          "write the secret into that file, readable only by PIVM's user (mode 0600)");
     } catch (InvalidPathException noPath) {
       throw new SecretUnavailable(
-          reference, "it is not a path", "write file: and the path of a file");
+          reference, "it is not a path", "write file: followed by a file path");
     }
   }
 
@@ -163,7 +163,9 @@ public final class SecretSource implements SecretReader {
     String next = "add LoadCredential=" + name + ":PATH to the unit";
     if (name.contains("/") || name.startsWith(".")) {
       throw new SecretUnavailable(
-          reference, "a credential's name has no slash and no leading dot", "write only its name");
+          reference,
+          "a credential name must not contain a slash or start with a dot",
+          "write only its name");
     }
     String credentials = environment.get("CREDENTIALS_DIRECTORY");
     if (credentials == null || credentials.isEmpty()) {
@@ -185,7 +187,7 @@ public final class SecretSource implements SecretReader {
         throw new SecretUnavailable(
             reference,
             file + " is too large for a secret",
-            "use a file with only the secret in it");
+            "use a file that contains only the secret");
       }
       byte[] content = Files.readAllBytes(file);
       return StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(content)).toString();

@@ -78,7 +78,7 @@ class PatchingTest {
     var world = new PatchingWorld(folder, 202);
     world.patch("{}");
     RunResult again = world.patch("{}");
-    assertThat(step(again, "202/upgrade").message()).isEqualTo("up to date already");
+    assertThat(step(again, "202/upgrade").message()).isEqualTo("already up to date");
     world.system(202, system -> assertThat(system.begun()).isEqualTo(2));
   }
 
@@ -132,7 +132,7 @@ class PatchingTest {
     world.system(202, system -> system.trouble(ContainerSystem.Trouble.LOCKED));
     StepResult upgrade = step(world.patch("{}"), "202/upgrade");
     assertThat(upgrade.status()).isEqualTo(StepStatus.SKIPPED);
-    assertThat(upgrade.message()).contains("another process has held the lock", "run again later");
+    assertThat(upgrade.message()).contains("another process has held the lock", "again later");
   }
 
   @Test
@@ -158,7 +158,7 @@ class PatchingTest {
               .contains("go back to its snapshot of this run if it fails", "rollback_on_failure");
         });
     StepResult upgrade = step(world.patch("{\"rollback_on_failure\": true}"), "202/upgrade");
-    assertThat(upgrade.message()).contains("rolled back to pre_automation_backup of this run");
+    assertThat(upgrade.message()).contains("rolled back to pre_automation_backup from this run");
     assertThat(world.versions("openssl")).containsEntry(202, "3.5.1-1");
     assertThat(world.nodes.reaches("pve-02")).isTrue();
     world.system(202, system -> assertThat(system.services()).contains("ssh"));

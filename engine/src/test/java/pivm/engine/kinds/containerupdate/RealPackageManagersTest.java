@@ -98,7 +98,7 @@ class RealPackageManagersTest {
     }
     assertThat(system.run("cat", "/etc/pivm-demo.conf")).isEqualTo("edited by its owner\n");
     assertThat(system.run("cat", "/etc/pivm-demo.conf." + manager.kept)).isEqualTo("version 2.0\n");
-    assertThat(system.upgrade("second", 60, "").summary()).isEqualTo("up to date already");
+    assertThat(system.upgrade("second", 60, "").summary()).isEqualTo("already up to date");
 
     // A newly published package is found even if the package lists are recent.
     system.publish("pivm-demo 3.0 exit 1");

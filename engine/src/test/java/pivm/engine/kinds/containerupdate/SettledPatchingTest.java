@@ -56,7 +56,7 @@ class SettledPatchingTest {
     killed(world, ROLLBACK);
     RunResumer.Finding found = finding(world.settle());
     assertThat(found.decision()).isEqualTo("failed");
-    assertThat(found.evidence()).contains("rolled back to pre_automation_backup of this run");
+    assertThat(found.evidence()).contains("rolled back to pre_automation_backup from this run");
     assertThat(world.versions("openssl")).containsEntry(202, "3.5.1-1");
     assertThat(world.running(202)).isTrue();
     assertThat(world.last().getFirst().text("summary", "")).contains("rolled back");
@@ -132,8 +132,7 @@ class SettledPatchingTest {
     var world = failing(List.of(), 202);
     killed(world, ROLLBACK);
     world.proxmox.sleep(Duration.ofHours(5));
-    assertThat(finding(world.settle()).evidence())
-        .contains("not rolled back after so long", "pivm rollback 202");
+    assertThat(finding(world.settle()).evidence()).contains("not rolled back", "pivm rollback 202");
     assertThat(world.versions("openssl")).containsEntry(202, "3.5.4-1");
   }
 
@@ -158,7 +157,7 @@ class SettledPatchingTest {
     world.way(proxmox -> proxmox);
     world.proxmox.sleep(Duration.ofMinutes(2));
     assertThat(finding(world.settle()).evidence())
-        .isEqualTo("its upgrade failed; rolled back to pre_automation_backup of this run");
+        .isEqualTo("its upgrade failed; rolled back to pre_automation_backup from this run");
     assertThat(world.tasks(202, "vzrollback")).hasSize(1);
   }
 

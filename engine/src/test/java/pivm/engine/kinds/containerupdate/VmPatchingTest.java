@@ -121,7 +121,7 @@ class VmPatchingTest {
     Plan plan = prepared.plan(seen, new DesiredState(List.of()));
     assertThat(plan.steps()).isEmpty();
     assertThat(prepared.left().get(9007)).startsWith("its guest agent is disabled");
-    assertThat(prepared.left().get(9008)).startsWith("Windows isn't covered");
+    assertThat(prepared.left().get(9008)).startsWith("Windows isn't supported");
     assertThat(plan.coverage().complete()).isFalse();
   }
 

@@ -119,17 +119,16 @@ class ChangeOfGuestTest {
       quoteCharacter = '"',
       value = {
         "running vm | cores 16, sockets 1 | configure, reboot",
-        "running vm | cores 17, sockets 1 | it has 17 processors",
-        "running vm | cores 9, sockets 2  | it has 18 processors",
+        "running vm | cores 17, sockets 1 | it has 17 CPUs",
+        "running vm | cores 9, sockets 2  | it has 18 CPUs",
         "stopped vm | cores 17, sockets 1 | configure",
         "running lxc | cores 17           | configure",
       })
-  void aVmIsNotStartedWithMoreProcessorsThanItsNodeHas(
-      String guest, String processors, String outcome) {
-    String fields = processors.replaceAll("(\\w+) (\\d+)", "'$1': $2") + ", 'restart': 'allowed'";
+  void aVmIsNotStartedWithMoreProcessorsThanItsNodeHas(String guest, String CPUs, String outcome) {
+    String fields = CPUs.replaceAll("(\\w+) (\\d+)", "'$1': $2") + ", 'restart': 'allowed'";
     Plan plan = plan(guest, null, fields);
     if (outcome.startsWith("it")) {
-      assertThat(refusal(plan)).contains(outcome, "pve-01 has 16");
+      assertThat(refusal(plan)).contains(outcome, "pve-01 only has 16");
     } else {
       assertThat(steps(plan).replaceAll(" [A-Z]+| [+-]\\d+", "")).isEqualTo(outcome);
     }
@@ -148,9 +147,9 @@ class ChangeOfGuestTest {
     assertThat(steps(stopped)).isEqualTo("destroy");
     assertThat(stopped.changes().getFirst().notes()).isEmpty();
     assertThat(refusal(plan("stopped vm", "name: mail", "'state': 'absent'")))
-        .contains("is called 'mail'");
+        .contains("is named 'mail'");
     assertThat(refusal(plan("stopped vm", "name: mail / @name:", "'state': 'absent'")))
-        .contains("is called 'mail'");
+        .contains("is named 'mail'");
     assertThat(steps(plan("stopped vm", "@name: DB", "'state': 'absent'"))).isEqualTo("destroy");
   }
 
@@ -169,7 +168,7 @@ class ChangeOfGuestTest {
     String entry = "'memory': 1024, 'others': 'report'";
     String declared = entry + ", 'net0': 'virtio,bridge=vmbr0'";
     String parts = "it has parts that its entry leaves out";
-    String keys = "it has settings that its entry does not name";
+    String keys = "it has settings that its entry does not declare";
 
     assertThat(notes(card, declared)).singleElement().asString().startsWith(parts);
     assertThat(notes("onboot: 1", entry)).singleElement().asString().startsWith(keys);

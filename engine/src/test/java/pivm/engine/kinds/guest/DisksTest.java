@@ -164,7 +164,7 @@ class DisksTest {
   @Test
   void aDiskThatWouldShrinkOrCannotBeReadIsNotTouched() {
     assertThat(refusal(plan("stopped vm", "scsi1: V1,size=8G", "'scsi1': 'local-lvm:4'")))
-        .contains("scsi1 is 8G and can't be made smaller (4G declared)");
+        .contains("scsi1 is 8G and can't be shrunk (4G declared)");
     for (String unread : new String[] {"scsi1: V1,size=odd", "scsi1> V1,size=odd"}) {
       assertThat(refusal(plan("stopped vm", unread, "'scsi1': 'local-lvm:8'")))
           .contains("scsi1 has a value that PIVM can't read");

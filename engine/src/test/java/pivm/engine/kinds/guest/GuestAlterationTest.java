@@ -281,7 +281,7 @@ class GuestAlterationTest {
 
     assertThat(stepIds(plan)).containsExactly("310/configure");
     assertThat(field(plan, "memory").effect()).isEqualTo(ChangeEffect.PENDING);
-    assertThat(plan.unknown().getFirst().reason()).contains("can't be seen");
+    assertThat(plan.unknown().getFirst().reason()).contains("can't tell whether it is running");
   }
 
   @Test
@@ -354,7 +354,7 @@ class GuestAlterationTest {
   @Test
   void aPoolThatIsNotThereIsNamed() {
     assertThat(running("\"pool\": \"web\"").obstacles().getFirst().message())
-        .contains("no pool 'web'");
+        .contains("the pool 'web' doesn't exist");
     Plan plan =
         PlanningWorld.standard().pool("web").runningVm(310, VM).plan(vm("\"pool\": \"web\""));
     assertThat(call(plan, "310/pool").parameters())
@@ -374,7 +374,7 @@ class GuestAlterationTest {
                   "template": "local:vztmpl/d.tar.zst", "options": {"unprivileged": 0}}]
                 """);
 
-    assertThat(plan.obstacles().getFirst().message()).contains("fixed after creation");
+    assertThat(plan.obstacles().getFirst().message()).contains("can't be changed after creation");
   }
 
   @Test

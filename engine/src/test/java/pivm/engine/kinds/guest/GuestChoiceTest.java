@@ -89,7 +89,7 @@ class GuestChoiceTest {
   @Test
   void aNameThatTwoGuestsHaveMeansNone() {
     assertThatThrownBy(() -> chosen("twin"))
-        .hasMessage("More than one guest is called twin: 211, 212");
+        .hasMessage("More than one guest is named twin: 211, 212");
   }
 
   @ParameterizedTest

@@ -82,7 +82,7 @@ class GuestCreationTest {
     Plan plan = PlanningWorld.standard().free("ceph", 1L << 30).plan(manifest);
     assertThat(call(plan, "211/create").parameters()).containsEntry("rootfs", "local-lvm:8");
     assertThat(plan.changes().getFirst().notes())
-        .contains("no storage declared: its disk goes to local-lvm, which can snapshot it");
+        .contains("no storage declared: its disk goes to local-lvm, which supports snapshots");
 
     plan = PlanningWorld.standard().disabled("ceph").disabled("local-lvm").plan(manifest);
     assertThat(call(plan, "211/create").parameters()).containsEntry("rootfs", "local:8");
@@ -201,7 +201,7 @@ class GuestCreationTest {
                 """);
 
     assertThat(plan.obstacles().getFirst().message())
-        .contains("no storage 'nosuch'")
+        .contains("storage 'nosuch' doesn't exist")
         .contains("local-lvm");
   }
 

@@ -107,7 +107,7 @@ class GuestsOfOnePlanTest {
             LINKED.replace("\"vm\"", "\"lxc\""));
 
     assertThat(plan.obstacles()).hasSize(1);
-    assertThat(plan.obstacles().getFirst().message()).contains("rootfs on a storage of files");
+    assertThat(plan.obstacles().getFirst().message()).contains("rootfs on file-based storage");
   }
 
   @Test

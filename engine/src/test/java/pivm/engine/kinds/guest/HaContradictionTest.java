@@ -34,7 +34,7 @@ class HaContradictionTest {
   @Test
   void aPowerThatHaWouldUndoIsAContradiction() {
     assertThat(contradiction(HA, "running", "stopped"))
-        .contains("\"running\" contradicts", "HA would stop it", "leave one of them out");
+        .contains("\"running\" contradicts", "HA would stop it", "remove one of them");
     assertThat(contradiction(HA, "running", "disabled")).contains("HA would stop it");
     assertThat(contradiction(HA, "stopped", "started")).contains("HA would start it");
     assertThat(contradiction(null, "stopped", null)).contains("HA's default");

@@ -56,7 +56,7 @@ class NewGuestTest {
         "'storage': 'local:8,format=raw' | scsi0=local:8,format=raw SCSI",
         "'storage': null        | \"\"",
         "'options': {'virtio0': 'ceph:8'}    | virtio0=ceph:8",
-        "'options': {'ide0': 'none,media=cdrom'}" + " | ide0=none,media=cdrom scsi0=ceph:8 SCSI",
+        "'options': {'ide0': 'none,media=cdrom'} | ide0=none,media=cdrom scsi0=ceph:8 SCSI",
         "'storage': 'ceph:8', 'options': {'scsihw': 'lsi'} | scsi0=ceph:8 scsihw=lsi",
         "'storage': 'ceph:8', 'pool': 'web' | pool=web scsi0=ceph:8 SCSI",
         "'storage': 'ceph:8', 'pool': null  | scsi0=ceph:8 SCSI",
@@ -229,7 +229,7 @@ class NewGuestTest {
     assertThat(refusal(world.plan(entry("vm", "'template': 900, 'node': 'pve-02'"))))
         .contains("can't be cloned to pve-02: its template is on pve-01");
     Plan copy = world.plan(entry("vm", "'template': 900"));
-    assertThat(copy.changes().getFirst().notes()).containsExactly("where its template is");
+    assertThat(copy.changes().getFirst().notes()).containsExactly("the node of its template");
     Plan pinned = world.plan(entry("vm", "'template': 900, 'node': 'pve-01'"));
     assertThat(pinned.changes().getFirst().notes()).isEmpty();
   }
@@ -249,7 +249,7 @@ class NewGuestTest {
     KindPlanner.Fragment made =
         with(new IncomingImages(List.of(file), new TreeMap<>()), PlanningWorld.standard());
     assertThat(made.steps().getFirst().after()).containsExactly("images/debian");
-    assertThat(made.changes().getFirst().notes()).contains("made when " + image + " is there");
+    assertThat(made.changes().getFirst().notes()).contains("created once " + image + " exists");
 
     var awaited = new TreeMap<>(java.util.Map.of(image, "its server is down"));
     PlanningWorld lacking =

@@ -74,7 +74,7 @@ class WholeKeysTest {
     assertThat(field(plan, "net0.tag").from()).isEqualTo("40");
     assertThat(field(plan, "net0.tag").to()).isNull();
     assertThat(field(plan, "net0.tag").effect()).isEqualTo(ChangeEffect.LIVE);
-    assertThat(field(plan, "net0.tag").why()).isEqualTo("may cut its connections");
+    assertThat(field(plan, "net0.tag").why()).isEqualTo("may interrupt its connections");
     assertThat(field(plan, "net0.firewall").why()).isEmpty();
     assertThat(sent(plan, 210, "net0"))
         .isEqualTo("name=eth0,bridge=vmbr0,hwaddr=BC:24:11:00:00:01,ip=dhcp,type=veth");

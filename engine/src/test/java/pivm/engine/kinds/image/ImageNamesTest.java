@@ -47,7 +47,7 @@ class ImageNamesTest {
   void aNameThatNoStorageWouldListIsRefused() {
     assertThatThrownBy(() -> ImageFile.of("a.iso", ".a.iso", null))
         .hasMessageContaining("starts with a dot")
-        .hasMessageContaining("give another filename");
+        .hasMessageContaining("set another filename");
   }
 
   @Test

@@ -251,7 +251,7 @@ class ImagePlannerTest {
   void aSourceThatSaysNothingLeavesEverythingAsItIs() {
     brought("pve-1", OLD, "1.0");
     brought("pve-1", "local:iso/os-0.9.iso", "0.9");
-    silent = "https://h/ does not answer within 5 s";
+    silent = "https://h/ did not respond within 5 s";
     KindPlanner.Fragment plan =
         plan(declared("\"obsolete\": \"delete\", ", ENTRY + ", \"node\": \"pve-1\"}"));
     assertThat(plan.steps()).isEmpty();
@@ -312,7 +312,7 @@ class ImagePlannerTest {
     assertThat(obstacle(ENTRY + ", \"node\": \"pve-1\"}")).contains("does not fit on local");
     offer = new OfferedFile("os-1.1.qcow2", "https://h/os-1.1.qcow2", "1.1", SUM, 1L, null);
     assertThat(obstacle(ENTRY + ", \"node\": \"pve-1\"}"))
-        .contains("doesn't allow import; to change that: pvesm set local --content");
+        .contains("doesn't allow import; to allow it: pvesm set local --content");
   }
 
   private String obstacle(String entry) {
@@ -336,7 +336,7 @@ class ImagePlannerTest {
         .extracting(Obstacle::sentence)
         .singleElement()
         .asString()
-        .contains("does not fit on local on pve-1", "of which the others take");
+        .contains("does not fit on local on pve-1", "of which other images need");
   }
 
   @Test

@@ -113,6 +113,6 @@ class WebListingTest {
     NamePattern slow = NamePattern.of("(.*a){20}b");
     org.assertj.core.api.Assertions.assertThatThrownBy(() -> slow.fits("a".repeat(60)))
         .isInstanceOf(ImageFile.Unfit.class)
-        .hasMessageContaining("make it simpler");
+        .hasMessageContaining("simplify it");
   }
 }

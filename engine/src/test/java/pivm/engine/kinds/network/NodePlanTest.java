@@ -113,7 +113,7 @@ class NodePlanTest {
           assertThat(change.subject()).isEqualTo("interface vmbr0");
           assertThat(change.fields()).extracting(FieldChange::path).containsExactly("mtu");
           assertThat(change.notes())
-              .anySatisfy(note -> assertThat(note).contains("corosync's link 10.20.0.11"));
+              .anySatisfy(note -> assertThat(note).contains("corosync link 10.20.0.11"));
         });
   }
 
@@ -190,24 +190,24 @@ class NodePlanTest {
           {"iface": "vmbr0", "state": "absent"} | would lose 10.20.0.11
           {"iface": "vmbr0", "type": "bridge", "autostart": false} | would not be brought up
           {"iface": "vmbr0", "type": "bridge", "bridge_ports": []} | would not be connected to a network card
-          {"iface": "vmbr0", "type": "bridge", "bridge_ports": ["nic7"]} | which the node does not have
+          {"iface": "vmbr0", "type": "bridge", "bridge_ports": ["nic7"]} | which doesn't exist on the node
           {"iface": "vmbr1", "type": "bridge", "bridge_ports": ["nic0"]} | nic0 is used by vmbr0 and by vmbr1
           {"iface": "vmbr1", "state": "absent"} | vm 101 web has a card on it
           {"iface": "vmbr1", "type": "bridge", "bridge_vlan_aware": false} | use VLAN tags on it
           {"iface": "vmbr1", "type": "bridge", "gateway": "10.0.0.1"} | both have an IPv4 gateway
-          {"iface": "vmbr1", "type": "bridge", "gateway6": "fd00::1"} | has the gateway fd00:0:0:0:0:0:0:1 and no address
+          {"iface": "vmbr1", "type": "bridge", "gateway6": "fd00::1"} | has the gateway fd00:0:0:0:0:0:0:1 but no address
           {"iface": "vmbr0", "type": "bridge", "gateway": "10.20.1.1"} | which is not in 10.20.0.11/24
           {"iface": "vmbr1", "type": "bridge", "cidr": "10.20.0.11/16"} | both have 10.20.0.11
-          {"iface": "vmbr1", "type": "vlan", "vlan-id": 4, "vlan-raw-device": "vmbr0"} | a type can't be changed
-          {"iface": "vmbr0", "type": "bridge", "mtu": 9000} | nic0 carries 1500
-          {"iface": "vlan8", "type": "vlan", "vlan-raw-device": "nic9"} | is on nic9, which the node does not have
+          {"iface": "vmbr1", "type": "vlan", "vlan-id": 4, "vlan-raw-device": "vmbr0"} | the type can't be changed
+          {"iface": "vmbr0", "type": "bridge", "mtu": 9000} | nic0 has 1500
+          {"iface": "vlan8", "type": "vlan", "vlan-raw-device": "nic9"} | is on nic9, which doesn't exist on the node
           {"iface": "bond1", "type": "bond", "slaves": ["vmbr1"]} | which is of type bridge
-          {"iface": "bond1", "type": "bond"} | has no cards
-          {"iface": "nic0", "type": "eth", "cidr": "10.9.0.1/24"} | the address belongs to the bridge
+          {"iface": "bond1", "type": "bond"} | has no members
+          {"iface": "nic0", "type": "eth", "cidr": "10.9.0.1/24"} | move the address to the bridge
           {"iface": "nic9", "type": "eth"} | there is no network card nic9; the node has nic0, nic1
           {"iface": "nic0", "state": "absent"} | is a physical card, which can't be removed
-          {"iface": "vmbr2", "type": "bridge"} | Open vSwitch is left as it is
-          {"iface": "vmbr3", "type": "bridge", "mtu": 1400} | by dhcp, which Proxmox's API drops
+          {"iface": "vmbr2", "type": "bridge"} | PIVM doesn't manage Open vSwitch
+          {"iface": "vmbr3", "type": "bridge", "mtu": 1400} | from dhcp, which Proxmox's API would drop on
           """)
   void whatWouldCutOffTheNodeOrItsGuestsIsNotPlanned(String entry, String message) {
     assertThat(problem(plan(entry))).contains(message);
@@ -240,7 +240,8 @@ class NodePlanTest {
             NetworkReader.read("n", "[{\"iface\": \"vmbr1\", \"state\": \"absent\"}]")
                 .value()
                 .single());
-    assertThat(problem(NodePlan.of("pve-01", desired, unseen))).contains("vm 105 can't be seen");
+    assertThat(problem(NodePlan.of("pve-01", desired, unseen)))
+        .contains("can't see the network devices of vm 105");
   }
 
   @Test

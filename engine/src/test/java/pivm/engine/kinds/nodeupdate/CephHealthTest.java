@@ -83,7 +83,7 @@ class CephHealthTest {
   @Test
   void whatIsNotToldIsNotTakenForGood() {
     assertThat(CephHealth.problem(JsonText.read("{}").asObject()))
-        .contains("has not recovered", "are missing");
+        .contains("has not recovered", "weren't reported");
     assertThat(problem("\"pgmap\": {\"num_pgs\": 5, \"pgs_by_state\": []}", ""))
         .contains("unknown");
   }

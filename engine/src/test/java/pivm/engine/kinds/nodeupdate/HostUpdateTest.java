@@ -219,7 +219,7 @@ class HostUpdateTest {
     assertThat(step(result, "node/pve-03/upgrade").message())
         .isEqualTo("3 packages changed; 1 security fix; a restart is needed (libc6)");
     assertThat(step(result, "node/pve-03/reboot").message())
-        .isEqualTo("pve-03 is back, healthy and in quorum");
+        .isEqualTo("pve-03 is back, healthy and part of the quorum");
     for (String name : List.of("pve-01", "pve-02", "pve-03")) {
       node(name, node -> assertThat(node.boots()).isEqualTo(2));
     }
@@ -241,7 +241,7 @@ class HostUpdateTest {
       node(name, node -> node.system().install());
     }
     RunResult result = run(AGREED, null);
-    assertThat(step(result, "node/pve-01/upgrade").message()).isEqualTo("up to date already");
+    assertThat(step(result, "node/pve-01/upgrade").message()).isEqualTo("already up to date");
     assertThat(step(result, "node/pve-01/drain").message()).contains("its guests stay");
     assertThat(step(result, "node/pve-01/reboot").message()).isEqualTo("no restart is needed");
     node("pve-01", node -> assertThat(node.boots()).isEqualTo(1));
@@ -271,7 +271,7 @@ class HostUpdateTest {
     assertThat(blocks(plan(AGREED, null, "pve-01"))).contains("dpkg was interrupted");
     node("pve-01", node -> node.system().trouble(ContainerSystem.Trouble.NONE));
     assertThat(blocks(plan("{\"min_free_mib\": 900000}", null, "pve-01")))
-        .contains("MiB free, and 900000 are required");
+        .contains("MiB free, but needs 900000");
     assertThat(blocks(plan(AGREED, null, "pve-09"))).contains("there is no node with that name");
     assertThat(blocks(plan("{\"window\": true}", null, "pve-01"))).contains("maintenance window");
   }
@@ -280,7 +280,7 @@ class HostUpdateTest {
   void aNodeWithoutWhichThereIsNoQuorumIsNotRestarted() throws InterruptedException {
     use(cluster("pve-01", "pve-02"));
     assertThat(blocks(plan(AGREED, null, "pve-02")))
-        .contains("lose its quorum", "1 of 2 votes are left without pve-02", "QDevice");
+        .contains("lose quorum", "1 of 2 votes are left without pve-02", "QDevice");
     assertThat(plan("{\"reboot\": \"never\"}", null).reviewed().blocked()).isFalse();
   }
 
@@ -295,7 +295,7 @@ class HostUpdateTest {
   void theVotesOfAQDeviceThatIsDownAreMissed() throws InterruptedException {
     device("LMS", "Connect failed");
     assertThat(blocks(plan(AGREED, null, "pve-02")))
-        .contains("lose its quorum", "2 of 5 votes are left without pve-02", "not connected");
+        .contains("lose quorum", "2 of 5 votes are left without pve-02", "not connected");
     device("LMS", "Connected");
     assertThat(plan(AGREED, null, "pve-02").reviewed().blocked()).isFalse();
     use(cluster("pve-01", "pve-02"));
@@ -348,7 +348,7 @@ class HostUpdateTest {
 
     RunResult result = run("{\"reboot\": \"always\", \"timeout\": 2}", null, "pve-01");
 
-    assertThat(step(result, "node/pve-01/drain").message()).contains("Ceph can't do without osd.0");
+    assertThat(step(result, "node/pve-01/drain").message()).contains("Ceph depends on osd.0");
     node("pve-01", node -> assertThat(node.boots()).isEqualTo(1));
   }
 
@@ -410,9 +410,9 @@ class HostUpdateTest {
     config(201, "usb0", "host=spice");
     assertThat(blocks(plan(AGREED, null, "pve-01")))
         .contains("vm 201 vm201 can't be moved")
-        .contains("hostpci0 is a PCI device of its node")
-        .contains("serial0 is a serial device of its node")
-        .contains("ide2 holds local:iso/debian.iso, which is on a storage of pve-01 alone")
+        .contains("hostpci0 is a PCI device on its node")
+        .contains("serial0 is a serial device on its node")
+        .contains("ide2 contains local:iso/debian.iso, which is on a local storage of pve-01")
         .contains("empty the drive first")
         .doesNotContain("usb0");
     assertThat(plan("{\"reboot\": \"if-required\", \"drain\": \"shutdown\"}", null, "pve-01"))
@@ -437,7 +437,7 @@ class HostUpdateTest {
     // Each guest fits on pve-02 on its own, which can allocate 80 % of its 8 GiB, but not all
     // together.
     assertThat(blocks(plan(AGREED, null, "pve-01")))
-        .contains("vm 204 vm204 can't be moved: there is no room elsewhere")
+        .contains("vm 204 vm204 can't be moved: there is no room on other nodes")
         .doesNotContain("vm 203 vm203 can't be moved");
   }
 
@@ -456,7 +456,7 @@ class HostUpdateTest {
     PlanningResult planned = plan(AGREED, null, "pve-01");
     assertThat(planned.reviewed().blocked()).isFalse();
     assertThat(planned.plan().changes().getFirst().notes())
-        .anySatisfy(note -> assertThat(note).startsWith("warning: its package sources name"));
+        .anySatisfy(note -> assertThat(note).startsWith("warning: it uses"));
   }
 
   @Test
@@ -491,7 +491,7 @@ class HostUpdateTest {
         name.equals("pve-01") && task.command().contains("state") ? "no route to host" : null);
     RunResult result = run("{\"reboot\": \"if-required\", \"timeout\": 10}", null);
     assertThat(step(result, "node/pve-01/reboot").message())
-        .contains("does not answer (no route to host)", "within 10 minutes");
+        .contains("is not responding (no route to host)", "within 10 minutes");
     assertThat(step(result, "node/pve-02/archive").status()).isEqualTo(StepStatus.SKIPPED);
   }
 
@@ -514,7 +514,7 @@ class HostUpdateTest {
           .singleElement()
           .satisfies(finding -> {
             assertThat(finding.decision()).isEqualTo("done");
-            assertThat(finding.evidence()).contains("is back, healthy and in quorum");
+            assertThat(finding.evidence()).contains("is back, healthy and part of the quorum");
           });
     }
     PlanningResult rest = plan(AGREED, "pve-01", true, update("pve-01").open());
@@ -547,7 +547,7 @@ class HostUpdateTest {
     pending(config -> config.putPending("cores", "2"));
 
     assertThat(plan(SHUT_DOWN, null, "pve-01").plan().changes().getFirst().notes())
-        .contains("pending changes of vm 201 vm201 become active: cores none → 2");
+        .contains("pending changes of vm 201 vm201 take effect: cores none → 2");
   }
 
   @Test

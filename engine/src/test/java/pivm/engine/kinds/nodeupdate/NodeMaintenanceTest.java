@@ -155,7 +155,7 @@ class NodeMaintenanceTest {
     world.manage("vm:204");
     SortedMap<Integer, String> before = world.guests();
     assertThat(obstacles(world.emptying(NODE, NONE.and(204, false))))
-        .contains("HA would try to move it again and again");
+        .contains("HA would keep trying to move it");
 
     done(world.empty(NODE, off(204)));
     assertThat(world.guests().get(204)).startsWith("pve-2 stopped");
@@ -186,7 +186,7 @@ class NodeMaintenanceTest {
         .isNotEmpty()
         .noneMatch(fate -> fate.target().equals(NODE));
     assertThat(world.emptying("pve-1", NONE).risks())
-        .anyMatch(risk -> risk.contains("lose its quorum"));
+        .anyMatch(risk -> risk.contains("lose quorum"));
   }
 
   @Test
@@ -360,7 +360,7 @@ class NodeMaintenanceTest {
     assertThat(world.emptying(NODE, NONE).risks())
         .singleElement()
         .asString()
-        .contains("Ceph can't do without osd.1 (unsafe to stop");
+        .contains("Ceph depends on osd.1 (unsafe to stop");
     assertThat(obstacles(world.emptying("pve-1", NONE))).contains("pve-2 is out of service too");
   }
 
@@ -385,7 +385,7 @@ class NodeMaintenanceTest {
     MaintainedCluster world = usual();
     world.own = 202;
     assertThat(obstacles(world.emptying(NODE, off(204).and(202, true))))
-        .contains("PIVM runs in it");
+        .contains("PIVM is running in it");
 
     world.own = 0;
     world.declare(
@@ -403,7 +403,8 @@ class NodeMaintenanceTest {
     Plan plan = world.emptying(NODE, NONE).plan();
     world.cluster.change(all -> all.startProcess(Objects.requireNonNull(all.findGuest(201))));
 
-    assertThat(world.run(plan).message()).contains("these guests still run on pve-2: lxc 201");
+    assertThat(world.run(plan).message())
+        .contains("these guests are still running on pve-2: lxc 201");
   }
 
   private static final class Killed extends RuntimeException {}

@@ -146,7 +146,7 @@ class RehearsalTest {
     assertThat(world.result(201).reason()).isEqualTo("its backup can't be restored");
     assertThat(world.result(201).output()).contains("tar: Unexpected EOF in archive");
     assertThat(world.result(201).proven()).isEqualTo(proven);
-    assertThat(world.result(202).reason()).isEqualTo("it needs db, which didn't come back");
+    assertThat(world.result(202).reason()).isEqualTo("it depends on db, which didn't come back up");
     assertThat(world.result(203).cameBack()).isTrue();
     assertThat(world.state()).isEqualTo(before);
   }
@@ -286,7 +286,7 @@ class RehearsalTest {
                 ? new Proxmox.Answer(Json.object().build())
                 : before.apply(call);
     assertThat(world.rehearse(203).steps().getFirst().message())
-        .contains("its copy was not started, since it shares net0");
+        .contains("its copy was not started, because it shares net0");
     assertThat(starts).hasSize(1);
     assertThat(world.vmids()).containsExactly(201, 202, 203);
   }
@@ -335,7 +335,7 @@ class RehearsalTest {
     Proposal clean = world.plan(0);
     assertThat(clean.settled())
         .hasSize(2)
-        .anyMatch(one -> one.contains("203") && one.contains("didn't make it"))
+        .anyMatch(one -> one.contains("203") && one.contains("didn't create it"))
         .anyMatch(one -> one.contains("9001") && one.contains("protected"));
     world.run(clean);
     assertThat(world.vmids()).containsExactly(201, 202, 203, 9001);
@@ -367,15 +367,15 @@ class RehearsalTest {
 
     world.guest(201, db -> db.config().put("memory", "12000"));
     world.cluster.advance(Duration.ofMinutes(1));
-    assertThat(world.plan(100).leftOut().get(203)).contains("of memory, and pve-01 can spare");
+    assertThat(world.plan(100).leftOut().get(203)).contains("of memory, but pve-01 can only spare");
     assertThat(world.run(early).steps().getFirst().message())
-        .contains("mail was not rehearsed", "can spare");
+        .contains("mail was not rehearsed", "can only spare");
 
     world.guest(201, db -> db.config().put("memory", "512"));
     world.cluster.advance(Duration.ofMinutes(1));
     world.settings = new RehearsalSettings(9000, null, new CopyRoom(RailPolicy.defaults(), 1));
     assertThat(world.plan(100, 203).planned().plan().obstacles().getFirst().message())
-        .contains("on local-lvm, which can spare");
+        .contains("on local-lvm, which can only spare");
   }
 
   @Test

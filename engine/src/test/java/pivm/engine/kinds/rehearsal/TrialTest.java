@@ -46,7 +46,7 @@ class TrialTest {
     assertThat(report.summary()).matches("Tried on 1 copy in .*: 1 works.");
     assertThat(report.lines().getFirst())
         .startsWith("web works with the change: port 22 answers after ");
-    assertThat(report.untried()).containsExactly("lxc 202 web: rootfs can't be tried on a copy");
+    assertThat(report.untried()).containsExactly("lxc 202 web: rootfs can't be tested on a copy");
     assertThat(starts)
         .hasSize(2)
         .last()

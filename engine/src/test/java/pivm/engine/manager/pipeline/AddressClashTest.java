@@ -83,10 +83,11 @@ class AddressClashTest {
 
     assertThat(clashes(planned))
         .containsExactly(
-            "net0 of lxc 210 ct-210 would get the MAC address bc:24:11:00:03:00, which net0 of lxc"
-                + " 300 db on pve-01 has on vmbr0; leave it out, and Proxmox chooses one",
-            "net0 of lxc 210 ct-210 would get the IP address 10.0.0.5, which net0 of lxc 300 db on"
-                + " pve-01 has on vmbr0; give it one of its own");
+            "net0 of lxc 210 ct-210 would get the MAC address bc:24:11:00:03:00, which"
+                + " net0 of lxc 300 db on pve-01 has on vmbr0; remove it to let Proxmox choose"
+                + " one",
+            "net0 of lxc 210 ct-210 would get the IP address 10.0.0.5, which net0 of lxc"
+                + " 300 db on pve-01 has on vmbr0; give it a unique one");
     assertThat(planned.reviewed().runnable()).isEmpty();
   }
 

@@ -272,7 +272,7 @@ class BackupBeforeDestroyTest {
 
     assertThat(result.succeeded()).isFalse();
     assertThat(result.steps().get(1).message())
-        .contains("the approval for lxc 210 web is void: its snapshots have changed");
+        .contains("the approval for lxc 210 web is no longer valid: its snapshots have changed");
     assertThat(isThere()).isTrue();
   }
 

@@ -95,7 +95,7 @@ class GoneGuestTest {
         .singleElement()
         .asString()
         .contains(
-            "existed and is gone (PIVM last changed it",
+            "no longer exists (PIVM last changed it",
             "pivm guest recreate 210",
             "pivm guest remove 210")
         .doesNotContain("restore");
@@ -141,7 +141,7 @@ class GoneGuestTest {
     PlanningResult planned = restore("[]");
 
     assertThat(planned.plan().changes().getFirst().notes())
-        .contains("its disks are put back: mp0 on local; mp1, rootfs on local-lvm");
+        .contains("its disks are restored: mp0 on local; mp1, rootfs on local-lvm");
     assertThat(manager.run(planned).succeeded()).isTrue();
     assertThat(value(210, "rootfs")).startsWith("local-lvm:").contains("size=1G");
     assertThat(value(210, "mp0")).startsWith("local:").contains("mp=/data", "backup=1", "size=2G");

@@ -132,7 +132,7 @@ class ManagersApartTest {
         .satisfies(verdict -> {
           assertThat(verdict.result()).isEqualTo(Verdict.Result.ALLOWED);
           assertThat(verdict.message())
-              .contains("not kept apart", "Pool.Allocate", "pveum acl modify /pool");
+              .contains("can't lock out other managers", "Pool.Allocate", "pveum acl modify /pool");
         });
     assertThat(with.plan(running(101)).reviewed().verdicts())
         .noneMatch(verdict -> verdict.rail() == Rail.MANAGERS);

@@ -147,9 +147,10 @@ final class ClusterHealthTest {
     assertThat(health.risks())
         .extracting(ClusterHealth.Risk::message)
         .containsExactly(
-            "failed: pvestatd; see systemctl status there",
-            "a reboot is pending: the kernel 6.17.4-1-pve is installed, an older one runs",
-            "runs on pve-a for 13 h, started by root@pam; check its log");
+            "failed: pvestatd; run systemctl status on the node",
+            "a reboot is pending: kernel 6.17.4-1-pve is installed, but an older one is"
+                + " running",
+            "has been running on pve-a for 13 h, started by root@pam; check its log");
     assertThat(health.unknown()).hasSize(1);
   }
 

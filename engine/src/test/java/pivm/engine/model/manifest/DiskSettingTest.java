@@ -116,15 +116,15 @@ class DiskSettingTest {
       delimiter = '|',
       quoteCharacter = '"',
       value = {
-        "scsi0   | 32                   | names no storage; write STORAGE:32",
+        "scsi0   | 32                   | doesn't specify a storage; write STORAGE:32",
         "scsi0   | local:0              | has size 0",
         "scsi0   | local:1,cache=a,cache=b | names cache twice",
         "scsi0   | local:1,ssd          | 'ssd' where NAME=VALUE is expected",
-        "scsi0   | ssd=1                | names no storage or volume",
-        "scsi0   | a b:1                | is no disk",
+        "scsi0   | ssd=1                | doesn't specify a storage or volume",
+        "scsi0   | a b:1                | is not a valid disk",
         "scsi0   | local:x,import-from=local:import/a.qcow2 | needs STORAGE:0 or STORAGE:SIZE",
-        "unused0 | local:8              | is for a volume that exists",
-        "ide2    | ,media=cdrom         | names no storage or volume",
+        "unused0 | local:8              | is only for existing volumes",
+        "ide2    | ,media=cdrom         | doesn't specify a storage or volume",
         "scsi0   | local:x,size=big     | 'big' is not a size",
       })
   void nonsenseIsRefusedWithTheWayOut(String key, String text, String message) {

@@ -55,8 +55,8 @@ final class ManifestChecksTest {
       value = {
         "{'packages': ['ngi nx; reboot']}, which is not a package name",
         "{'packages': ['--reinstall']}, which is not a package name",
-        "{'script': '../../etc/passwd'}, a path in the folder of the manifests",
-        "{'script': '/root/web.sh'}, a path in the folder of the manifests",
+        "{'script': '../../etc/passwd'}, a path in the manifest folder",
+        "{'script': '/root/web.sh'}, a path in the manifest folder",
         "{'package': 'nginx'}, unknown field setup.package; did you mean packages?",
         "'nginx', write {\"packages\": [\"NAME\"]}"
       })
@@ -96,17 +96,17 @@ final class ManifestChecksTest {
         "vm  | \"storage\": \"local:5X\" | has an invalid size",
         "vm  | \"storage\": \"local:0\" | has size 0",
         "vm  | \"storage\": \"local:8,size=-1G\" | has a wrong size",
-        "vm  | \"storage\": \"local:8,size=20G\" | names two sizes",
+        "vm  | \"storage\": \"local:8,size=20G\" | has two sizes",
         "vm  | \"options\": {\"scsi1\": \"local:-5\"} | has an invalid size",
-        "vm  | \"options\": {\"scsi1\": \"local:2,size=3G,import-from=local:import/a.raw\"} | names"
-            + " two sizes",
+        "vm  | \"options\": {\"scsi1\":"
+            + " \"local:2,size=3G,import-from=local:import/a.raw\"} | has two sizes",
         "lxc | \"options\": {\"mp0\": \"local:-5,mp=/a\"} | has an invalid size",
-        "vm  | \"memory\": 1024, \"options\": {\"balloon\": 2048} | balloon is the minimum memory,"
-            + " 2048 MiB",
+        "vm  | \"memory\": 1024, \"options\": {\"balloon\": 2048} | balloon (the minimum"
+            + " memory) is 2048 MiB",
         "vm  | \"options\": {\"balloon\": 2048} | more than memory (512 MiB)",
-        "vm  | \"cores\": 2, \"sockets\": 2, \"options\": {\"vcpus\": 5} | vcpus is 5, and the VM"
-            + " has only 4",
-        "vm  | \"options\": {\"vcpus\": 2} | vcpus is 2, and the VM has only 1",
+        "vm  | \"cores\": 2, \"sockets\": 2, \"options\": {\"vcpus\": 5} | vcpus is 5, but"
+            + " the VM has only 4",
+        "vm  | \"options\": {\"vcpus\": 2} | vcpus is 2, but the VM has only 1",
         "vm  | \"options\": {\"hostpci0\": \"0000:01:00.0\", \"hostpci1\": \"0000:01:00.0\"} |"
             + " hostpci1 passes through the same device as hostpci0",
         "vm  | \"options\": {\"scsi1\": \"a1:vm-9-disk-0\", \"sata1\": \"a1:vm-9-disk-0\"} | scsi1"
@@ -133,13 +133,13 @@ final class ManifestChecksTest {
       value = {
         "virtio=BC:24:11:00:00:01,bridge=vmbr0 | ip=dhcp | net0 has the same MAC address as net0 of"
             + " lxc 101 b (guests.json:",
-        "virtio,bridge=vmbr0,tag=5 | ip=10.0.0.5/24 | net0 has the address 10.0.0.5, as has net0 of"
-            + " lxc 101 b",
-        "virtio,bridge=vmbr0,tag=5 | ip6=fd00:0::5/64 | as has net0 of lxc 101 b",
+        "virtio,bridge=vmbr0,tag=5 | ip=10.0.0.5/24 | net0 has the same address 10.0.0.5"
+            + " as net0 of lxc 101 b",
+        "virtio,bridge=vmbr0,tag=5 | ip6=fd00:0::5/64 | as net0 of lxc 101 b",
         "virtio,bridge=vmbr0 | ip=10.0.0.5/24 |",
         "virtio,bridge=vmbr9 | ip=10.0.0.9/24,gw=10.0.1.1 | net0 has the gateway 10.0.1.1 outside"
             + " its network 10.0.0.9/24",
-        "virtio,bridge=vmbr9 | ip=10.0.0.9/24,gw=10.0.0.9 | names its own address",
+        "virtio,bridge=vmbr9 | ip=10.0.0.9/24,gw=10.0.0.9 | uses its own address",
         "virtio,bridge=vmbr9 | ip=10.0.0.9/32,gw=10.0.1.1 |",
         "virtio,bridge=vmbr9 | ip6=fd00::9/64,gw6=fe80::1 |",
       })

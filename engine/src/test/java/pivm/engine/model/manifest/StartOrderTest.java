@@ -54,10 +54,12 @@ class StartOrderTest {
     assertThat(read.findings()).allMatch(Finding::isError);
     assertThat(read.findings().stream().map(Finding::message))
         .containsExactly(
-            "needs names db1, which no entry declares; did you mean db-1?",
-            "needs names 999, which no entry declares; declare it (pivm import), or remove it here",
-            "needs goes in a circle: web-1 → app-1 → db-1 → web-1; remove one of these",
-            "needs goes in a circle: alone → alone; remove one of these");
+            "needs refers to db1, which is not declared; did you mean db-1?",
+            "needs refers to 999, which is not declared; declare it (pivm import), or"
+                + " remove it here",
+            "needs forms a cycle: web-1 → app-1 → db-1 → web-1; remove one of these"
+                + " dependencies",
+            "needs forms a cycle: alone → alone; remove one of these dependencies");
   }
 
   @Test

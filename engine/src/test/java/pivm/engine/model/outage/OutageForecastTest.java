@@ -103,9 +103,9 @@ final class OutageForecastTest {
             "  stays down: db (its disk is on the local storage local-lvm)",
             "  stays down: wiki (not managed by HA)",
             "  stays down: mail (its disk on tank has no replica on n2)",
-            "  stays down: wide (it has 32 CPUs, n2 only 16)",
-            "  doesn't fit: big (n2 lacks the memory for it)",
-            "  uncertain: gpu (it needs 0000:01:00 (hostpci0), which n3 may lack)",
+            "  stays down: wide (it has 32 CPUs, but n2 has only 16)",
+            "  doesn't fit: big (n2 doesn't have enough memory for it)",
+            "  uncertain: gpu (it needs 0000:01:00 (hostpci0), which n3 may not have)",
             "  starts on n2: web");
   }
 

@@ -155,14 +155,15 @@ class PreflightReaderTest {
             "  disk        rootfs zfs:disk-0 (8 GiB)",
             "  disk        unused0 zfs:disk-1 (size unknown)",
             "  snapshots   mine",
-            "  backup      local:backup/new, 3 h old; it is no longer known when this guest was"
-                + " created, so it may be of an earlier 210",
+            "  backup      local:backup/new, 3 h old; this guest's creation time is"
+                + " unknown, so it may belong to an earlier 210",
             "  HA          not managed",
             "  protection  on",
             "  replication 210-0 to pve-02",
             "  needed by   nothing",
-            "  also destroyed  its place in the backup job nightly, the replication job 210-0, the"
-                + " access rule of eva@pve (PVEVMUser), the firewall rule 0 (in ACCEPT)");
+            "  also destroyed  its membership in the backup job nightly, the replication"
+                + " job 210-0, the access rule of eva@pve (PVEVMUser), the firewall rule 0 (in"
+                + " ACCEPT)");
     assertThat(check.complete()).isTrue();
   }
 
@@ -324,8 +325,7 @@ class PreflightReaderTest {
             .read(guest(GuestType.LXC), inventory());
     assertThat(PreflightText.lines(check, NOW))
         .contains(
-            "  needed by   not looked for, as its volumes are left alone",
-            "  also destroyed  nothing");
+            "  needed by   not checked, because its volumes are kept", "  also destroyed  nothing");
   }
 
   @Test

@@ -125,11 +125,11 @@ class BackupFirstTest {
                         "unused0: zfs:subvol-210-disk-2"))
                 .terms())
         .isEqualTo(
-            "To local, at most 8 GiB; it keeps running. It lacks mp0 and unused0, which backups"
+            "To local, at most 8 GiB; it keeps running. It doesn't contain mp0 and unused0, which backups"
                 + " don't include.");
     World taken = destroyed().snapshots(210, World.ours(), World.snapshot("before-12", "mine"));
     assertThat(offer(taken).terms())
-        .endsWith(" It lacks the snapshot before-12, which backups don't include.");
+        .endsWith(" It doesn't contain the snapshot before-12, which backups don't include.");
     World full = destroyed("rootfs: thin:vm-210-disk-0,size=9000G");
     assertThat(offer(full).possible()).isFalse();
     assertThat(offer(full).refusal()).contains("local has 500 GiB free");
@@ -208,7 +208,7 @@ class BackupFirstTest {
   @Test
   void anUnusedVolumeIsInNoBackupWhichIsSaid() {
     World world = withoutDisk(true);
-    assertThat(offer(world).refusal()).contains("unused0 is in no snapshot and in no backup");
+    assertThat(offer(world).refusal()).contains("unused0 is not covered by any snapshot or backup");
     assertThat(answered(world, true).review().runnable()).isEmpty();
   }
 }

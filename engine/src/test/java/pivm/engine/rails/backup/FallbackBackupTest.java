@@ -68,7 +68,7 @@ class FallbackBackupTest {
     assertThat(said(world.review(), Rail.SNAPSHOT, "310/configure"))
         .startsWith("blocked: 310 can't be protected")
         .contains("scsi0 is raw on local (dir)")
-        .contains("local has 500 GiB free, the backup may take 600 GiB")
+        .contains("local has 500 GiB free, but the backup may need 600 GiB")
         .contains("\"snapshot\": \"unavailable-accepted\"");
   }
 

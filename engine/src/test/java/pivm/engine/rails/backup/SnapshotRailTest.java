@@ -61,15 +61,15 @@ public class SnapshotRailTest {
                 "PIVM before the changes of plan 7f3c2a (human:root)"));
     assertThat(said(reviewed, Rail.SNAPSHOT, "310/configure"))
         .isEqualTo(
-            "allowed: 310 pre_automation_backup before the change (crash consistent: no guest agent"
-                + " freezes its file systems)");
+            "allowed: 310 pre_automation_backup before the change (crash consistent: there"
+                + " is no guest agent to freeze its file systems)");
   }
 
   @Test
   void theAgentMakesItConsistent() {
     World world = world().vm(310, "db", "pve-01", true, "scsi0: thin:vm-310-disk-0", "agent: 1");
     assertThat(said(world.configure(310, "cores=4").review(), Rail.SNAPSHOT, "310/configure"))
-        .contains("file-system consistent if the guest agent answers");
+        .contains("file-system consistent if the guest agent responds");
   }
 
   @Test
@@ -226,7 +226,7 @@ public class SnapshotRailTest {
           return storage.withUse(use);
         });
     assertThat(said(world.review(), Rail.SNAPSHOT, "310/configure"))
-        .contains("thin has 1 GiB free, a snapshot needs 5 GiB")
+        .contains("thin has 1 GiB free, but a snapshot needs 5 GiB")
         .contains("backed up to local");
   }
 
@@ -236,7 +236,7 @@ public class SnapshotRailTest {
     world.unread(310);
     assertThat(said(world.review(), Rail.SNAPSHOT, "310/configure"))
         .startsWith("blocked: the snapshots of vm 310 db could not be read")
-        .endsWith("try again when pve-01 answers: pivm health");
+        .endsWith("try again when pve-01 responds: pivm health");
   }
 
   @Test
@@ -257,8 +257,8 @@ public class SnapshotRailTest {
     world.step("template", new Operation.ConvertToTemplate(GuestType.QEMU, 310));
     assertThat(said(world.review(), Rail.SNAPSHOT, "310/template"))
         .isEqualTo(
-            "blocked: Proxmox refuses it while vm 310 db has the snapshot before-upgrade, which"
-                + " PIVM did not make; remove it first");
+            "blocked: Proxmox refuses it while vm 310 db has the snapshot before-upgrade,"
+                + " which PIVM did not create; remove it first");
   }
 
   @Test
@@ -269,7 +269,7 @@ public class SnapshotRailTest {
     world.step("delete", new Operation.DeleteVolume(GuestType.QEMU, 310, "unused0"));
     assertThat(said(world.review(), Rail.SNAPSHOT, "310/delete"))
         .startsWith("blocked: ")
-        .contains("unused0 is in no snapshot and in no backup");
+        .contains("unused0 is not covered by any snapshot or backup");
   }
 
   @Test
@@ -318,10 +318,10 @@ public class SnapshotRailTest {
   void howConsistentASnapshotIsDependsOnWhatRuns() {
     World stopped = world().vm(310, "db", "pve-01", false, "scsi0: thin:vm-310-disk-0");
     assertThat(said(stopped.configure(310, "cores=4").review(), Rail.SNAPSHOT, "310/configure"))
-        .contains("(it does not run)");
+        .contains("(it is not running)");
     World container = world().lxc(210, "web", "pve-01", true, "rootfs: thin:vm-210-disk-0");
     assertThat(said(container.configure(210, "cores=4").review(), Rail.SNAPSHOT, "210/configure"))
-        .contains("frozen for a moment");
+        .contains("briefly frozen");
     for (String key : new String[] {"freeze-fs", "freeze-fs-on-backup"}) {
       World unfrozen =
           world()

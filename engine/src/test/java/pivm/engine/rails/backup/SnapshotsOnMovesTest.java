@@ -35,7 +35,8 @@ class SnapshotsOnMovesTest {
     assertThat(ids(reviewed.plan().steps()))
         .containsExactly("310/snapshot-remove-before-move", "310/migrate");
     assertThat(said(reviewed, Rail.SNAPSHOT, "310/migrate"))
-        .contains("is removed before the move, since it depends on what only pve-01 has");
+        .contains(
+            "is removed before the move, because it uses a volume that only exists on pve-01");
   }
 
   @Test
@@ -79,8 +80,8 @@ class SnapshotsOnMovesTest {
     world.step("migrate", new Operation.Migrate(GuestType.LXC, 210, "pve-02", false));
     assertThat(said(world.review(), Rail.SNAPSHOT, "210/migrate"))
         .startsWith(
-            "blocked: lxc 210 web cannot be moved: its snapshot mine depends on what only pve-01"
-                + " has")
+            "blocked: lxc 210 web cannot be moved: its snapshot mine uses a disk or CD-ROM image"
+                + " that only exists on pve-01")
         .endsWith("remove it first: pivm snapshot 210 mine --delete");
   }
 

@@ -50,7 +50,7 @@ class GuestMovabilityTest {
     world.snapshots(310, ours(), snapshot("mine", ""));
     assertThat(of(310).own()).containsExactly(OwnSnapshot.NAME);
     assertThat(of(310).hindrances())
-        .containsExactly("its snapshot mine depends on what only pve-01 has");
+        .containsExactly("its snapshot mine uses a volume that only exists on pve-01");
 
     world.snapshots(310, snapshot(OwnSnapshot.NAME, "made by hand"));
     assertThat(of(310).own()).isEmpty();

@@ -43,10 +43,10 @@ class MigrationObstaclesTest {
           scsi0: thin:vm-311-disk-0                   | which belongs to the guest 311
           scsi0: thin:base-9-disk-0/vm-310-disk-0     | a linked clone on local storage
           scsi0: nfs:9/base-9-disk-0.raw/310/vm-310-disk-0.qcow2 |
-          scsi0: glu:vm-310-disk-0                    | Proxmox copies nothing of the type iscsidirect
+          scsi0: glu:vm-310-disk-0                    | Proxmox can't copy volumes of type iscsidirect
           scsi0: other:310/vm-310-disk-0.raw          | pve-02 has no storage other
           scsi0: gone:vm-310-disk-0                   | pve-02 has no storage gone
-          scsi0: files:310/vm-310-disk-0.raw          | its content lacks images
+          scsi0: files:310/vm-310-disk-0.raw          | doesn't allow the content type images
           scsi0: /dev/sdb                             | scsi0 is /dev/sdb of pve-01
           scsi0: /dev/sdb,shared=1                    |
           ide2: none,media=cdrom                      |
@@ -80,7 +80,7 @@ class MigrationObstaclesTest {
           mp0: /srv/data,mp=/data                   | mp0 is /srv/data of pve-01
           mp0: /srv/data,mp=/data,shared=1          |
           mp0: thin:vm-211-disk-0,mp=/data          | which belongs to the guest 211
-          mp0: files:210/vm-210-disk-0.raw,mp=/data | its content lacks rootdir
+          mp0: files:210/vm-210-disk-0.raw,mp=/data | doesn't allow the content type rootdir
           rootfs> /srv/data                         |
           """)
   void aContainerIsHeldBy(String line, String why) {

@@ -55,9 +55,9 @@ class MovedDevicesTest {
   void stoppingAVmThatRunsIsAWayOut() {
     assertThat(hindrances("hostpci0: 0000:01:00.0", true, false))
         .singleElement()
-        .satisfies(one -> assertThat(one.remedy()).isEqualTo("take it out, or stop the VM first"));
+        .satisfies(one -> assertThat(one.remedy()).isEqualTo("remove it, or stop the VM first"));
     assertThat(hindrances("hostpci0: 0000:01:00.0", false, false))
         .singleElement()
-        .satisfies(one -> assertThat(one.remedy()).isEqualTo("take it out first"));
+        .satisfies(one -> assertThat(one.remedy()).isEqualTo("remove it first"));
   }
 }

@@ -99,7 +99,7 @@ class NodePlacementTest {
     assertThat(choose(world, need(60 * GIB)))
         .isInstanceOfSatisfying(
             NodePlacement.None.class,
-            none -> assertThat(none.reason()).contains("pve-02 would keep only 10 % free"));
+            none -> assertThat(none.reason()).contains("pve-02 would have only 10 % free"));
   }
 
   @Test

@@ -59,7 +59,7 @@ class PlanQuestionsTest {
                     210, world.preflightOf(210, Preflight.Reading.unreadable("no shell")))));
     assertThat(said(unread.review(), Rail.DESTRUCTIVE, "210/stop"))
         .startsWith("confirm: ")
-        .endsWith("the timer pivm-dsc.timer can't approve for a person");
+        .endsWith("the timer pivm-dsc.timer can't approve on behalf of a person");
     assertThat(holds(timer.andThen(world -> world.preflights.clear()))).isFalse();
   }
 
@@ -72,6 +72,6 @@ class PlanQuestionsTest {
         answered(
             one -> one.locked(210, "backup").up(210, 10).snapshots(210, World.snapshot("s", "")));
     assertThat(said(changed.review(), Rail.DESTRUCTIVE, "210/stop"))
-        .endsWith("no longer holds: it has been restarted, its snapshots have changed");
+        .endsWith("no longer valid: it has been restarted, its snapshots have changed");
   }
 }

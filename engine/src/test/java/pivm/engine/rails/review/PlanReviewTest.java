@@ -52,7 +52,7 @@ class PlanReviewTest {
         RightsRailTest.rights(
             "/", "VM.Audit", "VM.Snapshot", "VM.Config.CPU", "Sys.Audit", "Pool.Audit");
     assertThat(said(world.review(), Rail.MANAGERS, null))
-        .startsWith("allowed: other managers of this cluster are not kept apart");
+        .startsWith("allowed: PIVM can't lock out other managers of this cluster, because");
     world.quorate = false;
     assertThat(said(world.review(), Rail.MANAGERS, null)).isEmpty();
   }
@@ -71,7 +71,7 @@ class PlanReviewTest {
     world.create(400, "pve-01", 512);
     ReviewedPlan reviewed = world.review();
     assertThat(ids(reviewed.runnable())).containsExactly("400/create", "400/start");
-    assertThat(said(reviewed, Rail.PLAN, "210/shutdown")).contains("is not stopped, since");
+    assertThat(said(reviewed, Rail.PLAN, "210/shutdown")).contains("is not stopped, because");
   }
 
   @Test

@@ -44,7 +44,7 @@ class RailChecksTest {
         checks(world().configure(210, "cores=2").create(400, "pve-01", 20 * 1024));
     assertThat(checks).extracting(RailCheck::state).containsOnly(State.PASSED);
     assertThat(said(checks, Rail.RAM))
-        .isEqualTo("PASSED: free afterwards: pve-01 70 %; 20 % must stay");
+        .isEqualTo("PASSED: free afterwards: pve-01 70 %; 20 % must stay free");
     assertThat(said(checks, Rail.EXISTENCE)).startsWith("PASSED: 400 is free on 1 node");
     assertThat(said(checks, Rail.SNAPSHOT)).isEqualTo("PASSED: 1 guest gets one before the change");
     assertThat(said(checks, Rail.QUORUM)).isEqualTo("PASSED: the cluster prod has quorum");
@@ -77,11 +77,12 @@ class RailChecksTest {
     World world = world().configure(210, "cores=2");
     world.cluster = null;
     world.quorate = null;
-    assertThat(said(checks(world), Rail.QUORUM)).startsWith("OPEN: whether there is quorum could");
+    assertThat(said(checks(world), Rail.QUORUM)).startsWith("OPEN: the quorum status could");
     world.rights =
         RightsRailTest.rights(
             "/", "VM.Audit", "VM.Snapshot", "VM.Config.CPU", "Sys.Audit", "Pool.Audit");
-    assertThat(said(checks(world), Rail.MANAGERS)).startsWith("OPEN: other managers");
+    assertThat(said(checks(world), Rail.MANAGERS))
+        .startsWith("OPEN: PIVM can't lock out other managers");
   }
 
   @Test
@@ -94,7 +95,7 @@ class RailChecksTest {
             .entry(210, DesiredGuest.Restart.NEVER, true)
             .configure(210, "cores=2");
     assertThat(said(checks(world), Rail.SNAPSHOT))
-        .isEqualTo("OPEN: 1 guest is changed without, as their manifest accepts");
+        .isEqualTo("OPEN: 1 guest is changed without one, as their manifest allows");
   }
 
   @Test
@@ -102,7 +103,7 @@ class RailChecksTest {
     World world = world();
     world.step("destroy", new Operation.Destroy(LXC, 210));
     assertThat(said(checks(world), Rail.SNAPSHOT))
-        .isEqualTo("OPEN: 1 guest is destroyed, and backed up first only if that is chosen");
+        .isEqualTo("OPEN: 1 guest is destroyed, and backed up first only on request");
   }
 
   @Test

@@ -86,7 +86,7 @@ class StepRecheckTest {
     assertThat(again(reviewed, edited, "310/stop"))
         .singleElement()
         .asString()
-        .contains("the approval for vm 310 db is void: its configuration has changed");
+        .contains("the approval for vm 310 db is no longer valid: its configuration has changed");
     assertThat(again(reviewed, edited, "310/destroy", "310/stop"))
         .as("this run has stopped it")
         .isEmpty();
@@ -104,13 +104,13 @@ class StepRecheckTest {
     assertThat(again(reviewed, world, "310/snapshot"))
         .singleElement()
         .asString()
-        .contains("can't be snapshotted any more: thin has 1 GiB free");
+        .contains("can no longer be snapshotted: thin has 1 GiB free");
 
     World moved = world("scsi0: local:310/vm-310-disk-0.raw,size=8G");
     assertThat(again(reviewed, moved, "310/snapshot"))
         .singleElement()
         .asString()
-        .contains("can't be snapshotted any more: scsi0 is raw on local");
+        .contains("can no longer be snapshotted: scsi0 is raw on local");
   }
 
   private static void room(World world, String id, long bytes) {
@@ -133,7 +133,7 @@ class StepRecheckTest {
     assertThat(again(reviewed, world, "310/backup"))
         .singleElement()
         .asString()
-        .contains("local has no room for the backup any more: 8 GiB may be needed");
+        .contains("local no longer has room for the backup: 8 GiB may be needed");
   }
 
   @Test
@@ -145,13 +145,13 @@ class StepRecheckTest {
 
     world.snapshots(310, snapshot("mine", ""));
     assertThat(again(reviewed, world, "310/migrate"))
-        .anySatisfy(said -> assertThat(said).contains("has the snapshot mine now"));
+        .anySatisfy(said -> assertThat(said).contains("now has the snapshot mine"));
 
     World medium = world("scsi0: thin:vm-310-disk-0", "ide2: local:iso/a.iso,media=cdrom");
     assertThat(again(reviewed, medium, "310/migrate"))
         .singleElement()
         .asString()
-        .contains("vm 310 db can't be moved to pve-02 any more: ide2 holds local:iso/a.iso");
+        .contains("vm 310 db can no longer be moved to pve-02: ide2 contains local:iso/a.iso");
   }
 
   @Test
@@ -164,7 +164,7 @@ class StepRecheckTest {
     assertThat(again(reviewed, world, "310/template", "310/backup"))
         .singleElement()
         .asString()
-        .contains("has the snapshot mine now, so Proxmox refuses this");
+        .contains("now has the snapshot mine, so Proxmox refuses this");
   }
 
   @Test
@@ -246,7 +246,7 @@ class StepRecheckTest {
     assertThat(again(reviewed, world.up(310, 10), "310/stop"))
         .singleElement()
         .asString()
-        .contains("is void: it has been restarted");
+        .contains("is no longer valid: it has been restarted");
   }
 
   @Test

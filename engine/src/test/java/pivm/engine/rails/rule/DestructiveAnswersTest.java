@@ -64,7 +64,8 @@ class DestructiveAnswersTest {
     world.now = World.NOW.plusSeconds(901);
     world.up(210, 3600 + 901).preflight(210);
     assertThat(said(world.review(), Rail.DESTRUCTIVE, "210/destroy"))
-        .contains("confirmation " + asked.id() + " no longer holds: it is older than 15 minutes");
+        .contains(
+            "confirmation " + asked.id() + " is no longer valid: it is older than 15 minutes");
   }
 
   @Test
@@ -165,7 +166,7 @@ class DestructiveAnswersTest {
     ReviewedPlan reviewed = world.review();
     assertThat(reviewed.openConfirmations()).hasSize(1);
     assertThat(said(reviewed, Rail.DESTRUCTIVE, "210/destroy"))
-        .contains("the approval by eva no longer holds: it has more snapshots");
+        .contains("the approval by eva is no longer valid: it has more snapshots");
   }
 
   @Test

@@ -54,8 +54,8 @@ class ExistenceRailTest {
     world.claims.put(210, "the replication job 210-0");
     assertThat(said(world))
         .isEqualTo(
-            "blocked: 210 is not free: the replication job 210-0 names it; remove that or choose"
-                + " another id");
+            "blocked: 210 is not free: the replication job 210-0 refers to it; remove that"
+                + " or choose another id");
   }
 
   @Test
@@ -144,7 +144,7 @@ class ExistenceRailTest {
     World other = world().vm(210, "db", "pve-01", false);
     other.step("start", new Operation.Start(GuestType.LXC, 210));
     assertThat(World.said(other.review(), Rail.EXISTENCE, "210/start"))
-        .contains("has another type than in the plan");
+        .contains("is a different type of guest than in the plan");
   }
 
   @Test
@@ -216,7 +216,7 @@ class ExistenceRailTest {
     world.step("it", new PatchOperation.Upgrade(210, "apt", false, terms));
     world.step("it", new PatchOperation.Upgrade(211, "apt", false, terms));
     assertThat(World.said(world.review(), Rail.EXISTENCE, "210/it"))
-        .startsWith("blocked: vm 210 db has another type");
+        .startsWith("blocked: vm 210 db is a different type");
     assertThat(World.said(world.review(), Rail.EXISTENCE, "211/it")).isEmpty();
   }
 }

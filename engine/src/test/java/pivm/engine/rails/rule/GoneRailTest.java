@@ -93,6 +93,6 @@ class GoneRailTest {
     world.lxc(100, "golden", "pve-01", false);
     var clone = new Operation.Clone(GuestType.LXC, 211, 100, true, "copy", null, null, null, null);
     world.on("pve-01", "clone", clone, ChangeEffect.NONE, 0);
-    assertThat(said(world.review(), Rail.DECISION, "211/clone")).contains("existed and is gone");
+    assertThat(said(world.review(), Rail.DECISION, "211/clone")).contains("no longer exists");
   }
 }

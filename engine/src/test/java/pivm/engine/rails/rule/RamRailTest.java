@@ -53,7 +53,7 @@ class RamRailTest {
     assertThat(said(reviewed, Rail.RAM, "210/start"))
         .startsWith("blocked: 70.0 GiB more would leave pve-01 19 % free of 100.0 GiB")
         .contains("at least 20 % must stay free")
-        .contains("10.0 GiB are allocated; 1 MiB are missing");
+        .contains("10.0 GiB are allocated; 1 MiB more are needed");
   }
 
   @Test
@@ -127,7 +127,7 @@ class RamRailTest {
   void aRunningGuestOfUnknownMemoryBlocks() {
     World world = world(10).stranger(900, "db", "pve-01", true, 0);
     assertThat(said(world.create(210, "pve-01", 512).review(), Rail.RAM, "210/start"))
-        .contains("the memory of vm 900 db, which runs there, is unknown");
+        .contains("the memory of vm 900 db, which is running there, is unknown");
   }
 
   @Test
@@ -225,7 +225,7 @@ class RamRailTest {
     world.step("stop", new Operation.Stop(GuestType.LXC, 100));
     assertThat(said(world.create(210, "pve-01", 60 * 1024).review(), Rail.RAM, "210/start"))
         .startsWith("blocked: 60.0 GiB more would leave pve-01 10 % free")
-        .contains("30.0 GiB are allocated; 10.0 GiB are missing");
+        .contains("30.0 GiB are allocated; 10.0 GiB more are needed");
   }
 
   @Test
@@ -278,7 +278,7 @@ class RamRailTest {
     World world = world(10).stranger(900, "theirs", "pve-01", false, 0);
     world.step("start", new Operation.Start(GuestType.QEMU, 900));
     assertThat(said(world.review(), Rail.RAM, "900/start"))
-        .startsWith("blocked: the memory that vm 900 theirs would take on pve-01 is unknown");
+        .startsWith("blocked: the memory that vm 900 theirs would need on pve-01 is unknown");
     World listed = world(10).stranger(900, "theirs", "pve-01", false, 30 * 1024);
     listed.step("start", new Operation.Start(GuestType.QEMU, 900));
     assertThat(said(listed.review(), Rail.RAM, "900/start")).contains("60 % free after");
@@ -354,8 +354,8 @@ class RamRailTest {
     assertThat(reviewed.runnable()).isEmpty();
     assertThat(said(reviewed, Rail.PLAN, "310/shutdown"))
         .isEqualTo(
-            "blocked: vm 310 db is not stopped, since 310/start, which starts it again, is"
-                + " blocked");
+            "blocked: vm 310 db is not stopped, because 310/start, which would start it"
+                + " again, is blocked");
   }
 
   @Test

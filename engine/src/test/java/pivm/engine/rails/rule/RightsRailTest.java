@@ -120,7 +120,7 @@ public class RightsRailTest {
     world.rights = rights("/", ROLE);
     assertThat(said(world.review(), Rail.RIGHTS, "211/configure"))
         .contains("mp0: a bind mount is only allowed for root")
-        .contains("use a volume of a storage instead");
+        .contains("use a storage volume instead");
   }
 
   @Test

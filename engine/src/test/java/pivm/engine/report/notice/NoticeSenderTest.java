@@ -179,7 +179,7 @@ class NoticeSenderTest {
               trouble::add);
       NoticeSender.of(site, "pve-1").tell(NOTICE, NOW);
     }
-    assertThat(trouble).hasSize(2).allMatch(line -> line.startsWith("No webhook is called: "));
+    assertThat(trouble).hasSize(2).allMatch(line -> line.startsWith("No webhook was called: "));
     assertThat(trouble).noneMatch(line -> line.contains("canary"));
   }
 

@@ -101,7 +101,7 @@ class SmtpMailTest {
   void whatAServerRefusesIsToldAsItSaysIt() throws Exception {
     try (var server = new MailServer("RCPT")) {
       assertThatThrownBy(() -> server.mail(null).send(NOTICE, "pve-1"))
-          .hasMessageStartingWith("the mail server answered: 550 not here");
+          .hasMessageStartingWith("the mail server replied: 550 not here");
     }
   }
 
@@ -119,7 +119,7 @@ class SmtpMailTest {
   void noPasswordIsSentUnencrypted() throws Exception {
     try (var server = new MailServer("")) {
       assertThatThrownBy(() -> server.mail("canary").send(NOTICE, "pve-1"))
-          .hasMessageContaining("offers no encryption");
+          .hasMessageContaining("doesn't offer encryption");
       assertThat(server.heard).noneMatch(line -> line.startsWith("AUTH"));
       assertThat(server.mail("canary").toString()).doesNotContain("canary");
     }

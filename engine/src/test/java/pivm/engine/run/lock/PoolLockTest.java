@@ -89,7 +89,7 @@ class PoolLockTest {
           PoolLock.over(proxmox, Map::of, proxmox, "bob", new FileStore(folder.resolve("bob")));
       assertThatThrownBy(() -> late.take(Duration.ofSeconds(30), ClusterLock.Waiting.patiently()))
           .isInstanceOf(ClusterLock.Busy.class)
-          .hasMessageContaining("are changing this cluster one after the other")
+          .hasMessageContaining("keep changing this cluster")
           .hasMessageNotContaining("pivm-lock-");
       assertThat(held.valid()).isTrue();
     }

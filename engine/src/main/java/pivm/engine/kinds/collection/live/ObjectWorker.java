@@ -50,18 +50,19 @@ public record ObjectWorker(ClusterCollection row, SecretReader secrets) implemen
         ObjectReview.of(row, change, reading.facts(inventory, objects, List.of(change)));
     if (!review.hindrances().isEmpty()) {
       return WorkEnd.refused(
-          write.subject() + " is left as it is: " + String.join("; ", review.hindrances()));
+          write.subject() + " was left unchanged: " + String.join("; ", review.hindrances()));
     }
     if (!write.risks().containsAll(review.risks())) {
       return WorkEnd.refused(
           write.subject()
-              + " is left as it is: the change would now do more harm than the plan showed; plan again");
+              + " was left unchanged: the change would now be more destructive than the plan"
+              + " showed; plan again");
     }
     try {
       context.proxmox().call(call(write, seen));
       return WorkEnd.done(write.subject() + " " + write.description().done());
     } catch (SecretUnavailable missing) {
-      return WorkEnd.refused(write.subject() + " is left as it is: " + missing.getMessage());
+      return WorkEnd.refused(write.subject() + " was left unchanged: " + missing.getMessage());
     } catch (ProxmoxException.DigestMismatch changed) {
       return overtaken(write);
     } catch (ProxmoxException.InvalidParameters | ProxmoxException.NotFound refused) {
@@ -126,6 +127,8 @@ public record ObjectWorker(ClusterCollection row, SecretReader secrets) implemen
     // A repetition reads the object first, and is refused if it has changed.
     return new CallSettlement.NotDone(
         write.subject()
-            + (isUntouched(write, seen) ? " is unchanged" : " is not as declared; plan again"));
+            + (isUntouched(write, seen)
+                ? " is unchanged"
+                : " doesn't match its declaration; plan again"));
   }
 }

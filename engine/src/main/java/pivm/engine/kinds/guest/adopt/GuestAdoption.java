@@ -130,7 +130,7 @@ public final class GuestAdoption {
 
   private static List<String> kept(List<DesiredGuest> adopted) {
     Function<Finding, String> sentence =
-        doubt -> doubt.subject() + ": " + doubt.message() + ". Kept as it is.";
+        doubt -> doubt.subject() + ": " + doubt.message() + ". It was left unchanged.";
     return adopted.stream()
         .flatMap(guest -> guest.doubts().values().stream())
         .distinct()

@@ -390,7 +390,7 @@ public final class GuestImport {
       notes.add(
           "its raw LXC lines ("
               + String.join(", ", keys)
-              + ") can't be declared: they are only in its own file on the node");
+              + ") can't be declared: they only exist in its config file on the node");
     }
   }
 }

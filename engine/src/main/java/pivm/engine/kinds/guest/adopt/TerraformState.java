@@ -55,7 +55,7 @@ public record TerraformState(
     /** Returns why the existing guest with this VMID is not the one in the state; null if it is. */
     public @Nullable String mismatch(@Nullable ObservedGuest seen) {
       if (seen == null) {
-        return "there is no guest " + vmid + " that PIVM can see";
+        return "guest " + vmid + " doesn't exist, or PIVM can't see it";
       }
       boolean same =
           seen.type() == type
@@ -64,7 +64,7 @@ public record TerraformState(
           ? null
           : "the state has "
               + (type.manifestName() + " " + vmid + " " + name).strip()
-              + ", and there is "
+              + ", but the cluster has "
               + seen.subject();
     }
   }

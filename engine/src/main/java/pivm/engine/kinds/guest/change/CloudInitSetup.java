@@ -108,7 +108,7 @@ public final class CloudInitSetup {
             .orElse("add a storage for files");
     return "its setup needs a storage for snippets, and no storage of "
         + node
-        + " allows them; to change that: "
+        + " allows them; to allow them: "
         + command;
   }
 }

@@ -124,8 +124,8 @@ public final class GuestChangePlanner {
           + name
           + "' on "
           + observed.node()
-          + "; to manage and rename that guest, set \"template\" to \"EXISTING\", else give the"
-          + " entry another vmid";
+          + "; to manage and rename that guest, set \"template\" to \"EXISTING\", otherwise"
+          + " give the entry another vmid";
     }
     if (observed.template()
         && (desired.power() == Power.RUNNING || desired.power() == Power.STOPPED)) {
@@ -337,9 +337,9 @@ public final class GuestChangePlanner {
         ? null
         : new UnreadPart(
             desired.subject(),
-            "whether it runs on "
+            "PIVM can't tell whether it is running on "
                 + observed.node()
-                + " can't be seen, so its power is left as it is");
+                + ", so its power state is left unchanged");
   }
 
   private ChangeAction action(List<KeyDifference> differences) {

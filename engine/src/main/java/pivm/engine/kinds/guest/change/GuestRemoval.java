@@ -32,7 +32,7 @@ public final class GuestRemoval {
           guest.vmid(),
           guest.subject(),
           guest.subject()
-              + ": the guest with this VMID is called '"
+              + ": the guest with this VMID is named '"
               + name
               + "', so it is not the one declared absent; correct hostname or vmid in the"
               + " manifest");
@@ -56,7 +56,7 @@ public final class GuestRemoval {
             ChangeAction.DESTROY,
             "absent",
             disks(observed),
-            observed.running() ? List.of("it is running and is shut down first") : List.of());
+            observed.running() ? List.of("it is running and will be shut down first") : List.of());
     return new GuestPlan(change, chain.steps(), List.of(), null);
   }
 

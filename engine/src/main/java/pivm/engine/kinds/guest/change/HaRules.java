@@ -35,9 +35,10 @@ final class HaRules {
                 desired.vmid(),
                 desired.subject(),
                 desired.subject()
-                    + ": there is no HA rule '"
+                    + ": the HA rule '"
                     + name
-                    + "', or it can't be seen; create it under Datacenter > HA > Affinity Rules"));
+                    + "' doesn't exist, or PIVM can't see it; create it under Datacenter >"
+                    + " HA > Affinity Rules"));
       } else if (!rule.services().contains(service)) {
         SortedSet<String> services = new TreeSet<>(rule.services());
         services.add(service);

@@ -109,7 +109,7 @@ public final class PlacementPlanner {
               observed.node(),
               target,
               ChangeEffect.PENDING,
-              "a running container is restarted to move it, and restart is not 'allowed'"));
+              "moving a running container restarts it, and restart is not 'allowed'"));
       return;
     }
     ChangeEffect effect =
@@ -151,9 +151,10 @@ public final class PlacementPlanner {
               desired.vmid(),
               desired.subject(),
               desired.subject()
-                  + ": there is no pool '"
+                  + ": the pool '"
                   + wanted
-                  + "', or it can't be seen; create it with 'pvesh create /pools --poolid "
+                  + "' doesn't exist, or PIVM can't see it; create it with 'pvesh create"
+                  + " /pools --poolid "
                   + wanted
                   + "'"));
       return;

@@ -30,8 +30,8 @@ final class ReportedDifferenceAdvice {
     }
     if (!reported.stream().allMatch(field -> isPartOfDeclared(desired, field))) {
       notes.add(
-          "it has settings that its entry does not name: declare them, remove them (null in its"
-              + " entry), or set \"others\": \"ignore\"");
+          "it has settings that its entry does not declare: declare them, remove them"
+              + " (null in its entry), or set \"others\": \"ignore\"");
     }
     return notes;
   }

@@ -67,7 +67,9 @@ public final class EffectRules {
   /** The effect of a key that PIVM's table doesn't know: unknown for a running guest. */
   Outcome ofUnknownKey() {
     return running
-        ? new Outcome(ChangeEffect.PENDING, "a key that PIVM does not know; Proxmox decides")
+        ? new Outcome(
+            ChangeEffect.PENDING,
+            "PIVM doesn't know this key; Proxmox decides when it takes effect")
         : AT_REST;
   }
 

@@ -169,10 +169,10 @@ public final class GuestDiff {
               name
                   + " is "
                   + (now == null ? "not set" : now)
-                  + " and fixed after creation ("
+                  + " and can't be changed after creation ("
                   + text
-                  + " declared); correct the manifest, or re-create the guest with 'pivm guest"
-                  + " recreate "
+                  + " declared); correct the manifest, or re-create the guest with 'pivm"
+                  + " guest recreate "
                   + desired.vmid()
                   + "'"));
     }
@@ -199,7 +199,7 @@ public final class GuestDiff {
         found.add(
             new KeyDifference.Impossible(
                 "boot",
-                "boot names "
+                "boot lists "
                     + device
                     + ", which doesn't exist, so Proxmox would reject the order; remove it from"
                     + " boot, or declare "

@@ -11,7 +11,7 @@ import pivm.proxmox.schema.GuestKey;
 
 /** Compares a declared key other than a disk with a guest's config. */
 final class SettingComparison {
-  private static final String CUTS = "may cut its connections";
+  private static final String CUTS = "may interrupt its connections";
   private static final EffectRules.Outcome TAKEN_BACK =
       new EffectRules.Outcome(ChangeEffect.NONE, "cancels the pending change");
 

@@ -79,7 +79,7 @@ record VolumeComparison(GuestType type, DiskFormats formats, boolean running) {
       return;
     }
     if (running && !EffectRules.movesLive(type)) {
-      String why = "a container's volume moves only while it is stopped";
+      String why = "a container's volume can only be moved while the container is stopped";
       found.add(
           new KeyDifference.NeedsStop(
               name,
@@ -87,7 +87,7 @@ record VolumeComparison(GuestType type, DiskFormats formats, boolean running) {
       return;
     }
     ChangeEffect effect = running ? ChangeEffect.LIVE : ChangeEffect.NONE;
-    String why = "the source stays as unusedN";
+    String why = "the source is kept as unusedN";
     found.add(
         new KeyDifference.Move(
             name,
@@ -131,9 +131,9 @@ record VolumeComparison(GuestType type, DiskFormats formats, boolean running) {
             + name
             + " is "
             + size(there)
-            + " and can't be made smaller ("
+            + " and can't be shrunk ("
             + size(wanted)
-            + " declared): Proxmox only grows disks; declare at least "
+            + " declared): Proxmox can only enlarge disks; declare at least "
             + size(there));
   }
 

@@ -64,12 +64,12 @@ final class ClonePlanner {
     if (source == null) {
       return "its template "
           + origin.source()
-          + " does not exist; create it first, or name another VMID as template";
+          + " does not exist; create it first, or use another VMID as template";
     }
     if (source.type() != guest.type()) {
       return "its template "
           + source.subject()
-          + " is of the other type and can't be cloned to a "
+          + " is a different type of guest and can't be cloned to a "
           + guest.type().manifestName();
     }
     if (origin.linked() && !source.template()) {
@@ -83,13 +83,14 @@ final class ClonePlanner {
           + source.subject()
           + " has "
           + unlinkable
-          + " on a storage of files, where Proxmox makes no linked clones of containers; leave out"
-          + " \"clone\": \"linked\"";
+          + " on file-based storage, where Proxmox can't create linked clones of containers;"
+          + " leave out \"clone\": \"linked\"";
     }
     if (guest.type() == GuestType.LXC && source.running()) {
       return "its template "
           + source.subject()
-          + " runs, and Proxmox copies only a stopped container; stop it, or make it a template";
+          + " is running, and Proxmox can only clone a stopped container; stop it, or convert it"
+          + " to a template";
     }
     return null;
   }

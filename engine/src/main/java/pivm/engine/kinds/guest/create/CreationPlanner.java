@@ -186,7 +186,7 @@ public final class CreationPlanner {
   private List<String> awaiting(@Nullable String volume, String node) {
     return volume == null || options.incoming().steps(volume, node).isEmpty()
         ? List.of()
-        : List.of("made when " + volume + " is there");
+        : List.of("created once " + volume + " exists");
   }
 
   /**

@@ -75,9 +75,9 @@ final class GuestConsistencyCheck {
       if (starts && there != null && wanted > there) {
         return "it has "
             + wanted
-            + " processors (cores × sockets), and "
+            + " CPUs (cores × sockets), but "
             + step.node()
-            + " has "
+            + " only has "
             + there
             + ", so Proxmox would not start it there; declare fewer cores, or another node";
       }

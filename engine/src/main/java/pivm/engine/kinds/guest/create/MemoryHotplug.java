@@ -39,8 +39,8 @@ final class MemoryHotplug {
             guest.subject()
                 + ": its hotplug setting includes memory, "
                 + lack
-                + "; otherwise Proxmox refuses to start it or to change its memory; declare that,"
-                + " or hotplug without memory");
+                + "; otherwise Proxmox refuses to start it or to change its memory; declare"
+                + " that, or remove memory from hotplug");
   }
 
   private static boolean affectsMemory(GuestPlan plan, @Nullable ObservedGuest after) {

@@ -98,11 +98,11 @@ final class NodeChoice {
                   + guest.node()
                   + ": its template is on "
                   + name
-                  + " with volumes that are not on shared storage; leave node out, or put the"
-                  + " template's volumes on shared storage");
+                  + " and has volumes that are not on shared storage; leave node out, or put"
+                  + " the template's volumes on shared storage");
     } else {
       node = name;
-      reason = guest.node() == null ? "where its template is" : "";
+      reason = guest.node() == null ? "the node of its template" : "";
     }
     return this;
   }

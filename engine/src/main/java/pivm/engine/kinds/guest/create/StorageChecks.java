@@ -65,7 +65,7 @@ final class StorageChecks {
           name
               + ": storage '"
               + id
-              + "' may not hold "
+              + "' doesn't allow "
               + (guest.type() == GuestType.LXC ? "container volumes" : "VM disks")
               + " (its content is "
               + String.join(", ", storage.content())
@@ -76,9 +76,9 @@ final class StorageChecks {
 
   private String missing(String name, String id, String content) {
     return name
-        + ": there is no storage '"
+        + ": the storage '"
         + id
-        + "', or it can't be seen; "
+        + "' doesn't exist, or PIVM can't see it; "
         + alternatives(content);
   }
 
@@ -90,11 +90,11 @@ final class StorageChecks {
           "template",
           "template "
               + template
-              + ": there is no storage '"
+              + ": the storage '"
               + id
-              + "', or it can't be seen; the cluster has "
+              + "' doesn't exist, or PIVM can't see it; the cluster has "
               + (inventory.storages().isEmpty()
-                  ? "none that can be seen"
+                  ? "none that PIVM can see"
                   : String.join(", ", inventory.storages().keySet())));
       return;
     }
@@ -156,7 +156,7 @@ final class StorageChecks {
     String node = storage.shared() ? null : guest.node();
     return "template "
         + template
-        + " is not there"
+        + " doesn't exist"
         + (node == null ? "; " : " on " + node + "; ")
         + (others.isEmpty() ? "" : "the storage holds " + others + "; ")
         + advice;
@@ -168,9 +168,7 @@ final class StorageChecks {
             .filter(storage -> storage.enabled() && storage.content().contains(content))
             .map(storage -> storage.id() + free(storage))
             .collect(Collectors.joining(", "));
-    return able.isEmpty()
-        ? "no storage that can be seen may hold them"
-        : "storages that may: " + able;
+    return able.isEmpty() ? "no visible storage allows them" : "storages that may: " + able;
   }
 
   private static String free(Storage storage) {

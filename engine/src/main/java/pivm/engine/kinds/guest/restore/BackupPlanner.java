@@ -47,7 +47,8 @@ public record BackupPlanner(@Nullable String storage, RailPolicy policy) {
     List<String> lacking =
         GuestDisk.of(guest).stream().filter(disk -> !disk.inBackup()).map(GuestDisk::key).toList();
     if (!lacking.isEmpty()) {
-      notes.add("it lacks " + SpelledNumbers.list(lacking) + ", which backups don't include");
+      notes.add(
+          "it doesn't contain " + SpelledNumbers.list(lacking) + ", which backups don't include");
     }
     var change =
         new Change(

@@ -139,7 +139,7 @@ public record CopyPlanner(int vmid, int copy, RestoreOptions choices, boolean by
     notes.add(
         "a copy of "
             + vmid
-            + ", which isn't touched; "
+            + ", which stays unchanged; "
             + (choices.isLive() ? RestorePlanner.RUNS_AT_ONCE : "it is left stopped"));
     if (made.saved().values().keySet().stream().anyMatch(GuestCopy::isCard)) {
       notes.add("its network cards are disconnected, since it has the original's IP addresses");
@@ -147,7 +147,7 @@ public record CopyPlanner(int vmid, int copy, RestoreOptions choices, boolean by
     var without = new TreeSet<>(shared);
     without.addAll(made.lacking());
     if (!without.isEmpty()) {
-      notes.add("it lacks what the original has in " + SpelledNumbers.list(without));
+      notes.add("it is created without the original's " + SpelledNumbers.list(without));
     }
     return notes;
   }

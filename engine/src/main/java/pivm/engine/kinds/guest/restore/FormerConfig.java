@@ -94,7 +94,7 @@ final class FormerConfig {
               disk
                   + " stays "
                   + new ByteSize(bytes)
-                  + ", it was "
+                  + " instead of "
                   + before
                   + ": disks can't shrink",
               ""));
@@ -206,7 +206,7 @@ final class FormerConfig {
         new UndoRemainder(
             subject,
             disk + ": its volume was deleted",
-            "pivm guest restore " + vmid + " brings the whole guest back from a backup"));
+            "to restore the whole guest from a backup: pivm guest restore " + vmid));
   }
 
   /** Restores each part separately, so that later changes to other parts are kept. */

@@ -55,7 +55,7 @@ record FormerGuest(
   }
 
   GuestConfig config() {
-    return Objects.requireNonNull(guest.config(), "put back with its config");
+    return Objects.requireNonNull(guest.config(), "restored with its config");
   }
 
   /** The properties that are not config keys: node, pool, power state and HA. */
@@ -79,7 +79,7 @@ record FormerGuest(
      * @return false if the field is a config key
      */
     boolean putBack(FieldChange field) {
-      String restore = "pivm guest restore " + now.vmid() + " brings it back from a backup";
+      String restore = "to restore it from a backup: pivm guest restore " + now.vmid();
       switch (field.path()) {
         case "node" -> node = isRestorable(field, node) ? known(field) : node;
         case "pool" -> pool = isRestorable(field, pool) ? field.from() : pool;
@@ -87,7 +87,8 @@ record FormerGuest(
         case "ha.state", "ha.failback", "ha.max_restart", "ha.max_relocate" -> ha(field);
         case "ha.rules" -> stays("it stays in the HA rule " + field.to(), "");
         case "template" -> stays("it stays a template", restore);
-        case "snapshot" -> stays("what it lost when it was rolled back to " + field.to(), restore);
+        case "snapshot" ->
+            stays("the data it lost when it was rolled back to " + field.to(), restore);
         default -> {
           return false;
         }

@@ -80,12 +80,12 @@ public record FoundBackup(Storage.Volume volume, String node, boolean shared) {
   @Nullable String notLive(GuestType type, Inventory inventory) {
     Storage holder = inventory.storage(storage());
     if (type == GuestType.LXC) {
-      return "only VMs can run while they are restored; leave out --live";
+      return "only VMs support live restore; leave out --live";
     }
     return holder != null && holder.type().equals("pbs")
         ? null
-        : "a VM can only run while it is restored from a Proxmox Backup Server, and "
+        : "live restore requires a Proxmox Backup Server, and "
             + storage()
-            + " is none; leave out --live";
+            + " is not one; leave out --live";
   }
 }

@@ -160,17 +160,17 @@ public record GuestCopy(GuestConfig saved, @Nullable String storage) {
   public @Nullable String problem(String node, Inventory inventory) {
     String raw = rawOfHost(saved);
     if (raw != null) {
-      return "a copy would share with the original what \""
+      return "a copy would share the resource in \""
           + raw
-          + "\" gives it, and Proxmox can't leave that line out";
+          + "\" with the original, and Proxmox can't omit that line";
     }
     if (saved.type() == GuestType.LXC) {
       if (disks().stream().noneMatch(disk -> disk.key().equals("rootfs"))) {
-        return "its root file system is not a volume of a storage";
+        return "its root file system is not a storage volume";
       }
       for (GuestDisk disk : disks()) {
         if (disk.size() == null) {
-          return "its backup doesn't tell the size of " + disk.key();
+          return "its backup doesn't record the size of " + disk.key();
         }
       }
     }

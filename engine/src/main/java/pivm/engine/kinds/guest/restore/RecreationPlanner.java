@@ -72,7 +72,7 @@ public final class RecreationPlanner {
     DesiredGuest entry = desired.guest(vmid);
     if (entry == null || entry.power() == DesiredGuest.Power.ABSENT) {
       return refused(
-          "no manifest declares it; restore it from a backup: pivm guest restore " + vmid);
+          "it is not in any manifest; restore it from a backup: pivm guest restore " + vmid);
     }
     if (entry.origin() instanceof Origin.Existing) {
       return refused(
@@ -209,8 +209,8 @@ public final class RecreationPlanner {
       if (keeper == null && made == null) {
         return "its data disks "
             + String.join(", ", kept.keySet())
-            + " can't be kept, because that needs a temporary container, which requires a template"
-            + " file; move them to another container first (pct move-volume)";
+            + " can't be kept, because this needs a temporary container, and there is no"
+            + " template file for one; move them to another container first (pct move-volume)";
       }
       List<Snapshot> snapshots = Objects.requireNonNullElse(old.snapshots(), List.of());
       for (Snapshot snapshot : snapshots) {

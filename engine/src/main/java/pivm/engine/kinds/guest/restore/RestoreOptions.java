@@ -33,7 +33,7 @@ public record RestoreOptions(
   public RestoreOptions {
     live = Boolean.TRUE.equals(live) ? Boolean.TRUE : null;
     if (backup != null && until != null) {
-      throw new IllegalArgumentException("choose the backup by its volume or by a date, not both");
+      throw new IllegalArgumentException("choose the backup by volume or by date, not both");
     }
     if (as != null
         && !as.matches("[1-9]\\d{2,8}|(?!\\d+$)\\p{Alnum}([\\p{Alnum}.-]*\\p{Alnum})?")) {

@@ -43,9 +43,10 @@ public record RestorePlanner(int vmid, RestoreOptions choices) {
 
   static final String LIVE = "live-restore";
   static final String LEAVES_JOBS =
-      "the backup jobs that list its VMID no longer back it up; add it to them again";
+      "backup jobs that listed its VMID no longer back it up; add it back to them";
   static final String RUNS_AT_ONCE =
-      "it runs while its data arrive; if the restore fails, what it wrote meanwhile is lost";
+      "it runs while its data is restored; if the restore fails, anything it has written"
+          + " since is lost";
 
   /** Reads the configuration stored in a backup; null if a node can't read it. */
   public interface Saved {
@@ -201,11 +202,11 @@ public record RestorePlanner(int vmid, RestoreOptions choices) {
     }
     if (choices.until() != null
         && FoundBackup.of(vmid, type, RestoreOptions.LATEST, null, inventory) != null) {
-      return "none of its backups is that old; pivm guest show " + vmid + " lists them";
+      return "none of its backups is that old; to list them: pivm guest show " + vmid;
     }
     return choices.backup() == null
         ? "no backup of it was found on any visible storage; choose one with --backup"
-        : "there is no backup " + choices.backup() + " of it on any visible storage";
+        : "its backup " + choices.backup() + " was not found on any visible storage";
   }
 
   Plan refused(String why, DesiredState desired, Inventory inventory) {

@@ -54,7 +54,7 @@ record RestoredDisks(SortedMap<String, Setting> parameters, String note) {
   static RestoredDisks on(String storage) {
     var parameters = new TreeMap<String, Setting>();
     parameters.put("storage", Setting.of(storage));
-    return new RestoredDisks(parameters, "all its disks are put on " + storage);
+    return new RestoredDisks(parameters, "all its disks are restored to " + storage);
   }
 
   /**
@@ -106,7 +106,7 @@ record RestoredDisks(SortedMap<String, Setting> parameters, String note) {
         (key, disk) -> parameters.put(key, Setting.of(DiskParameter.text(disk, null, 0))));
     List<String> places = new ArrayList<>();
     byStorage.forEach((storage, keys) -> places.add(String.join(", ", keys) + " on " + storage));
-    return new RestoredDisks(parameters, "its disks are put back: " + String.join("; ", places));
+    return new RestoredDisks(parameters, "its disks are restored: " + String.join("; ", places));
   }
 
   /** The storage of a disk; null if it can't hold the disk any more. */

@@ -104,7 +104,7 @@ public final class UndoPlanner {
     ObservedGuest now = inventory.guest(done.vmid());
     if (now == null) {
       if (!inventory.wouldShow(done.vmid())) {
-        obstacle(done.subject(), done.vmid(), "whether it exists can't be seen");
+        obstacle(done.subject(), done.vmid(), "PIVM can't tell whether it exists");
       } else if (done.destroyed() && !done.made()) {
         remains.add(new UndoRemainder(done.subject(), "it was destroyed", restore(done)));
       } else if (!done.made()) {
@@ -114,7 +114,7 @@ public final class UndoPlanner {
       if (done.made()) {
         remains.add(
             new UndoRemainder(
-                now.subject(), "it was re-created and stays as it is", restore(done)));
+                now.subject(), "it was re-created and is left unchanged", restore(done)));
       }
     } else if (done.made()) {
       destroy(now, done);
@@ -136,7 +136,7 @@ public final class UndoPlanner {
         .filter(volume -> BackupName.mayHold(done.type(), volume.id()))
         .max(Comparator.comparingLong(Storage.Volume::created))
         .map(volume -> "pivm guest restore " + done.vmid() + " --backup " + volume.id())
-        .orElse("no backup of it can be seen");
+        .orElse("no backup of it was found");
   }
 
   /**
@@ -154,7 +154,7 @@ public final class UndoPlanner {
                   + done.subject()
                   + " "
                   + done.name()
-                  + ", but this may be another guest",
+                  + ", but this may be a different guest",
               "pivm guest remove " + now.vmid()));
       return;
     }
@@ -172,7 +172,7 @@ public final class UndoPlanner {
           now.vmid(),
           config == null
               ? "its configuration could not be read"
-              : "the run changed " + done.subject() + ", but this is another guest");
+              : "the run changed " + done.subject() + ", but this is a different guest");
       return;
     }
     DesiredGuest entry = declared.guest(now.vmid());

@@ -68,7 +68,7 @@ final class ImageDeletion {
     String owner = StoredImages.owner(operation.storage(), node, context.proxmox());
     for (ImageObservation.Uses.Used used : uses.used()) {
       if (used.volume().equals(volume) && (owner.isEmpty() || used.node().equals(node))) {
-        return WorkEnd.refused(volume + " is used by " + used.guest() + " now; it stays");
+        return WorkEnd.refused(volume + " is now used by " + used.guest() + ", so it is kept");
       }
     }
     return uses.unread().isEmpty()
@@ -78,6 +78,6 @@ final class ImageDeletion {
                 + uses.unread().keySet().iterator().next()
                 + " uses "
                 + volume
-                + ": it stays");
+                + ", so it is kept");
   }
 }

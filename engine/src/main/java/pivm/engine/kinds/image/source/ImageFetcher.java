@@ -246,12 +246,12 @@ public final class ImageFetcher {
     Long size = wanted.size();
     if (total == null && size != null && done > size) {
       throw new WebException(
-          shown + " is longer than the " + size + " bytes announced", true, null);
+          shown + " is larger than the announced " + size + " bytes", true, null);
     }
     if (total == null && done > LARGEST_WITHOUT_LENGTH) {
       throw new WebException(
           shown
-              + " has no known size and is larger than "
+              + " doesn't report its size and exceeds "
               + DataAmounts.bytes(LARGEST_WITHOUT_LENGTH)
               + "; use another URL",
           true,
@@ -290,7 +290,7 @@ public final class ImageFetcher {
               + needed
               + " bytes are needed in "
               + cache.folder()
-              + ", and "
+              + ", but only "
               + free
               + " are free; free some space there, or set STATE_DIR",
           true,

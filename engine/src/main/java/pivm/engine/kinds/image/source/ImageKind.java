@@ -118,7 +118,7 @@ public final class ImageKind implements KindObserver {
             ordered,
             StorageFiles.LIMIT,
             place -> files.list(place, inventory.storage(place.storage())),
-            _ -> new ImageObservation.Held.Hidden("it does not answer in time"));
+            _ -> new ImageObservation.Held.Hidden("it did not respond in time"));
     SortedMap<ImagePlace, ImageObservation.Held> places = new TreeMap<>();
     for (int i = 0; i < ordered.size(); i++) {
       places.put(ordered.get(i), held.get(i));
@@ -143,7 +143,7 @@ public final class ImageKind implements KindObserver {
             sources::ask,
             image ->
                 new ImageObservation.Source.Silent(
-                    "its source does not answer within " + WebClient.PATIENCE.toSeconds() + " s"));
+                    "its source did not respond within " + WebClient.PATIENCE.toSeconds() + " s"));
     Map<DesiredImage, ImageObservation.Source> asked = new HashMap<>();
     for (int i = 0; i < images.size(); i++) {
       asked.put(images.get(i), answers.get(i));

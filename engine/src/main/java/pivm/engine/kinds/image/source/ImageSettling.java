@@ -79,7 +79,7 @@ final class ImageSettling {
       return not;
     }
     if (end == null || size == null || !cutOff.marks().contains(NodeFetcher.ASKED)) {
-      return new CallSettlement.NotDone("the node had not started to download " + fetch.volume());
+      return new CallSettlement.NotDone("the node had not started downloading " + fetch.volume());
     }
     stored.record(
         fetch, cutOff.node(), StoredImages.checksum(fetch), fetch.origin().mark(), size, context);
@@ -156,7 +156,7 @@ final class ImageSettling {
             + size
             + " of "
             + sending.size()
-            + " bytes when the copying ended; the incomplete file is deleted");
+            + " bytes when the copy stopped; the incomplete file was deleted");
   }
 
   private static List<String> log(@Nullable TaskEnd end) {

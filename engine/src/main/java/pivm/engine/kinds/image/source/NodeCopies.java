@@ -76,7 +76,7 @@ final class NodeCopies {
       return "the copy took longer than " + LONGEST.toHours() + " h";
     }
     String said = result.errors().strip();
-    return said.isEmpty() ? "the copy ended with " + result.exitCode() : said;
+    return said.isEmpty() ? "the copy failed with " + result.exitCode() : said;
   }
 
   private static WorkEnd failed(ImageOperation.Transfer transfer, String node, String why) {

@@ -39,7 +39,7 @@ final class NodeDownloads {
           WorkEnd.failed(
               download.origin().address() + " is a web page, not an image; check the url");
       case UrlCheck.Nothing(String reason) -> {
-        context.log(node + " can't fetch it itself (" + reason + "), so PIVM does");
+        context.log(node + " can't download it directly (" + reason + "), so PIVM downloads it");
         yield uploads.transfer(asTransfer(download), node, context);
       }
     };

@@ -40,8 +40,7 @@ final class NodeFetcher {
     if (end != null && end.ok() && alreadyExisted(end)) {
       return WorkEnd.done(
           fetch.volume()
-              + " was created by someone else in the meantime; it is the expected file, as its"
-              + " checksum matches");
+              + " was created by someone else in the meantime, and its checksum matches");
     }
     if (end == null || end.ok()) {
       return stored.arrived(fetch, node, null, context);
@@ -50,7 +49,7 @@ final class NodeFetcher {
         ? StoredImages.meanwhile(fetch)
         : WorkEnd.failed(
             fetch.subject()
-                + " could not be fetched by "
+                + " could not be downloaded by "
                 + node
                 + ": "
                 + StoredImages.why(end, fetch.storage(), node));

@@ -113,7 +113,7 @@ final class SourceReader {
           ChecksumList.find(page.text(), file.name(), WebListing.name(page.address()));
       if (checksum == null) {
         throw new WebException(
-            WebAddresses.shown(checksumUrl) + " has no checksum of " + file.name(), true, null);
+            WebAddresses.shown(checksumUrl) + " has no checksum for " + file.name(), true, null);
       }
       return checksum;
     }

@@ -69,9 +69,9 @@ final class StoredImages {
         ? null
         : WorkEnd.failed(
             fetch.volume()
-                + " does not fit: it takes "
+                + " does not fit: it needs "
                 + DataAmounts.bytes(bytes)
-                + ", and "
+                + ", but only "
                 + DataAmounts.bytes(free)
                 + " are free on "
                 + fetch.storage()
@@ -102,8 +102,8 @@ final class StoredImages {
               + size
               + " bytes instead of "
               + fetched.size()
-              + ": someone else has written to it; find out who, then delete the file and run"
-              + " again");
+              + ": someone else has written to it; find out who, then delete the file and"
+              + " try again");
     }
     Checksum known = checksum(fetch);
     record(

@@ -140,7 +140,7 @@ public final class WebClient {
       return task.get(patience.toMillis(), TimeUnit.MILLISECONDS);
     } catch (TimeoutException slow) {
       throw new WebException(
-          WebAddresses.shown(address.toString()) + " does not answer within " + seconds(),
+          WebAddresses.shown(address.toString()) + " did not respond within " + seconds(),
           false,
           slow);
     } catch (ExecutionException failed) {
@@ -219,8 +219,8 @@ public final class WebClient {
   static WebException unencrypted(URI address) {
     return new WebException(
         WebAddresses.shown(address.toString())
-            + " redirects to an unencrypted address, where others can change the file; give a"
-            + " checksum or another address",
+            + " redirects to an unencrypted address, so others could tamper with the file;"
+            + " set a checksum or use another address",
         true,
         null);
   }
@@ -261,7 +261,8 @@ public final class WebClient {
       read.write(piece, 0, n);
       if (read.size() > LARGEST_PAGE) {
         throw new WebException(
-            WebAddresses.shown(address.toString()) + " is larger than 8 MiB; it is not a listing",
+            WebAddresses.shown(address.toString())
+                + " is larger than 8 MiB, which is too large for a directory listing",
             true,
             null);
       }
@@ -281,7 +282,7 @@ public final class WebClient {
       case UnknownHostException _ ->
           new WebException(shown + ": unknown host " + address.getHost(), false, failed);
       case SocketTimeoutException _ ->
-          new WebException(shown + " does not answer in time", false, failed);
+          new WebException(shown + " did not respond in time", false, failed);
       case SSLException _ ->
           new WebException(
               shown + ": the connection can't be trusted: " + failed.getMessage(), true, failed);

@@ -54,7 +54,8 @@ final class NetworkApplier {
     NodeNetwork staged = networks.read(node);
     StagedStore.Staged ours = store.of(node);
     if (ours == null || !ours.is(staged.pending())) {
-      return WorkEnd.refused("what is pending on " + node + " was not written by PIVM; plan again");
+      return WorkEnd.refused(
+          "the pending changes on " + node + " were not made by PIVM; plan again");
     }
     String id = "pivm-" + context.now().getEpochSecond();
     context.mark(ARMING + id);
@@ -71,7 +72,7 @@ final class NetworkApplier {
     }
     Instant until = context.now().plusSeconds(apply.seconds());
     context.mark(ARMED);
-    context.log("automatic revert is set: " + apply.seconds() + " seconds");
+    context.log("automatic revert in " + apply.seconds() + " seconds");
     String failed = reload(node, context);
     if (failed != null) {
       return takenBack(node, failed, context);
@@ -127,11 +128,11 @@ final class NetworkApplier {
       forgetUnlessPending(node);
       return WorkEnd.failed(
           node
-              + " was unreachable with its new network and reverted automatically; it answers"
-              + " again");
+              + " was unreachable with its new network and reverted automatically; it is"
+              + " reachable again");
     }
     context.mark("reached");
-    context.log(node + " answers over a new connection");
+    context.log(node + " is reachable over a new connection");
     NodeNetwork now = networks.read(node);
     if (now.pending() != null || !now.sameAs(staged.interfaces())) {
       return takenBack(node, "the active network is not the one that was applied", context);
@@ -157,7 +158,7 @@ final class NetworkApplier {
       return WorkEnd.failed("the network of " + node + " was not kept: " + refused.getMessage());
     }
     store.forget(node);
-    return WorkEnd.done("active and confirmed: " + node + " answers over a new connection");
+    return WorkEnd.done("active and confirmed: " + node + " is reachable over a new connection");
   }
 
   /** Waits for a user to confirm the change, on this or another machine. */
@@ -182,9 +183,9 @@ final class NetworkApplier {
       }
       if (context.stopping() || context.now().isAfter(end)) {
         return WorkEnd.unsettled(
-            "the network of "
+            "the new network of "
                 + node
-                + " is active and reverts unless: pivm network confirm "
+                + " is active and will revert unless you run: pivm network confirm "
                 + node);
       }
       WorkEnd said = applyAnswer(node, id, context);
@@ -206,7 +207,7 @@ final class NetworkApplier {
         : WorkEnd.failed(
             "it was not confirmed within "
                 + apply.seconds()
-                + " seconds: the network of "
+                + " seconds, so the network of "
                 + node
                 + " reverted automatically");
   }
@@ -265,7 +266,7 @@ final class NetworkApplier {
         node
             + " could not be reached with its new network ("
             + problem
-            + "); it reverted automatically and answers again");
+            + "); it reverted automatically and is reachable again");
   }
 
   private void forgetUnlessPending(String node) throws InterruptedException {
@@ -301,7 +302,7 @@ final class NetworkApplier {
           forgetUnlessPending(node);
           return settled;
         }
-        why = "a network change waits on " + node + ": pivm network confirm " + node;
+        why = "a network change on " + node + " needs confirmation: pivm network confirm " + node;
       } catch (NodeRollback.Refused away) {
         why = "the automatic revert on " + node + " can't be checked: " + away.getMessage();
       }
@@ -336,7 +337,7 @@ final class NetworkApplier {
               "the network of " + node + " reverted automatically", "not confirmed", List.of());
       case NONE, CONFIRMED ->
           new CallSettlement.Unclear(
-              "nothing is known about the change on " + node + "; plan again");
+              "the state of the change on " + node + " is unknown; plan again");
     };
   }
 }

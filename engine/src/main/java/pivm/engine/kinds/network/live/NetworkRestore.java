@@ -58,11 +58,11 @@ public final class NetworkRestore {
     String diff = networks.read(node).pending();
     if (diff == null) {
       store.forget(node);
-      return WorkEnd.refused("the network of " + node + " is already as it was before");
+      return WorkEnd.refused("the network of " + node + " is already in its previous state");
     }
     store.keep(node, diff, before);
     PendingDiff.lines(diff).forEach(context::log);
-    return WorkEnd.done("written as pending on " + node + "; not active yet");
+    return WorkEnd.done("saved as pending on " + node + "; not active yet");
   }
 
   CallSettlement settle(NetworkOperation.Restage restage) throws InterruptedException {

@@ -36,11 +36,11 @@ final class NetworkStaging {
     try {
       NodeNetwork before = withoutOwnChanges(stage);
       if (stage.calls().isEmpty()) {
-        return WorkEnd.done("the pending changes of PIVM on " + node + " were reverted");
+        return WorkEnd.done("PIVM's pending changes on " + node + " were reverted");
       }
       String diff = write(stage, before);
       PendingDiff.lines(diff).forEach(context::log);
-      return WorkEnd.done("written as pending on " + node + "; not active yet");
+      return WorkEnd.done("saved as pending on " + node + "; not active yet");
     } catch (Wrong wrong) {
       return WorkEnd.refused(String.valueOf(wrong.getMessage()));
     }
@@ -112,7 +112,7 @@ final class NetworkStaging {
       } catch (ProxmoxException refused) {
         String left = takeBack(stage, before, i);
         throw new Wrong(
-            "Proxmox refuses to write "
+            "Proxmox refused to write "
                 + calls.get(i).path()
                 + ": "
                 + refused.getMessage()
@@ -130,14 +130,14 @@ final class NetworkStaging {
     if (diff == null) {
       networks.revert(node);
       store.forget(node);
-      throw new Wrong("Proxmox leaves the network of " + node + " unchanged; nothing is pending");
+      throw new Wrong("Proxmox left the network of " + node + " unchanged; nothing is pending");
     }
     if (!staged.sameAs(StagedState.after(before, stage.calls(), all(stage)))) {
       store.forget(node);
       throw new Wrong(
-          "what is pending on "
+          "the pending changes on "
               + node
-              + " was not written by PIVM: someone else may be editing the network; check the"
+              + " were not made by PIVM: someone else may be editing the network; check the"
               + " node's Network page, revert the changes there, and plan again");
     }
     List<String> lost = StagedState.lostAddresses(diff, before);
@@ -191,7 +191,7 @@ final class NetworkStaging {
       return new CallSettlement.NotDone("nothing is pending on " + node);
     }
     if (ours == null) {
-      return new CallSettlement.NotDone("PIVM has written nothing on " + node);
+      return new CallSettlement.NotDone("PIVM has not changed anything on " + node);
     }
     if (ours.is(pending)) {
       return new CallSettlement.Done(
@@ -212,8 +212,8 @@ final class NetworkStaging {
     }
     store.forget(node);
     return new CallSettlement.Unclear(
-        "what is pending on "
+        "some pending changes on "
             + node
-            + " was not written by PIVM alone; check the node's Network page and revert it there");
+            + " were not made by PIVM; check the node's Network page and revert them there");
   }
 }

@@ -73,7 +73,7 @@ public final class NetworkWorker implements OperationWorker {
         case NetworkOperation.Apply apply -> applying.settle(apply, cutOff, context);
         case NetworkOperation.Write write ->
             new CallSettlement.NotDone(
-                "plan again to see whether " + write.subject() + " is as declared");
+                "plan again to see whether " + write.subject() + " matches the manifest");
         default -> throw new IllegalArgumentException("not about a network: " + cutOff.step());
       };
     } catch (InterruptedException interrupted) {

@@ -68,7 +68,7 @@ public final class NodeNetworks {
 
   private static ProxmoxException unreadable(ApiCall call, String node, String why) {
     return new ProxmoxException.NodeUnreachable(
-        call, "what is pending on " + node + " can't be read: " + why, false);
+        call, "the pending changes on " + node + " can't be read: " + why, false);
   }
 
   /** Reverts all pending changes. */

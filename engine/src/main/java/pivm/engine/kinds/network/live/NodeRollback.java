@@ -73,7 +73,7 @@ public final class NodeRollback {
     try {
       return NodeNetwork.of(JsonText.read(listed), null);
     } catch (JsonText.Malformed unreadable) {
-      throw new Refused("its earlier interfaces can't be read: " + listed.strip(), unreadable);
+      throw new Refused("its previous interfaces can't be read: " + listed.strip(), unreadable);
     }
   }
 

@@ -23,14 +23,14 @@ public record UnfinishedNetworkChange(String node, boolean applied, @Nullable In
     if (!applied) {
       return "network of "
           + node
-          + ": PIVM's pending changes are not applied, and a restart would activate them; pivm"
-          + " network apply";
+          + ": PIVM's pending changes are not applied, and a restart would activate them; run"
+          + " pivm network apply";
     }
     return "network of "
         + node
-        + " goes back "
+        + " reverts "
         + (left == null ? "soon" : "in " + left + " s")
-        + " unless: pivm network confirm "
+        + " unless you run: pivm network confirm "
         + node;
   }
 

@@ -71,7 +71,8 @@ public final class EntryFields {
       if (addition != null) {
         throw new IllegalArgumentException(
             addition
-                + ": a new guest has nothing to add to; write the whole value, without the sign");
+                + ": a new guest has no value to add to; write an absolute value, without the"
+                + " sign");
       }
     }
   }
@@ -127,7 +128,7 @@ public final class EntryFields {
                         + String.join(", ", guests.stream().map(String::valueOf).toList())));
         throw new IllegalArgumentException(
             addition
-                + " would add again each time that this is planned; write "
+                + " would be added again with every plan; write "
                 + String.join(" and ", whole));
       }
     }
@@ -159,11 +160,11 @@ public final class EntryFields {
         throw new IllegalArgumentException(
             "guest "
                 + vmid
-                + " has "
+                + " inherits "
                 + String.join(".", path)
                 + " from "
                 + elsewhere
-                + "; change it there, or give the guest a value of its own");
+                + "; change it there, or give the guest its own value");
       }
     }
     return edited;

@@ -43,9 +43,9 @@ final class FieldPart {
       throw new IllegalArgumentException(
           "guest "
               + vmid
-              + " declares no "
+              + " doesn't declare "
               + name
-              + "; write all of it: "
+              + "; write the whole value: "
               + name
               + "=PART=VALUE,…");
     }
@@ -53,7 +53,7 @@ final class FieldPart {
     if (!key.parts().containsKey(part.group(2)) || value.contains(",")) {
       throw new IllegalArgumentException(
           field
-              + " is not one part of "
+              + " is not a part of "
               + name
               + ", which has "
               + String.join(", ", key.parts().keySet()));

@@ -158,7 +158,8 @@ public final class GuestLikeness {
             .map(GuestLikeness::keys)
             .toList();
     if (keys.size() != 1 || keys.getFirst().isEmpty()) {
-      throw new IllegalArgumentException(field + " must name one declared guest that has ssh_keys");
+      throw new IllegalArgumentException(
+          field + " must refer to one declared guest that has ssh_keys");
     }
     return "ssh_keys=" + keys.getFirst();
   }

@@ -19,13 +19,13 @@ public final class ImageEditor {
   /** Adds an image. */
   public static String add(String text, String os, List<String> fields) {
     if (os.isEmpty()) {
-      throw new IllegalArgumentException("an image needs its id, such as debian-13");
+      throw new IllegalArgumentException("an image needs an id, such as debian-13");
     }
     if (entry(JsonTreeReader.parse(text), os) != null) {
-      throw new IllegalArgumentException("image " + os + " is declared already");
+      throw new IllegalArgumentException("image " + os + " is already declared");
     }
     if (!(images(JsonTreeReader.parse(text)) instanceof JsonTree.Arr list)) {
-      throw new IllegalArgumentException("the manifest of images has no list of them");
+      throw new IllegalArgumentException("the image manifest has no list of images");
     }
     var all = new ArrayList<>(List.of(NAME + "=" + os));
     all.addAll(fields);

@@ -192,7 +192,7 @@ public final class ManifestEditor {
         return list;
       }
     }
-    throw new IllegalArgumentException("the manifest holds no list of guests");
+    throw new IllegalArgumentException("the manifest has no list of guests");
   }
 
   private static GuestDeclaration declaration(String text, int vmid) {

@@ -28,7 +28,8 @@ public final class NetworkEditor {
     String[] parts = id.split("/", 2);
     if (parts[0].isEmpty() || (parts.length == 2 && parts[1].isEmpty())) {
       throw new IllegalArgumentException(
-          "a network needs its id: NODE/INTERFACE, such as pve-1/vmbr1, or NODE for dns.servers");
+          "a network needs an id: NODE/INTERFACE, such as pve-1/vmbr1, or NODE for"
+              + " dns.servers");
     }
     return parts.length == 1
         ? setServers(text, id, fields)
@@ -51,7 +52,7 @@ public final class NetworkEditor {
         && nodes.find(node) == null) {
       return new TextEdit(text).insert(nodes, _ -> 0, node, Json.array(List.of(entry)));
     }
-    throw new IllegalArgumentException("the manifest of networks has no list for " + node);
+    throw new IllegalArgumentException("the network manifest has no list for " + node);
   }
 
   private static @Nullable JsonTree interfaces(JsonTree whole, String node) {
@@ -64,21 +65,22 @@ public final class NetworkEditor {
     for (String word : words) {
       if (!word.startsWith(DNS + ".")) {
         throw new IllegalArgumentException(
-            "of a node, dns.servers and dns.search can be set; an interface is NODE/INTERFACE");
+            "for a node, only dns.servers and dns.search can be set; for an interface, use"
+                + " NODE/INTERFACE");
       }
       fields.add(word.substring(DNS.length() + 1));
     }
     JsonTree said = node(JsonTreeReader.parse(text), node);
     if (said == null) {
       if (!(ObjectFields.member(JsonTreeReader.parse(text), NODES) instanceof JsonTree.Obj map)) {
-        throw new IllegalArgumentException("the manifest of networks names no nodes");
+        throw new IllegalArgumentException("the network manifest doesn't list any nodes");
       }
       return new TextEdit(text)
           .insert(map, _ -> 0, node, Json.object().put(DNS, SERVERS.entry(fields)).build());
     }
     String open = said instanceof JsonTree.Arr list ? asMember(text, list) : text;
     if (!(node(JsonTreeReader.parse(open), node) instanceof JsonTree.Obj parts)) {
-      throw new IllegalArgumentException("the manifest of networks has no entry for " + node);
+      throw new IllegalArgumentException("the network manifest has no entry for " + node);
     }
     return parts.find(DNS) == null
         ? new TextEdit(open).insert(parts, _ -> 0, DNS, SERVERS.entry(fields))

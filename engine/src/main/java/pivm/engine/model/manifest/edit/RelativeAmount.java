@@ -85,7 +85,10 @@ record RelativeAmount(List<String> path, String amount) {
     String size = amount.substring(1).strip();
     if (!amount.startsWith("+") || !Size.isSize(size)) {
       throw new IllegalArgumentException(
-          this + (Size.isSize(size) ? ": a disk can only grow" : " adds no size; write +10G"));
+          this
+              + (Size.isSize(size)
+                  ? ": a disk can only grow"
+                  : " is not a size to add; write +10G"));
     }
     long more = Size.parse(size);
     return switch (disk) {
@@ -102,7 +105,7 @@ record RelativeAmount(List<String> path, String amount) {
 
   private IllegalArgumentException refused(int vmid, String why) {
     return new IllegalArgumentException(
-        this + ": guest " + vmid + " " + why + "; write the whole value, without the sign");
+        this + ": guest " + vmid + " " + why + "; write an absolute value, without the sign");
   }
 
   @Override

@@ -16,7 +16,7 @@ public final class SectionEditor {
    */
   public static String set(String text, String section, String name, Json value) {
     if (!(JsonTreeReader.parse(text) instanceof JsonTree.Obj whole)) {
-      throw new IllegalArgumentException("the file must be an object of sections");
+      throw new IllegalArgumentException("the file must contain an object with sections");
     }
     JsonTree.Member found = whole.find(section);
     if (found == null) {
@@ -24,7 +24,8 @@ public final class SectionEditor {
       return new TextEdit(text).insert(whole, _ -> 0, section, inner);
     }
     if (!(found.value() instanceof JsonTree.Obj settings)) {
-      throw new IllegalArgumentException(section + " must be an object: a section with settings");
+      throw new IllegalArgumentException(
+          section + " must be an object with the section's settings");
     }
     JsonTree.Member setting = settings.find(name);
     return setting == null

@@ -46,7 +46,7 @@ public record ContradictionCheck(List<String> keys, String message) {
           "net",
           "name",
           Function.identity(),
-          "has the same interface name as %s, and such a container won't start; give it"
+          "has the same interface name as %s, so the container won't start; give it"
               + " another name=");
       search.twice(
           "mp",
@@ -69,11 +69,11 @@ public record ContradictionCheck(List<String> keys, String message) {
       found.add(
           new ContradictionCheck(
               List.of("balloon", "memory"),
-              "balloon is the minimum memory, "
+              "balloon (the minimum memory) is "
                   + balloon
-                  + " MiB, and more than memory ("
+                  + " MiB, which is more than memory ("
                   + memory
-                  + " MiB); declare at most that"));
+                  + " MiB); lower it"));
     }
   }
 
@@ -88,9 +88,9 @@ public record ContradictionCheck(List<String> keys, String message) {
               List.of("vcpus", "cores", "sockets"),
               "vcpus is "
                   + used
-                  + ", and the VM has only "
+                  + ", but the VM has only "
                   + cores * sockets
-                  + " (cores × sockets), so it does not start; declare at most that"));
+                  + " (cores × sockets), so it won't start; lower it"));
     }
   }
 

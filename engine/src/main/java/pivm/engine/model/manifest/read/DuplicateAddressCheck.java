@@ -37,8 +37,8 @@ final class DuplicateAddressCheck {
             card.key()
                 + " has the same MAC address as "
                 + other
-                + "; if both run, neither is reliably reachable: leave it out, and Proxmox chooses"
-                + " one");
+                + "; if both run, neither is reliably reachable; remove it to let Proxmox"
+                + " choose one");
       }
       for (Subnet network : card.networks()) {
         String holder = addresses.putIfAbsent(network.address() + " " + card.segment(), mine);
@@ -46,13 +46,13 @@ final class DuplicateAddressCheck {
           findings.warning(
               at,
               card.key()
-                  + " has the address "
+                  + " has the same address "
                   + network.address()
-                  + ", as has "
+                  + " as "
                   + holder
-                  + ", on "
+                  + " on "
                   + card.segment()
-                  + "; give it one of its own");
+                  + "; give it a unique one");
         }
       }
     }

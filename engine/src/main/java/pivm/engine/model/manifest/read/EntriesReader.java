@@ -123,9 +123,9 @@ final class EntriesReader {
             "vmid "
                 + numbers(same)
                 + (same.size() == 1 ? " is" : " are")
-                + " declared at "
+                + " already declared at "
                 + first
-                + " already; remove one"));
+                + "; remove one"));
     return others.values().stream().flatMap(List::stream).toList();
   }
 
@@ -151,7 +151,7 @@ final class EntriesReader {
       JsonTree.Member member = read.layers().find("hostname");
       found.warning(
           member == null ? read.layers().entry().start() : member.value().start(),
-          "hostname is also that of " + first.subject() + " at " + first.place());
+          "hostname is also used by " + first.subject() + " at " + first.place());
     }
   }
 

@@ -202,7 +202,7 @@ final class EntryReader {
     String name = member.name();
     if (!field.types().contains(type)) {
       String owner = OptionNames.plural(type == GuestType.LXC ? GuestType.QEMU : GuestType.LXC);
-      findings.error(member.start(), name + " is for " + owner + " only; leave it out");
+      findings.error(member.start(), name + " only applies to " + owner + "; remove it");
       return false;
     }
     return true;
@@ -223,7 +223,8 @@ final class EntryReader {
     JsonTree value = member.value();
     String key = type == GuestType.LXC ? "rootfs" : "scsi0";
     if (value instanceof JsonTree.Num) {
-      findings.error(value.start(), "storage names no storage; write STORAGE:" + value.what());
+      findings.error(
+          value.start(), "storage doesn't specify a storage; write STORAGE:" + value.what());
       return;
     }
     keep(key, "storage", member);
@@ -289,8 +290,8 @@ final class EntryReader {
     if (type == GuestType.LXC) {
       required(
           "template",
-          "write STORAGE:vztmpl/FILE, the VMID of a container to clone, or EXISTING for one that"
-              + " is there");
+          "write STORAGE:vztmpl/FILE, the VMID of a container to clone, or EXISTING for an"
+              + " existing one");
     }
     return new Origin.Blank();
   }
@@ -300,7 +301,8 @@ final class EntryReader {
     if (adopted && !fields.containsKey("hostname")) {
       return null;
     }
-    String hostname = reader.text(required("hostname", "write the guest's name, a DNS name"));
+    String hostname =
+        reader.text(required("hostname", "write the guest's name, which must be a valid DNS name"));
     JsonTree.Member member = fields.get("hostname");
     if (hostname != null && member != null) {
       lengths(hostname, member.value().start());
@@ -310,12 +312,12 @@ final class EntryReader {
 
   private void lengths(String hostname, int at) {
     if (hostname.length() > 255) {
-      findings.error(at, "hostname has " + hostname.length() + " characters; 255 are allowed");
+      findings.error(at, "hostname has " + hostname.length() + " characters; the maximum is 255");
     }
     for (String label : hostname.split("\\.")) {
       if (label.length() > 63) {
         findings.warning(
-            at, "hostname has a part of more than 63 characters, which DNS can't hold");
+            at, "hostname has a part longer than 63 characters, which DNS doesn't allow");
       }
     }
   }
@@ -327,7 +329,8 @@ final class EntryReader {
         && reader.choice(clone) != null
         && !(origin instanceof Origin.Clone)) {
       findings.error(
-          clone.start(), "clone needs a template that is a VMID; leave it out, or name one");
+          clone.start(),
+          "clone requires a VMID as template; remove clone, or set template to a VMID");
     }
   }
 
@@ -359,7 +362,7 @@ final class EntryReader {
               && DiskSetting.parse(type, key, text) instanceof DiskSetting.Allocate disk
               && disk.bytes() == null;
       if (open) {
-        findings.error(start(), key + " has no size; write STORAGE:SIZE, SIZE in GiB");
+        findings.error(start(), key + " has no size; write STORAGE:SIZE, with SIZE in GiB");
       }
     }
   }

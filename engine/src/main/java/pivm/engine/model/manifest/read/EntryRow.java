@@ -109,7 +109,7 @@ public record EntryRow(
     private @Nullable String unknown(String name) {
       return name.matches("[1-9]\\d{0,8}") && vmids.contains(Integer.parseInt(name))
           ? null
-          : "except names " + name + ", which is not one of " + vmids + "; remove it";
+          : "except lists " + name + ", which is not one of " + vmids + "; remove it";
     }
 
     private void one(JsonTree.Member member) {
@@ -134,7 +134,7 @@ public record EntryRow(
                     + vmid
                     + " is "
                     + member.value().what()
-                    + "; write {\"FIELD\": VALUE}, or null for no such guest");
+                    + "; write {\"FIELD\": VALUE}, or null to skip this VMID");
       }
     }
   }

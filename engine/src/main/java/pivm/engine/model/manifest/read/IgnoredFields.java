@@ -29,7 +29,7 @@ record IgnoredFields(GuestType type, KnownKeys keys, Findings findings, FieldRea
       if (member != null && !known) {
         findings.error(
             member.value().start(),
-            "ignore names "
+            "ignore lists "
                 + name
                 + ", which is not compared; write fields such as memory, net0 or state");
       }

@@ -95,8 +95,8 @@ final class ImageEntryReader {
     if (open && (checksumUrl == null || PLAIN_HTTP.matcher(checksumUrl).find())) {
       found.warning(
           entry.start(),
-          "the image comes over plain http, and so does any checksum found there: anybody in"
-              + " between can replace both; use https, or write its checksum here");
+          "the image and its checksum are downloaded over plain http, so an attacker could"
+              + " replace both; use https, or set checksum here");
     }
   }
 
@@ -115,7 +115,7 @@ final class ImageEntryReader {
         JsonTree.Member member = fields.get("node");
         found.error(
             member == null ? entry.start() : member.value().start(),
-            "node is '" + node + "'; write nodes' names");
+            "node is '" + node + "'; write node names");
       }
     }
     return nodes;
@@ -129,18 +129,21 @@ final class ImageEntryReader {
       JsonTree.Member other = page == null ? pattern : page;
       if (other != null) {
         found.error(
-            other.start(), other.name() + " is for finding the newest; leave it or url out");
+            other.start(),
+            other.name() + " is only used to find the newest version; remove either it or url");
       }
       return pinned(url, version);
     }
     if (page == null) {
       found.error(
           entry.start(),
-          "url is missing; write url, or source_page and pattern to find the newest");
+          "url is missing; write url, or source_page and pattern to find the newest version");
       return null;
     }
     if (pattern == null) {
-      found.error(entry.start(), "pattern is missing; write which file names fit");
+      found.error(
+          entry.start(),
+          "pattern is missing; write a regular expression that matches the file names");
       return null;
     }
     return searched(page, pattern, version);
@@ -231,8 +234,7 @@ final class ImageEntryReader {
     if (!text.contains(VERSION) || version != null) {
       return false;
     }
-    found.error(
-        member.value().start(), member.name() + " has ${version}, but version is not given");
+    found.error(member.value().start(), member.name() + " uses ${version}, but version is not set");
     return true;
   }
 
@@ -250,13 +252,13 @@ final class ImageEntryReader {
     if (checksum == null) {
       found.error(
           member.value().start(),
-          "checksum is " + member.value().what() + "; write sha256: and 64 digits, 0 to 9, a to f");
+          "checksum is " + member.value().what() + "; write sha256: and 64 hexadecimal digits");
     } else if (source != null && !(source instanceof ImageSource.Address)) {
       found.error(
           member.start(),
           source instanceof ImageSource.Page && fields.containsKey("version")
-              ? "checksum is for one file; write its url instead of source_page"
-              : "checksum is for one file at an address; leave it out");
+              ? "checksum only applies to a single file; set url instead of source_page"
+              : "checksum only applies to a single file with a URL; remove it");
     }
     return checksum;
   }

@@ -69,10 +69,11 @@ final class InterfaceReader {
       return null;
     }
     return switch (name) {
-      case "bond_slaves", "bond-slaves" -> name + " is slaves in Proxmox's API; write slaves";
+      case "bond_slaves", "bond-slaves" ->
+          name + " is called slaves in Proxmox's API; write slaves";
       default ->
           name.startsWith("ovs_")
-              ? name + " belongs to Open vSwitch, which PIVM leaves as it is; leave it out"
+              ? name + " belongs to Open vSwitch, which PIVM doesn't manage; remove it"
               : "unknown field " + name + NearestName.hint(name, fields.names());
     };
   }
@@ -167,7 +168,7 @@ final class InterfaceReader {
       String text = member == null ? null : member.value().scalar();
       if (member != null && !"static".equals(text) && !"manual".equals(text)) {
         findings.warning(
-            member.start(), name + " can't be set by Proxmox's API and is left as it is");
+            member.start(), name + " can't be set through Proxmox's API and is left unchanged");
       }
     }
   }
@@ -181,7 +182,7 @@ final class InterfaceReader {
     if (name.length() > LONGEST) {
       findings.error(
           member.value().start(),
-          "iface has " + name.length() + " characters; the kernel takes " + LONGEST);
+          "iface has " + name.length() + " characters; the kernel's limit is " + LONGEST);
     }
   }
 
@@ -194,7 +195,7 @@ final class InterfaceReader {
     Set<String> types = NetworkFields.TYPES.get(name);
     if (type != null && types != null && !types.contains(type)) {
       findings.error(
-          member.start(), name + " is for a " + types.iterator().next() + "; leave it out");
+          member.start(), name + " only applies to a " + types.iterator().next() + "; remove it");
       return;
     }
     if (member.value() instanceof JsonTree.Nothing) {
@@ -238,7 +239,7 @@ final class InterfaceReader {
       if (!name.matches("[A-Za-z][A-Za-z0-9_]{1,20}([:.]\\d+)?")) {
         findings.error(
             member.value().start(),
-            member.name() + " names " + name + ", which is not a valid interface name");
+            member.name() + " contains " + name + ", which is not a valid interface name");
       }
     }
     return String.join(" ", names);
@@ -308,7 +309,7 @@ final class InterfaceReader {
     for (String name : set.keySet()) {
       JsonTree.Member member = members.get(name);
       if (member != null) {
-        findings.error(member.start(), name + " has no effect where state is absent; leave it out");
+        findings.error(member.start(), name + " has no effect when state is absent; remove it");
       }
     }
   }
@@ -316,13 +317,16 @@ final class InterfaceReader {
   private void together(String name, String type) {
     if (type.equals("bond") && !name.matches("bond\\d+")) {
       findings.error(
-          at("iface"), "a bond is called bond0, bond1 and so on; Proxmox knows it by that");
+          at("iface"),
+          "a bond must be named bond0, bond1 and so on, because Proxmox recognizes bonds by"
+              + " name");
     }
     if (type.equals("vlan")) {
       vlan(name);
     }
     if (!set.getOrDefault("bridge_vlan_aware", "1").equals("1") && set.containsKey("bridge_vids")) {
-      findings.error(at("bridge_vids"), "bridge_vids is for a VLAN-aware bridge; leave it out");
+      findings.error(
+          at("bridge_vids"), "bridge_vids only applies to a VLAN-aware bridge; remove it");
     }
     String mode = set.get("bond_mode");
     if (mode != null && !mode.equals("active-backup")) {
@@ -338,7 +342,7 @@ final class InterfaceReader {
   /** Proxmox lists this setting if the file contains it, but drops it when it writes the file. */
   private void idle(String name, String modes) {
     if (set.remove(name) != null) {
-      findings.warning(at(name), name + " is for " + modes + " only, and has no effect here");
+      findings.warning(at(name), name + " only applies to " + modes + " and has no effect here");
     }
   }
 
@@ -365,11 +369,11 @@ final class InterfaceReader {
       agrees("vlan-id", numbered.group(2));
       return;
     }
-    required("vlan-raw-device", "write the interface of the VLAN");
+    required("vlan-raw-device", "write the VLAN's parent interface");
     if (plain.matches()) {
       agrees("vlan-id", plain.group(1));
     } else {
-      required("vlan-id", "write the VLAN's number");
+      required("vlan-id", "write the VLAN ID");
     }
   }
 
@@ -379,7 +383,8 @@ final class InterfaceReader {
       findings.error(at(field), field + " is " + value + ", but the name says " + said);
     }
     if (field.equals("vlan-id") && (said.length() > 4 || Integer.parseInt(said) > 4094)) {
-      findings.error(at("iface"), "the name says VLAN " + said + "; there are 1 to 4094");
+      findings.error(
+          at("iface"), "the name implies VLAN " + said + ", but valid IDs are 1 to 4094");
     }
   }
 

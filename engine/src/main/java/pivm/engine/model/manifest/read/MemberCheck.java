@@ -58,7 +58,7 @@ public final class MemberCheck {
   public boolean isLoneEntry(JsonTree.Obj object, String list, String own) {
     boolean alone = object.find(list) == null && object.find(own) != null;
     if (alone) {
-      findings.error(object.start(), "this is a single entry; put it into [ ]");
+      findings.error(object.start(), "this is a single entry; wrap it in [ ]");
     }
     return alone;
   }

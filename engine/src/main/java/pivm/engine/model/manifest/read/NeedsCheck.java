@@ -47,7 +47,7 @@ public final class NeedsCheck {
           finding(
               Finding.Severity.ERROR,
               guests.getFirst(),
-              "needs goes in a circle: " + names + "; remove one of these"));
+              "needs forms a cycle: " + names + "; remove one of these dependencies"));
     }
     return findings;
   }
@@ -66,15 +66,17 @@ public final class NeedsCheck {
           finding(
               Finding.Severity.ERROR,
               guest,
-              "needs names "
+              "needs refers to "
                   + name
-                  + ", which no entry declares"
+                  + ", which is not declared"
                   + (hint.isEmpty() ? "; declare it (pivm import), or remove it here" : hint)));
     } else if (vmids.stream()
         .allMatch(vmid -> entry(desired, vmid).power() == DesiredGuest.Power.ABSENT)) {
       findings.add(
           finding(
-              Finding.Severity.WARNING, guest, "needs names " + name + ", whose state is absent"));
+              Finding.Severity.WARNING,
+              guest,
+              "needs refers to " + name + ", whose state is absent"));
     }
   }
 

@@ -97,7 +97,7 @@ public final class NetworkReader {
   private static @Nullable String notANode(String name) {
     return name.equals("*") || NAME.matcher(name).matches()
         ? null
-        : "'" + name + "' can't be a node's name; write one, or * for every node";
+        : "'" + name + "' is not a valid node name; write a node name, or * for every node";
   }
 
   private void node(JsonTree.Member member) {
@@ -186,7 +186,7 @@ public final class NetworkReader {
         Place first = names.putIfAbsent(text, place(entry));
         if (first != null) {
           found.error(
-              name.start(), text + " is declared in line " + first.line() + " already; remove one");
+              name.start(), text + " is already declared in line " + first.line() + "; remove one");
         }
       }
       found.about("");
@@ -250,7 +250,8 @@ public final class NetworkReader {
         continue;
       }
       if (hosts.stream().anyMatch(other -> other.address().equals(host.address()))) {
-        found.error(element.start(), host.address() + " is listed twice; put its names together");
+        found.error(
+            element.start(), host.address() + " is listed twice; merge its names into one entry");
       }
       hosts.add(host);
     }
@@ -282,13 +283,13 @@ public final class NetworkReader {
     }
     for (String name : Set.copyOf(names)) {
       if (!HOST_NAME.matcher(name).matches()) {
-        found.error(entry.start(), "'" + name + "' can't be a host's name");
+        found.error(entry.start(), "'" + name + "' is not a valid host name");
       }
     }
     if (absent != names.isEmpty()) {
       found.error(
           entry.start(),
-          absent ? "names has no effect where state is absent; leave it out" : "names is missing");
+          absent ? "names has no effect when state is absent; remove it" : "names is missing");
     }
     return new DesiredNetwork.Host(place(entry), address, names);
   }

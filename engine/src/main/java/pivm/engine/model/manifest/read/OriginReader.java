@@ -58,8 +58,8 @@ final class OriginReader {
       return wrong(
           value,
           type == GuestType.LXC
-              ? "is '" + text + "', but a container is not made from " + content
-              : "is '" + text + "', but a VM is not made from a container template");
+              ? "is '" + text + "', but a container can't be created from " + content
+              : "is '" + text + "', but a VM can't be created from a container template");
     }
     return switch (content) {
       case "vztmpl" ->
@@ -79,7 +79,8 @@ final class OriginReader {
   }
 
   private @Nullable Origin file(JsonTree value, String text, String endings) {
-    findings.error(value.start(), "template is '" + text + "', but such a file ends in " + endings);
+    findings.error(
+        value.start(), "template is '" + text + "', but this kind of file must end in " + endings);
     return null;
   }
 

@@ -109,14 +109,14 @@ public final class SettingReader {
 
   private static String unreadable(JsonTree value) {
     return alone(value) != null
-        ? " can't be a secret: Proxmox shows it to everyone who may see the guest"
-        : " is " + value.what() + "; write it in one text, as Proxmox does";
+        ? " can't be a secret: Proxmox shows it to everyone who can view the guest"
+        : " is " + value.what() + "; write it as one string, as Proxmox does";
   }
 
   private @Nullable Setting unset(String key, String shown, JsonTree value) {
     boolean needed = type == GuestType.LXC && REQUIRED.contains(key);
     return !needed
-            || doubts.keep(key, value.start(), shown + " is null, but every container has one")
+            || doubts.keep(key, value.start(), shown + " is null, but every container needs one")
         ? new Setting.Unset()
         : null;
   }
@@ -135,8 +135,9 @@ public final class SettingReader {
     findings.error(
         value.start(),
         shown
-            + " must not be in a manifest; write {\"secret\": \"env:NAME\"} (or file:PATH,"
-            + " systemd:NAME) and keep it there, or encrypt it: pivm secret encrypt");
+            + " must not be stored in a manifest; write {\"secret\": \"env:NAME\"} (or"
+            + " file:PATH, systemd:NAME) and store the value there, or encrypt it: pivm"
+            + " secret encrypt");
     return null;
   }
 

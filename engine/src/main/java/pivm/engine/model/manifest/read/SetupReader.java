@@ -38,7 +38,9 @@ final class SetupReader {
       if (!name.matches(PACKAGE) && named != null) {
         findings.error(
             named.value().start(),
-            "setup.packages has '" + name + "', which is not a package name; write only names");
+            "setup.packages has '"
+                + name
+                + "', which is not a package name; list only package names");
       }
     }
     String script = reader.text(members.get("script"));

@@ -55,8 +55,8 @@ public record SharedFields(
           if (nested != null) {
             findings.error(
                 nested.start(),
-                "a profile can't name another one; let the guests name both: \"profile\": [\"A\","
-                    + " \"B\"]");
+                "a profile can't include another profile; list both in the guests'"
+                    + " entries: \"profile\": [\"A\", \"B\"]");
           }
           onlyOneType(layer, findings);
           profiles.put(name, layer);
@@ -95,7 +95,7 @@ public record SharedFields(
       JsonTree.Member wrong = fields.remove(own);
       if (wrong != null) {
         findings.error(
-            wrong.start(), name + " can't hold " + own + "; write it in the entries of guests");
+            wrong.start(), name + " can't contain " + own + "; set it in each guest's entry");
       }
     }
     return new EntryLayer(object.start(), object.end(), true, fields);

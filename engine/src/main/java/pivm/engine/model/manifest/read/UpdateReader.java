@@ -130,7 +130,7 @@ public final class UpdateReader {
     for (String name : names) {
       if (member != null && !PACKAGE.matcher(name).matches()) {
         found.error(
-            member.value().start(), "hold has '" + name + "', which can't be a package's name");
+            member.value().start(), "hold has '" + name + "', which is not a valid package name");
       }
     }
     return names;

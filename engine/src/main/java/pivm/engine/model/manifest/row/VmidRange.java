@@ -32,11 +32,11 @@ public record VmidRange(int first, int last) {
   /** Returns the reason why the range is invalid, as the end of a sentence; null if it is valid. */
   public @Nullable String problem() {
     if (last < first) {
-      return "names the higher number first; write " + last + "-" + first;
+      return "starts with the higher number; write " + last + "-" + first;
     }
     long size = (long) last - first + 1;
     return size > MOST
-        ? "has " + size + " numbers; one entry declares " + MOST + " guests at most"
+        ? "covers " + size + " VMIDs; one entry can declare at most " + MOST + " guests"
         : null;
   }
 

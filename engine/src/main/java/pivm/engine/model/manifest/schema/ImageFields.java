@@ -6,7 +6,7 @@ import java.util.List;
 public final class ImageFields {
   static final String STORAGE_NAME = "[A-Za-z][A-Za-z0-9_.-]*[A-Za-z0-9]";
   static final FieldShape WEB =
-      new FieldShape.Pattern("https?://[^\\s/?#]+[^\\s]*", "an address that begins with https://");
+      new FieldShape.Pattern("https?://[^\\s/?#]+[^\\s]*", "an address that starts with https://");
 
   /** The top-level settings of a manifest. */
   public static final SchemaFields SETTINGS =
@@ -27,7 +27,7 @@ public final class ImageFields {
               "strict",
               new FieldShape.Flag(),
               false,
-              "true: files that PIVM didn't download can be obsolete too");
+              "true: files that PIVM didn't download can also count as obsolete");
 
   /** The fields of an entry. */
   public static final SchemaFields ENTRY =

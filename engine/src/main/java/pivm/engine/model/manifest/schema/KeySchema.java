@@ -102,8 +102,8 @@ final class KeySchema {
       case BOOLEAN -> "True or false";
       case INTEGER -> "A whole number";
       case NUMBER -> "A number";
-      case TAGS, NAME_SET, NUMBER_SET, HOTPLUG -> "A set, as a list or one string";
-      case ORDERED_LIST -> "A list or one string";
+      case TAGS, NAME_SET, NUMBER_SET, HOTPLUG -> "A set of values, as a list or a single string";
+      case ORDERED_LIST -> "A list or a single string";
       case PROSE -> "Multi-line text";
       default -> "Text";
     };

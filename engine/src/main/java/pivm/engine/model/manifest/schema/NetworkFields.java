@@ -42,7 +42,7 @@ public final class NetworkFields {
           .plain(
               "bridge_vids",
               new FieldShape.Pattern(
-                  "\\d+(-\\d+)?([ ,;]+\\d+(-\\d+)?)*", "VLANs and ranges of them: 2 4 100-200"),
+                  "\\d+(-\\d+)?([ ,;]+\\d+(-\\d+)?)*", "VLAN IDs and ranges: 2 4 100-200"),
               true,
               "VLANs allowed on a VLAN-aware bridge; default: 2-4094")
           .plain(
@@ -79,7 +79,11 @@ public final class NetworkFields {
   public static final SchemaFields HOST =
       new SchemaFields()
           .plain("address", ADDRESS, false, "IP address")
-          .plain("names", new FieldShape.Names(), false, "Host names, the full one first")
+          .plain(
+              "names",
+              new FieldShape.Names(),
+              false,
+              "Host names, with the fully qualified one first")
           .plain(
               "state",
               new FieldShape.Choice(List.of("present", "absent")),

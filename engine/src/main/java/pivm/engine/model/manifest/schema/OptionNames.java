@@ -7,8 +7,8 @@ import pivm.proxmox.schema.GuestKey;
 
 /** Checks the keys in {@code options}. */
 public final class OptionNames {
-  private static final String MARK = " is set by Proxmox itself; leave it out";
-  private static final String HOW = " is an option of the API call, not of the guest; leave it out";
+  private static final String MARK = " is set by Proxmox itself; remove it";
+  private static final String HOW = " is an option of the API call, not of the guest; remove it";
 
   private static final Map<String, String> REFUSED =
       Map.ofEntries(
@@ -25,8 +25,8 @@ public final class OptionNames {
           Map.entry("force", HOW),
           Map.entry("skiplock", HOW),
           Map.entry("delete", " is written as null: \"KEY\": null"),
-          Map.entry("name", " is the field hostname, outside options"),
-          Map.entry("rootfs", " is the field storage, outside options"),
+          Map.entry("name", " must be set as hostname, outside options"),
+          Map.entry("rootfs", " must be set as storage, outside options"),
           Map.entry("template", " is written as \"state\": \"template\", outside options"));
 
   private final GuestType type;
@@ -48,7 +48,7 @@ public final class OptionNames {
     }
     SchemaField field = SchemaFields.ENTRY.find(name);
     if (field != null && field.types().contains(type)) {
-      return "options." + name + " is a field of its own; write it outside options";
+      return "options." + name + " is a separate field; move it out of options";
     }
     return null;
   }
@@ -65,7 +65,7 @@ public final class OptionNames {
     }
     GuestType other = type == GuestType.LXC ? GuestType.QEMU : GuestType.LXC;
     if (keys.knows(other, name)) {
-      return shown + " is a key of " + plural(other) + " only";
+      return shown + " is only a key of " + plural(other);
     }
     String range = range(name);
     if (range != null) {

@@ -73,7 +73,7 @@ public final class SchemaFields {
               "script",
               new FieldShape.Pattern(
                   "[A-Za-z0-9_][A-Za-z0-9_.-]*(/[A-Za-z0-9_][A-Za-z0-9_.-]*)*",
-                  "a path in the folder of the manifests: setup/web.sh"),
+                  "a path in the manifest folder: setup/web.sh"),
               BOTH,
               "Script to run as root after the packages are installed; a path in the manifest"
                   + " folder");
@@ -88,8 +88,8 @@ public final class SchemaFields {
               new FieldShape.Pattern(
                   "(:[1-9][0-9]{0,4})?/[!-~]{0,200}", "a path: /status, :8080/status"),
               BOTH,
-              "HTTP path that must answer: /status, :8080/status")
-          .add("agent", new FieldShape.Flag(), VM, "true: the guest agent must answer")
+              "HTTP path that must respond: /status, :8080/status")
+          .add("agent", new FieldShape.Flag(), VM, "true: the guest agent must respond")
           .add(
               "command",
               new FieldShape.Pattern("[^\\p{Cntrl}]{1,500}", "a line for /bin/sh"),
@@ -162,7 +162,7 @@ public final class SchemaFields {
     fields
         .key("memory", "memory", BOTH, "Memory in MiB")
         .key("swap", "swap", CONTAINER, "Swap in MiB")
-        .key("cores", "cores", BOTH, "CPU cores (of each socket)")
+        .key("cores", "cores", BOTH, "CPU cores per socket")
         .key("sockets", "sockets", VM, "CPU sockets")
         .key("cpu", "cpu", VM, "Emulated CPU type: host, x86-64-v2-AES, kvm64")
         .nullable(
@@ -188,7 +188,7 @@ public final class SchemaFields {
             "health",
             new FieldShape.Group(HEALTH),
             BOTH,
-            "Health checks; a change that makes one fail is reverted")
+            "Health checks; a change is reverted if it makes one fail")
         .add(
             "needs",
             new FieldShape.Names(true),
@@ -208,8 +208,8 @@ public final class SchemaFields {
             "node_policy",
             new FieldShape.Choice(List.of("any", "pin", "pack")),
             BOTH,
-            "pin: running on another node is a difference; pack: create guests on the node with the"
-                + " most free memory, even if all go to the same one")
+            "pin: running on another node counts as a difference; pack: create guests on"
+                + " the node with the most free memory, even if all go to the same one")
         .nullable("pool", new FieldShape.Pattern(POOL_NAME, "a pool's name"), BOTH, "Resource pool")
         .nullable(
             "backup_job",
@@ -226,7 +226,8 @@ public final class SchemaFields {
             "immovable",
             new FieldShape.Choice(List.of("ask", "shutdown", "stay", "refuse")),
             BOTH,
-            "What happens if the guest can't move when its node is emptied: shutdown until the node is back, stay and keep running, or refuse to empty the node")
+            "What happens if the guest can't move when its node is emptied: shutdown (until"
+                + " the node is back), stay (keep running), or refuse (don't empty the node)")
         .add(
             "others",
             new FieldShape.Choice(List.of("ignore", "report", "remove")),
@@ -236,20 +237,20 @@ public final class SchemaFields {
             "ignore",
             new FieldShape.Names(),
             BOTH,
-            "Fields that are only used for creating the guest and not compared later: memory, net0,"
-                + " state")
+            "Fields that are only used to create the guest and are not compared later:"
+                + " memory, net0, state")
         .add(
             "snapshot",
             new FieldShape.Choice(List.of("required", "disks-only", "unavailable-accepted")),
             BOTH,
-            "Protection of changes if a snapshot isn't possible. required: a backup; disks-only: a"
-                + " backup, but only for changes to disks or secrets; unavailable-accepted: a"
-                + " backup if possible")
+            "How to protect changes if a snapshot isn't possible. required: a backup;"
+                + " disks-only: a backup, but only for changes to disks or secrets;"
+                + " unavailable-accepted: a backup if possible")
         .add(
             "except",
             new FieldShape.Exceptions(),
             BOTH,
-            "Different values for guests of a range, by VMID; null: this guest doesn't exist");
+            "Overrides for individual guests in a range, by VMID; null skips a VMID");
   }
 
   /** Adds a field of an object other than a guest. */

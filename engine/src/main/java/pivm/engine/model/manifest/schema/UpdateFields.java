@@ -21,17 +21,19 @@ public final class UpdateFields {
               "exclude",
               new FieldShape.Names(),
               false,
-              "Containers and VMs to skip, in the form of include")
+              "Containers and VMs to skip, in the same format as include")
           .plain(
               "vms",
               new FieldShape.Names(),
               false,
-              "VMs for pivm update vms and pivm update all, in the form of include; default: none")
+              "VMs for pivm update vms and pivm update all, in the same format as include;"
+                  + " default: none")
           .plain(
               "groups",
               new FieldShape.Names(),
               false,
-              "Each value, in the form of include, selects guests that are updated one at a time")
+              "Groups of guests that are updated one at a time; each value has the same"
+                  + " format as include")
           .plain(
               "stopped",
               new FieldShape.Choice(List.of("skip", "start-patch-stop")),
@@ -62,7 +64,8 @@ public final class UpdateFields {
               "try_first",
               new FieldShape.Flag(),
               false,
-              "true: update a container only if a copy from its latest backup passes its health check after the same update")
+              "true: update a container only if a copy of its latest backup passes its"
+                  + " health check after the same update")
           .plain(
               "rollback_on_failure",
               new FieldShape.Flag(),
@@ -110,20 +113,20 @@ public final class UpdateFields {
               "nodes",
               new FieldShape.Choice(List.of("rolling")),
               false,
-              "rolling: one node at a time; the next one starts when the last one is back, healthy"
-                  + " and in quorum")
+              "rolling: one node at a time; the next one starts when the previous one is"
+                  + " back, healthy and part of the quorum")
           .plain(
               "drain",
               new FieldShape.Choice(List.of("ha-maintenance", "migrate", "shutdown", "none")),
               false,
               "What to do with the guests before a node restarts")
-          .plain("hold", new FieldShape.Names(), false, "Packages that aren't updated")
+          .plain("hold", new FieldShape.Names(), false, "Packages to hold back from updates")
           .plain("dry_run", new FieldShape.Flag(), false, "true: only show the changes")
           .plain(
               "window",
               new FieldShape.Flag(),
               false,
-              "true: only start in the maintenance window (rails.maintenanceWindow)")
+              "true: only start during the maintenance window (rails.maintenanceWindow)")
           .plain(
               "health_checks",
               new FieldShape.Names(),
@@ -138,7 +141,7 @@ public final class UpdateFields {
               "timeout",
               new FieldShape.Whole(1, 1440),
               false,
-              "Time limit in minutes, each for upgrade, drain and restart");
+              "Time limit in minutes for each of upgrade, drain and restart");
 
   private UpdateFields() {}
 }

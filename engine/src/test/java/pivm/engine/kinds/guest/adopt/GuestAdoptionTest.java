@@ -49,7 +49,7 @@ final class GuestAdoptionTest {
     assertThat(adoption.readBack(text, KEYS).kept())
         .hasSize(2)
         .allMatch(line -> line.startsWith("lxc 210 old: options."))
-        .allMatch(line -> line.endsWith("Kept as it is."));
+        .allMatch(line -> line.endsWith("It was left unchanged."));
   }
 
   @Test
@@ -166,7 +166,7 @@ final class GuestAdoptionTest {
         .satisfies(field -> assertThat(field.to()).isEqualTo("9G"));
     assertThat(world.plan(text.replace("size=8G", "size=7G")).obstacles())
         .singleElement()
-        .satisfies(obstacle -> assertThat(obstacle.message()).contains("can't be made smaller"));
+        .satisfies(obstacle -> assertThat(obstacle.message()).contains("can't be shrunk"));
   }
 
   @Test
@@ -180,7 +180,7 @@ final class GuestAdoptionTest {
     assertThat(refused("vm", 310, "\"options\": {\"balloon\": 2048}"))
         .contains("more than memory (1024 MiB)");
     assertThat(refused("vm", 310, "\"cores\": 64, \"state\": \"running\""))
-        .contains("it has 64 processors", "pve-01 has 16");
+        .contains("it has 64 CPUs", "pve-01 only has 16");
   }
 
   private String refused(String type, int vmid, String members) {
@@ -221,7 +221,7 @@ final class GuestAdoptionTest {
     assertThat(adoption.readBack(text.replace("ceph:8", "ceph:4"), KEYS).differing())
         .singleElement()
         .asString()
-        .contains("can't be made smaller");
+        .contains("can't be shrunk");
     assertThat(adoption.readBack(text.replace("310", "31"), KEYS).differing()).isNotEmpty();
   }
 

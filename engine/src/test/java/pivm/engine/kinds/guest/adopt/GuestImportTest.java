@@ -222,8 +222,8 @@ final class GuestImportTest {
 
     assertThat(entry.notes())
         .containsExactly(
-            "its raw LXC lines (lxc.cap.drop, lxc.apparmor.profile) can't be declared: they are"
-                + " only in its own file on the node");
+            "its raw LXC lines (lxc.cap.drop, lxc.apparmor.profile) can't be declared:"
+                + " they only exist in its config file on the node");
   }
 
   @Test

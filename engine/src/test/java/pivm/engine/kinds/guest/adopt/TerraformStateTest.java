@@ -88,8 +88,8 @@ class TerraformStateTest {
     assertThat(state.getFirst().mismatch(inventory.guest(210))).isNull();
     assertThat(state.get(1).mismatch(inventory.guest(210))).isNull();
     assertThat(state.get(2).mismatch(inventory.guest(210)))
-        .isEqualTo("the state has vm 310 db, and there is lxc 210 web-0");
+        .isEqualTo("the state has vm 310 db, but the cluster has lxc 210 web-0");
     assertThat(state.get(1).mismatch(inventory.guest(211)))
-        .isEqualTo("there is no guest 211 that PIVM can see");
+        .isEqualTo("guest 211 doesn't exist, or PIVM can't see it");
   }
 }

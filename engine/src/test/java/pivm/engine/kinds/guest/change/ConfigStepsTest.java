@@ -288,10 +288,10 @@ class ConfigStepsTest {
   @Test
   void whatIsFixedIsSaidWithWhatThereIs() {
     assertThat(refusal(plan("stopped lxc", null, "'options': {'unprivileged': 1}")))
-        .contains("unprivileged is not set and fixed after creation (1 declared)");
+        .contains("unprivileged is not set and can't be changed after creation (1 declared)");
     assertThat(refusal(plan("stopped lxc", "unprivileged: 1", "'options': {'unprivileged': 0}")))
-        .contains("unprivileged is 1 and fixed");
+        .contains("unprivileged is 1 and can't be changed");
     assertThat(refusal(plan("stopped vm", null, "'options': {'boot': 'order=net0'}")))
-        .contains("boot names net0, which doesn't exist");
+        .contains("boot lists net0, which doesn't exist");
   }
 }

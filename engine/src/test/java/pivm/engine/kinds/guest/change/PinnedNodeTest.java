@@ -55,10 +55,11 @@ class PinnedNodeTest {
   void aLocalCdRomImageIsNamedWithTheWayOut() {
     assertThat(problem(vm(true, "ide2: local:iso/debian-13.iso,media=cdrom", "")))
         .isEqualTo(
-            "vm 310 worker-01 can't be moved to pve-02: ide2 holds local:iso/debian-13.iso, which"
-                + " is on a storage of pve-01 alone, and Proxmox does not copy CD-ROM images; empty"
-                + " the drive first (\"ide2\": \"none,media=cdrom\"), or put the image on shared"
-                + " storage. To leave it there: \"node\": \"pve-01\"");
+            "vm 310 worker-01 can't be moved to pve-02: ide2 contains"
+                + " local:iso/debian-13.iso, which is on a local storage of pve-01, and Proxmox"
+                + " does not copy CD-ROM images; empty the drive first (\"ide2\":"
+                + " \"none,media=cdrom\"), or put the image on shared storage. To leave it"
+                + " there: \"node\": \"pve-01\"");
   }
 
   @ParameterizedTest
@@ -71,9 +72,9 @@ class PinnedNodeTest {
         "false | scsi1: /dev/disk/by-id/x | scsi1 is /dev/disk/by-id/x of pve-01",
         "false | scsi1: local-lvm:vm-999-disk-0 | belongs to the guest 999",
         "false | scsi1: local:100/base-100-disk-0.qcow2/310/vm-310-disk-1.qcow2 | linked clone",
-        "false | usb0: host=1234:5678 | usb0 is a USB device of its node",
-        "false | hostpci0: 0000:01:00.0 | hostpci0 is a PCI device of its node",
-        "false | serial1: /dev/ttyS0 | serial1 is a serial device of its node",
+        "false | usb0: host=1234:5678 | usb0 is a USB device on its node",
+        "false | hostpci0: 0000:01:00.0 | hostpci0 is a PCI device on its node",
+        "false | serial1: /dev/ttyS0 | serial1 is a serial device on its node",
         "true | usb0: mapping=stick | usb0 is a mapped USB device",
         "true | hostpci0: mapping=gpu1 | hostpci0 is a mapped PCI device",
         "true | scsi1> /dev/sdb | scsi1 is /dev/sdb of pve-01",
@@ -157,7 +158,7 @@ class PinnedNodeTest {
   @Test
   void whatGoesOnlyWithTheNextStopIsStillInTheWay() {
     assertThat(problem(vm(true, "usb0: host=1234:5678\nhotplug: 0", "\"usb0\": null")))
-        .contains("usb0 is a USB device of its node");
+        .contains("usb0 is a USB device on its node");
     assertThat(stepIds(vm(false, "usb0: host=1234:5678\nhotplug: 0", "\"usb0\": null")))
         .containsExactly("310/configure", "310/migrate");
   }
@@ -176,6 +177,6 @@ class PinnedNodeTest {
         .extracting(Obstacle::message)
         .first()
         .asString()
-        .contains("it can't be moved to pve-02: ide2 holds local:iso/debian.iso");
+        .contains("it can't be moved to pve-02: ide2 contains local:iso/debian.iso");
   }
 }

@@ -83,7 +83,7 @@ class PlacementPlannerTest {
     Plan changed = ha(PowerState.RUNNING, "started", "'ha': {'max_restart': 3}");
     assertThat(((Operation.SetHa) step(changed, "310/ha").operation()).exists()).isTrue();
     assertThat(refusal(ha(PowerState.RUNNING, "started", "'ha': {'rules': ['none']}")))
-        .contains("there is no HA rule 'none'");
+        .contains("the HA rule 'none'");
   }
 
   @ParameterizedTest

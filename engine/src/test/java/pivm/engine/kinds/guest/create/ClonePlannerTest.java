@@ -38,10 +38,10 @@ class ClonePlannerTest {
     assertThat(refusal(PlanningWorld.standard(), "vm", "")).contains("its template 900 does not");
     PlanningWorld other = PlanningWorld.standard().stoppedContainer(900, CONTAINER + "local-lvm:x");
     assertThat(refusal(other, "vm", ""))
-        .contains("is of the other type and can't be cloned to a vm");
+        .contains("is a different type of guest and can't be cloned to a vm");
     PlanningWorld running =
         PlanningWorld.standard().runningContainer(900, CONTAINER + "local-lvm:vm-900-disk-0");
-    assertThat(refusal(running, "lxc", "")).contains("Proxmox copies only a stopped container");
+    assertThat(refusal(running, "lxc", "")).contains("Proxmox can only clone a stopped container");
     PlanningWorld files =
         PlanningWorld.standard()
             .stoppedContainer(
@@ -51,7 +51,7 @@ class ClonePlannerTest {
                     + "template: 1\n"
                     + "mp0: local:900/base-900-disk-1.raw,mp=/x");
     assertThat(refusal(files, "lxc", "\"clone\": \"linked\""))
-        .contains("has mp0 on a storage of files");
+        .contains("has mp0 on file-based storage");
   }
 
   @Test
@@ -148,7 +148,7 @@ class ClonePlannerTest {
     world.with(900, source -> source.withConfig(null));
     Plan unread = world.plan(copy("vm", "\"memory\": 512, " + running));
     assertThat(step(unread, "310/start").node()).isEqualTo("pve-01");
-    assertThat(unread.changes().getFirst().notes()).contains("where its template is");
+    assertThat(unread.changes().getFirst().notes()).contains("the node of its template");
   }
 
   @Test

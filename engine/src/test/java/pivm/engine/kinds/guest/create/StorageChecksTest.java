@@ -30,12 +30,12 @@ class StorageChecksTest {
   void aStorageThatMayNotHoldADiskIsNamedWithThoseThatMay() {
     assertThat(refused(withImages(), "vm", "'storage': 'images:8'"))
         .contains(
-            "scsi0: storage 'images' may not hold VM disks (its content is iso)",
+            "scsi0: storage 'images' doesn't allow VM disks (its content is iso)",
             "storages that may: ceph, local, local-lvm");
     assertThat(refused(withImages(), "lxc", "'storage': 'images:8'"))
-        .contains("rootfs: storage 'images' may not hold container volumes");
+        .contains("rootfs: storage 'images' doesn't allow container volumes");
     assertThat(refused(withImages(), "vm", "'options': {'ide3': 'none:iso/a.iso,media=cdrom'}"))
-        .contains("ide3: there is no storage 'none', or it can't be seen");
+        .contains("ide3: the storage 'none' doesn't exist, or PIVM can't see it");
     Plan present =
         withImages().plan(entry("vm", "'options': {'ide3': 'images:iso/a.iso,media=cdrom'}"));
     assertThat(present.obstacles()).isEmpty();
@@ -52,7 +52,7 @@ class StorageChecksTest {
         .endsWith("storages that may: local-lvm");
     world.disabled("local-lvm");
     assertThat(refused(world, "vm", "'storage': 'images:8'"))
-        .endsWith("no storage that can be seen may hold them");
+        .endsWith("no visible storage allows them");
   }
 
   @Test
@@ -61,8 +61,8 @@ class StorageChecksTest {
     Plan none = world.plan(entry("lxc", "'storage': 'local-lvm:8'"));
     assertThat(none.obstacles())
         .anyMatch(one ->
-            one.message().contains(TEMPLATE + ": there is no storage 'local'")
-                && one.message().endsWith("the cluster has none that can be seen"));
+            one.message().contains(TEMPLATE + ": the storage 'local'")
+                && one.message().endsWith("the cluster has none that PIVM can see"));
     world.storage("local-lvm", "lvmthin", false, "rootdir");
     assertThat(refused(world, "lxc", "'storage': 'local-lvm:8'"))
         .endsWith("the cluster has local-lvm");
@@ -94,13 +94,13 @@ class StorageChecksTest {
           .containsExactly(
               "lxc 310 db: template "
                   + TEMPLATE
-                  + " is not there"
+                  + " doesn't exist"
                   + (node == null ? "" : " on pve-01")
                   + "; the storage holds "
                   + OTHER
                   + "; download it with 'pveam download local debian.tar.zst'");
     } else {
-      assertThat(said).noneMatch(one -> one.contains("is not there"));
+      assertThat(said).noneMatch(one -> one.contains("doesn't exist"));
     }
   }
 
@@ -120,7 +120,7 @@ class StorageChecksTest {
             .storageOn("local", "dir", List.of("pve-01"), "vztmpl", "rootdir")
             .holds("pve-01", volume("local:iso/debian.iso"));
     assertThat(refused(world, "lxc", "'storage': 'local-lvm:8'"))
-        .contains("is not there; download it");
+        .contains("doesn't exist; download it");
   }
 
   @Test
@@ -131,7 +131,7 @@ class StorageChecksTest {
     world.holds("pve-02", volume("nfs:iso/other.iso"));
     assertThat(refused(world, "vm", fields + ", 'node': 'pve-01'"))
         .isEqualTo(
-            "vm 310 db: template nfs:iso/debian.iso is not there; the storage holds"
+            "vm 310 db: template nfs:iso/debian.iso doesn't exist; the storage holds"
                 + " nfs:iso/other.iso; upload it to nfs");
     world.holds("pve-02", volume("nfs:iso/debian.iso"));
     assertThat(world.plan(entry("vm", fields + ", 'node': 'pve-01'")).obstacles()).isEmpty();

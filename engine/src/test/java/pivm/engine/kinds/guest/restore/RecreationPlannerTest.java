@@ -41,14 +41,14 @@ class RecreationPlannerTest {
 
   @Test
   void whatNoEntryTellsToMakeIsRefused() {
-    assertThat(refusal(recreate(world(), "[]"))).startsWith("no manifest declares it");
+    assertThat(refusal(recreate(world(), "[]"))).startsWith("it is not in any manifest");
     Plan absent = recreate(world().stoppedVm(310, VM), vm(", 'state': 'absent'"));
-    assertThat(refusal(absent)).startsWith("no manifest declares it");
+    assertThat(refusal(absent)).startsWith("it is not in any manifest");
     assertThat(absent.obstacles().getFirst().subject()).isEqualTo("vm 310 db");
     assertThat(refusal(recreate(world(), entry("vm", "'template': 'local:iso/EXISTING'"))))
         .startsWith("its entry has no template");
     assertThat(refusal(recreate(world(), vm("").replace("local-lvm", "nowhere"))))
-        .contains("no storage 'nowhere'");
+        .contains("storage 'nowhere' doesn't exist");
     assertThat(refusal(recreate(world().stoppedContainer(310, ROOT), vm(""))))
         .startsWith("it is not the vm 310 db of the manifest");
   }

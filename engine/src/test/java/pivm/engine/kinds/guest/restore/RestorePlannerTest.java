@@ -145,7 +145,7 @@ class RestorePlannerTest {
   @Test
   void withoutABackupItIsSaidWhereToLook() {
     assertThat(refusal(restore(world()))).contains("no backup of it", "--backup");
-    assertThat(refusal(restore(world(), VM, null, "[]"))).contains("there is no backup " + VM);
+    assertThat(refusal(restore(world(), VM, null, "[]"))).contains("its backup " + VM);
     Plan declared = restore(world(backup(LXC, 310, 1)), null, null, entry("vm", null));
     assertThat(refusal(declared)).contains("no backup of it");
     assertThat(declared.obstacles().getFirst().subject()).isEqualTo("vm 310 db");

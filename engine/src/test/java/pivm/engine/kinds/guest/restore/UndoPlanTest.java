@@ -86,12 +86,13 @@ class UndoPlanTest {
         "hostname | old              | -                    | | hostname stays web: it has been",
         "net0     | name=eth0,tag=30 | name=eth0,tag=40     | net0.tag: 40 → 30 LIVE |",
         "net0     | name=eth0,mtu=9  | name=eth0,mtu=8      | | net0.mtu stays unset: it has",
-        "rootfs.size | 8G            | 12G                  | | rootfs stays 12G, it was 8G",
+        "rootfs.size | 8G            | 12G                  | | rootfs stays 12G instead of"
+            + " 8G",
         "unused1  | local-lvm:old    | -                    | | unused1: its volume was deleted",
         "mp0 | local-lvm:vm-210-disk-9,mp=/a,size=1G | - | | mp0: its volume was deleted",
         "pool     | db               | web                  | | pool stays unset: it has",
-        "snapshot | -                | before               | | what it lost when it was rolled"
-            + " back",
+        "snapshot | -                | before               | | the data it lost when it"
+            + " was rolled back",
         "template | 0                | 1                    | | it stays a template",
         "cipassword | (hidden)       | x                    | | cipassword can't be restored",
       })
@@ -174,7 +175,7 @@ class UndoPlanTest {
 
     UndoPlanner.Back other = back(true, "db", false);
     assertThat(other.plan().steps()).isEmpty();
-    assertThat(remains(other)).singleElement().asString().contains("may be another guest");
+    assertThat(remains(other)).singleElement().asString().contains("may be a different guest");
   }
 
   @Test

@@ -245,7 +245,7 @@ class ImageFetcherTest {
         new ImageFetcher.Wanted(
             mirror.url("/a.iso"), "a.iso", Compression.NONE, null, null, 1_000_000L);
     assertThatThrownBy(() -> fetcher().fetch(wanted, TransferProgress.silent(), log::add))
-        .hasMessageContaining("is longer than the 1000000 bytes");
+        .hasMessageContaining("is larger than the announced 1000000 bytes");
   }
 
   @Test
@@ -257,7 +257,7 @@ class ImageFetcherTest {
   @Test
   void aServerThatSaysNothingIsGivenUp() {
     mirror.put("/a.iso", CONTENT, new Behaviour.Silent());
-    assertThatThrownBy(() -> fetch("/a.iso", null)).hasMessageContaining("does not answer in time");
+    assertThatThrownBy(() -> fetch("/a.iso", null)).hasMessageContaining("did not respond in time");
   }
 
   @Test
@@ -288,7 +288,7 @@ class ImageFetcherTest {
       assertThat(encrypted.url("/a.iso")).startsWith("https://");
       assertThatThrownBy(() -> fetch(encrypted, "/a.iso", null))
           .hasMessageContaining("redirects to an unencrypted address")
-          .hasMessageContaining("give a checksum");
+          .hasMessageContaining("set a checksum");
       assertThat(mirror.requests()).isEmpty();
       assertThat(fetch(encrypted, "/a.iso", sha256(CONTENT)).file()).hasBinaryContent(CONTENT);
       assertThat(fetch(encrypted, "/b.iso", null).file()).hasBinaryContent(CONTENT);

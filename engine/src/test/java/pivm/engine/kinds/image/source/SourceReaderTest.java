@@ -88,7 +88,7 @@ class SourceReaderTest {
     mirror.put("/iso/a-1.iso", ONE).put("/sums", "nothing here\n");
     assertThatThrownBy(
             () -> reader.newest(mirror.url("/iso/"), "a-.*iso", null, mirror.url("/sums")))
-        .hasMessageContaining("has no checksum of a-1.iso");
+        .hasMessageContaining("has no checksum for a-1.iso");
   }
 
   @Test
@@ -107,7 +107,7 @@ class SourceReaderTest {
       assertThatThrownBy(() -> reader.newest(mirror.url(page), "x", null, null))
           .isInstanceOf(WebException.class)
           .message()
-          .containsAnyOf("does not answer within", "did not finish within", "is larger than");
+          .containsAnyOf("did not respond within", "did not finish within", "is larger than");
     }
   }
 
@@ -174,7 +174,7 @@ class SourceReaderTest {
   void anUnknownHostAndAClosedPortAreTold() {
     assertThatThrownBy(() -> reader.newest("http://no-such-host.invalid/", "x", null, null))
         .message()
-        .containsAnyOf("unknown host", "does not answer within");
+        .containsAnyOf("unknown host", "did not respond within");
     assertThatThrownBy(() -> reader.newest("http://127.0.0.1:1/", "x", null, null))
         .hasMessageContaining("refused");
   }

@@ -154,7 +154,7 @@ class ManifestEditorTest {
     assertThatThrownBy(() -> ManifestEditor.remove(MANIFEST, 201))
         .hasMessage("the manifest does not declare 201");
     assertThatThrownBy(() -> ManifestEditor.remove("{}", 201))
-        .hasMessage("the manifest holds no list of guests");
+        .hasMessage("the manifest has no list of guests");
     assertThatThrownBy(() -> ManifestEditor.remove("[", 201)).hasMessageContaining("is not JSON");
   }
 

@@ -45,7 +45,7 @@ class ImageReaderTest {
     assertThat(read("[" + open.formatted("") + "]").findings()).hasSize(1);
     assertThat(read("[" + open.formatted(list.formatted("http")) + "]").findings())
         .singleElement()
-        .satisfies(one -> assertThat(one.message()).contains("can replace both"));
+        .satisfies(one -> assertThat(one.message()).contains("an attacker could replace both"));
     assertThat(read("[" + open.formatted(list.formatted("https")) + "]").findings()).isEmpty();
     assertThat(read("[" + open.formatted(own) + "]").findings()).isEmpty();
     assertThat(read("[" + open.formatted("").replace("http:", "https:") + "]").findings())
@@ -126,17 +126,18 @@ class ImageReaderTest {
         "{'os': 'a'}                            | 1:2 | url is missing",
         "{'os': 'a', 'url': 'ftp://x/y.iso'}    | 1:21 | write https://",
         "{'os': 'a', 'url': 'oci:Bad Name:x'}   | 1:21 | write an address",
-        "{'os': 'a', 'url': 'https://x/${version}.iso'} | 1:21 | version is not given",
+        "{'os': 'a', 'url': 'https://x/${version}.iso'} | 1:21 | version is not set",
         "{'os': 'a', 'urll': 'https://x/y.iso'} | 1:14 | did you mean url?",
-        "{'os': 'a', 'url': 'https://x/y.iso', 'pattern': 'x'} | 1:40 | leave it or url out",
+        "{'os': 'a', 'url': 'https://x/y.iso', 'pattern': 'x'} | 1:40 | remove either it or"
+            + " url",
         "{'os': 'a', 'source_page': 'https://x/'} | 1:2 | pattern is missing",
         "{'os': 'a', 'source_page': 'https://x/', 'pattern': '('} | 1:54 | not a regular"
             + " expression",
-        "{'os': 'a', 'url': 'https://x/y.iso', 'checksum': 'sha256:12'} | 1:52 | 64 digits",
+        "{'os': 'a', 'url': 'https://x/y.iso', 'checksum': 'sha256:12'} | 1:52 | 64 hexadecimal digits",
         "{'os': 'a', 'url': 'https://x/y.iso', 'keep': 0} | 1:48 | from 1 to 100",
         "{'os': 'a', 'url': 'https://x/y.iso', 'filename': '../x.iso'} | 1:52 | letters, digits",
         "{'os': 'a', 'url': 'https://x/y.iso', 'type': 'is'} | 1:48 | did you mean iso?",
-        "{'os': 'a', 'url': 'https://x/y.iso', 'node': 'a b'} | 1:48 | write nodes' names",
+        "{'os': 'a', 'url': 'https://x/y.iso', 'node': 'a b'} | 1:48 | write node names",
         "{'os': 'a', 'url': 'https://x/y.iso', 'os': 'b'} | 1:40 | is a duplicate",
         "7                                      | 1:2 | an entry is 7",
       })

@@ -178,13 +178,13 @@ class ManifestReaderTest {
       delimiter = '|',
       textBlock =
           """
-          ~/.ssh/id_ed25519.pub                   | holds the path ~/.ssh/id_ed25519.pub
-          /root/.ssh/id_ed25519.pub               | holds the path
-          id_rsa.pub                              | holds the path
-          ssh-ed25519%20AAAAC3NzaC1lZDI1NTE5%20me | holds a URL-encoded key
-          -----BEGIN OPENSSH PRIVATE KEY-----     | holds a private key
-          ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIBm | is no complete public key
-          ssh-rsa                                 | is no complete public key
+          ~/.ssh/id_ed25519.pub                   | contains the path ~/.ssh/id_ed25519.pub
+          /root/.ssh/id_ed25519.pub               | contains the path
+          id_rsa.pub                              | contains the path
+          ssh-ed25519%20AAAAC3NzaC1lZDI1NTE5%20me | contains a URL-encoded key
+          -----BEGIN OPENSSH PRIVATE KEY-----     | contains a private key
+          ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIBm | is not a complete public key
+          ssh-rsa                                 | is not a complete public key
           """)
   void whatProxmoxWouldNotTakeForAKeyIsAnError(String key, String why) {
     String lxc =
@@ -204,7 +204,7 @@ class ManifestReaderTest {
 
   @Test
   void aSingleEntryIsToldToGoIntoAList() {
-    String message = "this is a single entry; put it into [ ]";
+    String message = "this is a single entry; wrap it in [ ]";
     String guest = "{\"type\": \"vm\", \"vmid\": 100, \"hostname\": \"a\"}";
     assertThat(ManifestReader.read("g", guest).findings())
         .singleElement()
@@ -333,7 +333,7 @@ class ManifestReaderTest {
     assertThat(result.findings())
         .singleElement()
         .hasToString(
-            "b.json:2:17: vm 100 b: vmid 100 is declared at a.json:1:2 already; remove one");
+            "b.json:2:17: vm 100 b: vmid 100 is already declared at a.json:1:2; remove one");
   }
 
   @Test
@@ -342,7 +342,7 @@ class ManifestReaderTest {
     assertThat(result.hasErrors()).isFalse();
     assertThat(result.findings())
         .singleElement()
-        .satisfies(found -> assertThat(found.message()).contains("also that of vm 100 a"));
+        .satisfies(found -> assertThat(found.message()).contains("also used by vm 100 a"));
     assertThat(result.value().guests()).hasSize(2);
   }
 
@@ -366,12 +366,12 @@ class ManifestReaderTest {
                 + " dashes, separated by dots",
             "guests.json:2:49: vm 99 a_b: unknown field memroy; did you mean memory?",
             "guests.json:3:12: lcx 101: type is 'lcx'; write lxc or vm; did you mean lxc?",
-            "guests.json:4:3: lxc 102 c: template is missing; write STORAGE:vztmpl/FILE, the VMID"
-                + " of a container to clone, or EXISTING for one that is there",
-            "guests.json:4:49: lxc 102 c: sockets is for VMs only; leave it out",
+            "guests.json:4:3: lxc 102 c: template is missing; write STORAGE:vztmpl/FILE,"
+                + " the VMID of a container to clone, or EXISTING for an existing one",
+            "guests.json:4:49: lxc 102 c: sockets only applies to VMs; remove it",
             "guests.json:5:16: lxc 102 c: options.onbot is not a config key of containers; did you"
                 + " mean onboot?",
-            "guests.json:5:28: lxc 102 c: options.lock is set by Proxmox itself; leave" + " it out",
+            "guests.json:5:28: lxc 102 c: options.lock is set by Proxmox itself; remove it",
             "guests.json:5:56: lxc 102 c: options.onboot is '2', which is neither true nor false");
     assertThat(result.value().guests()).isEmpty();
   }
@@ -382,16 +382,18 @@ class ManifestReaderTest {
       quoteCharacter = '`',
       value = {
         "\"memory\": 512, \"memory\": 513 | memory is a duplicate (first in line 1)",
-        "\"options\": {\"memory\": 512}   | options.memory is a field of its own",
-        "\"options\": {\"net0\": \"virtio\"} | options.net0 is a field of its own",
-        "\"options\": {\"name\": \"x\"}   | options.name is the field hostname",
+        "\"options\": {\"memory\": 512}   | options.memory is a separate field; move it out"
+            + " of",
+        "\"options\": {\"net0\": \"virtio\"} | options.net0 is a separate field; move it"
+            + " out of",
+        "\"options\": {\"name\": \"x\"}   | options.name must be set as hostname",
         "\"options\": {\"digest\": \"x\"} | options.digest is set by Proxmox itself",
         "\"options\": {\"force\": 1}      | options.force is an option of the API call",
         "\"options\": {\"skiplock\": 1}   | options.skiplock is an option of the API call",
         "\"options\": {\"delete\": \"net0\"} | options.delete is written as null",
         "\"options\": {\"template\": 1}   | options.template is written as \"state\": \"template\"",
-        "\"options\": {\"features\": \"nesting=1\"} | is a key of containers only",
-        "\"options\": {\"cipassword\": \"hunter2\"} | must not be in a manifest",
+        "\"options\": {\"features\": \"nesting=1\"} | is only a key of containers",
+        "\"options\": {\"cipassword\": \"hunter2\"} | must not be stored in a manifest",
         "\"options\": {\"args\": {\"secret\": \"env:X\"}} | options.args can't be a secret",
         "\"options\": {\"scsi40\": \"local:1\"} | options.scsi40 is out of range: VMs can have"
             + " scsi0"
@@ -399,14 +401,16 @@ class ManifestReaderTest {
         "\"options\": {\"scsi1\": \"local:1,cach=none\"} | unknown part 'cach'",
         "\"options\": {\"scsi1\": \"local:\"} | scsi1 has no size",
         "\"options\": {\"scsi0\": \"local:1\"}, \"storage\": \"local:1\" | declared twice",
-        "\"storage\": 32                  | storage names no storage; write STORAGE:32",
-        "\"password\": \"hunter2\"        | password must not be in a manifest",
+        "\"storage\": 32                  | storage doesn't specify a storage; write"
+            + " STORAGE:32",
+        "\"password\": \"hunter2\"        | password must not be stored in a manifest",
         "\"password\": {\"secret\": \"hunter2\"} | the reference is not env:NAME",
-        "\"ssh_keys\": \"-----BEGIN OPENSSH PRIVATE KEY-----\" | holds a private key",
+        "\"ssh_keys\": \"-----BEGIN OPENSSH PRIVATE KEY-----\" | contains a private key",
         "\"ssh_keys\": [], \"cloud_init\": {\"sshkeys\": []} | is declared twice",
-        "\"clone\": \"linked\"            | clone needs a template that is a VMID",
-        "\"template\": \"local:vztmpl/a.tar.zst\" | a VM is not made from a container template",
-        "\"template\": \"local:iso/a.exe\" | such a file ends in .iso or .img",
+        "\"clone\": \"linked\"            | clone requires a VMID",
+        "\"template\": \"local:vztmpl/a.tar.zst\" | a VM can't be created from a container"
+            + " template",
+        "\"template\": \"local:iso/a.exe\" | this kind of file must end in .iso or .img",
         "\"template\": \"debian\"         | template is 'debian'; write STORAGE:iso/FILE",
         "\"state\": \"runing\"            | did you mean running?",
         "\"net0\": \"bridge=vmbr0\"       | net0 lacks the part 'model'",
@@ -440,8 +444,8 @@ class ManifestReaderTest {
         "7             | 1:1 | the manifest is 7",
         "[7]           | 1:2 | an entry is 7; write an object",
         "`[\n  {]`     | 2:4 | is not JSON",
-        "`[] []`       | 1:4 | text after its end",
-        "`{\"defaults\": {\"vmid\": 1}, \"guests\": []}` | 1:15 | defaults can't hold vmid",
+        "`[] []`       | 1:4 | text after the JSON value",
+        "`{\"defaults\": {\"vmid\": 1}, \"guests\": []}` | 1:15 | defaults can't contain vmid",
         "`{\"defaults\": {\"memori\": 1}, \"guests\": []}` | 1:15 | unknown field defaults.memori",
         "`{\"defaults\": {\"storage\": 1}, \"guests\": []}` | 1:26 | write STORAGE or STORAGE:GIB",
       })

@@ -133,9 +133,11 @@ class NetworkReaderTest {
                 + " bridge_ports?",
             "network.json:3:71: vmbr1 on pve-01: cidr is '10.0.0.300/24'; write an IPv4 address"
                 + " with its prefix",
-            "network.json:4:4: vmbr1 on pve-01: vmbr1 is declared in line 3 already; remove one",
-            "network.json:4:40: vmbr1 on pve-01: slaves is for a bond; leave it out",
-            "network.json:5:4: '-' can't be a node's name; write one, or * for every node",
+            "network.json:4:4: vmbr1 on pve-01: vmbr1 is already declared in line 3; remove"
+                + " one",
+            "network.json:4:40: vmbr1 on pve-01: slaves only applies to a bond; remove it",
+            "network.json:5:4: '-' is not a valid node name; write a node name, or * for"
+                + " every node",
             "network.json:5:14: unknown field node; did you mean nodes?");
   }
 
@@ -168,15 +170,15 @@ class NetworkReaderTest {
           """
           "iface": "vmbr0", "type": "bridge", "cidr": "10.0.0.2/24", "address": "10.0.0.3", "netmask": "24" | say 10.0.0.3/24
           "iface": "vmbr0", "type": "bridge", "cidr": "10.0.0.2/255.0.255.0" | with its prefix
-          "iface": "b0", "type": "bond", "slaves": "nic0" | a bond is called bond0
+          "iface": "b0", "type": "bond", "slaves": "nic0" | a bond must be named bond0
           "iface": "vmbr0.5", "type": "vlan", "vlan-id": 6 | the name says 5
-          "iface": "vmbr0.5000", "type": "vlan" | there are 1 to 4094
+          "iface": "vmbr0.5000", "type": "vlan" | valid IDs are 1 to 4094
           "iface": "mgmt", "type": "vlan", "vlan-id": 6 | vlan-raw-device is missing
           "iface": "mgmt", "type": "vlan", "vlan-raw-device": "vmbr0" | vlan-id is missing
           "iface": "x", "type": "bridge" | iface is 'x'
-          "iface": "averyveryverylongname", "type": "bridge" | the kernel takes 15
+          "iface": "averyveryverylongname", "type": "bridge" | the kernel's limit is 15
           "iface": "vmbr0", "type": "OVSBridge" | Open vSwitch is left as it is
-          "iface": "vmbr0", "type": "bridge", "ovs_ports": "a" | Open vSwitch
+          "iface": "vmbr0", "type": "bridge", "ovs_ports": "a" | Open vSwitch is left as it is
           "iface": "vmbr0", "type": "bridge", "address": "10.0.0.1" | cidr: ADDRESS/PREFIX
           "iface": "vmbr0", "type": "bridge", "cidr": "fd00::1/64" | write an IPv4 address
           "iface": "vmbr0", "type": "bridge", "cidr": "10.0.0.2/24", "gateway": "10.0.1.1" | not in 10.0.0.2/24
@@ -188,7 +190,7 @@ class NetworkReaderTest {
           "iface": "bond0", "type": "bond", "bond_mode": "802.3ad", "bond-primary": "nic0" | active-backup only
           "iface": "bond0", "type": "bond", "bond_mode": "balance-rr", "bond_xmit_hash_policy": "layer2" | balance-xor
           "iface": "bond0", "type": "bond", "slaves": null | slaves is null
-          "iface": "vmbr0", "state": "absent", "mtu": 1500 | has no effect where state is absent
+          "iface": "vmbr0", "state": "absent", "mtu": 1500 | has no effect when state is absent
           "type": "bridge" | iface is missing
           "iface": "vmbr0" | type is missing
           """)

@@ -137,8 +137,7 @@ final class SharedFieldsTest {
             + " 'hostname': 'a{vmid}', 'profile': 'p'}]}` | 1:45: profile p: memory",
         "`{'profiles': {'p': {'memroy': 1}}, 'guests': []}` | 1:21: profile p: unknown field"
             + " profiles.p.memroy; did you mean memory?",
-        "`{'profiles': {'p': {'vmid': 1}}, 'guests': []}` | 1:21: profile p: profiles.p can't hold"
-            + " vmid",
+        "`{'profiles': {'p': {'vmid': 1}}, 'guests': []}` | 1:21: profile p: profiles.p can't contain vmid",
         "`{'profiles': {'p': {'type': 'lxc', 'sockets': 2}}, 'guests': [{'vmid': 100, 'hostname':"
             + " 'a', 'template': 'EXISTING', 'profile': 'p'}]}` | 1:36: profile p: sockets can't"
             + " be used with type lxc",
@@ -151,8 +150,8 @@ final class SharedFieldsTest {
             + " a{vmid}: memory",
         "`[{'type': 'vm', 'vmid': '100-109', 'hostname': 'a{vmid}', 'except': {'105': {'memory':"
             + " 1}}}]` | vm 105: memory",
-        "`[{'type': 'vm', 'vmid': '100-109', 'hostname': 'a{vmid}', 'except': {'110': null}}]` |"
-            + " except names 110, which is not one of 100-109",
+        "`[{'type': 'vm', 'vmid': '100-109', 'hostname': 'a{vmid}', 'except': {'110':"
+            + " null}}]` | except lists 110, which is not one of 100-109",
         "`[{'type': 'vm', 'vmid': '100-109', 'hostname': 'a{vmid*2}'}]` | 1:48: vm 100: '{vmid*2}'"
             + " can't be read",
         "`[{'type': 'vm', 'vmid': '100-109', 'hostname': 'a{vmid-105}'}]` | vm 100: {vmid-105} is"
@@ -160,11 +159,10 @@ final class SharedFieldsTest {
         "`[{'type': 'vm', 'vmid': '100-109', 'hostname': 'a_{vmid}'}]` | vm 100: hostname is"
             + " 'a_100'",
         "`[{'type': 'vm', 'vmid': '109-100', 'hostname': 'a'}]` | write 100-109",
-        "`[{'type': 'vm', 'vmid': '100-99999', 'hostname': 'a'}]` | has 99900 numbers",
+        "`[{'type': 'vm', 'vmid': '100-99999', 'hostname': 'a'}]` | covers 99900 VMIDs",
         "`[{'type': 'vm', 'vmid': '100,101', 'hostname': 'a'}]` | or several guests as \"401-410\"",
         "`[{'type': 'vm', 'vmid': '100-104', 'hostname': 'a{vmid}'}, {'type': 'vm', 'vmid':"
-            + " '103-107', 'hostname': 'b{vmid}'}]` | 1:75: vm 103-107 b{vmid}: vmid 103-104 are"
-            + " declared at guests.json:1:2 already",
+            + " '103-107', 'hostname': 'b{vmid}'}]` | 1:75: vm 103-107 b{vmid}: vmid 103-104 are already declared at guests.json:1:2",
       })
   void whatIsWrongIsToldOnceWhereItStands(String text, String message) {
     assertThat(read(text.replace('\'', '"')).findings())
