@@ -9,14 +9,19 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import pivm.engine.ExitCode;
 import pivm.engine.kinds.ResourceKinds;
+import pivm.engine.store.FileStore;
+import pivm.engine.store.Store;
 import pivm.simulator.Simulation;
+import pivm.simulator.api.call.SimRequest;
 import pivm.simulator.api.guest.HaApi;
 import pivm.simulator.fault.Fault;
 import pivm.simulator.fault.Faults;
@@ -155,6 +160,72 @@ class ClusterPowerTest {
 
     assertThat(up.toString()).contains("Waiting for pve-2 to answer.");
     assertThat(running()).isEqualTo(before);
+  }
+
+  @Test
+  void withoutQuorumOnlyAnUnattendedShutdownGoesAhead() {
+    List<Integer> before = running();
+    simulation.cluster().change(state -> state.loseQuorum(true));
+
+    assertThat(pivm.run("cluster", "shutdown", "--yes").toString())
+        .contains("only be shut down with --unattended");
+    InProcess.Result down = pivm.run("cluster", "shutdown", "--unattended");
+
+    assertThat(down.toString())
+        .contains("HA can't be disarmed", "vm 101 will be stopped when its node shuts down");
+    assertThat(tasks("shutdown")).containsSubsequence("100", "104");
+    simulation.cluster().change(state -> state.loseQuorum(false));
+    powerReturns("pve-1", "pve-2", "pve-3");
+    InProcess.Result up = pivm.run("cluster", "start", "--yes");
+    assertThat(running()).as(up.toString()).isEqualTo(before);
+  }
+
+  @Test
+  void aQuorumThatIsLostHalfwayDoesNotKeepTheNodesOn() {
+    simulation
+        .cluster()
+        .intercept((request, answer) -> {
+          if (request.path().endsWith("/100/status/shutdown")) {
+            simulation.cluster().change(state -> state.loseQuorum(true));
+          }
+          return answer.apply(request);
+        });
+
+    InProcess.Result down = pivm.run("cluster", "shutdown", "--unattended");
+
+    assertThat(tasks("shutdown")).as(down.toString()).containsExactly("100", "101", "104");
+    powerReturns();
+  }
+
+  @Test
+  void anUnattendedShutdownTakesTheLockFromAnotherRunAndNamesHeldGuests() throws IOException {
+    assertThat(pivm.run("guest", "hold", "104").exit()).isEqualTo(ExitCode.DONE);
+    var lost = new AtomicBoolean();
+    simulation
+        .cluster()
+        .handle(SimRequest.of("POST", "/pools").with(Map.of("poolid", "pivm-lock-1")).root());
+    Path stored;
+    try (Stream<Path> clusters = Files.list(folder.resolve("state/clusters"))) {
+      stored = clusters.filter(Files::isDirectory).findFirst().orElseThrow();
+    }
+    try (Store.Held _ = new FileStore(stored).lock("apply")) {
+      simulation
+          .cluster()
+          .intercept((request, answer) -> {
+            if (request.path().endsWith("/100/status/shutdown")) {
+              lost.set(
+                  simulation.cluster().with(state -> state.pools().containsKey("pivm-lock-2")));
+            }
+            return answer.apply(request);
+          });
+
+      InProcess.Result down = pivm.run("cluster", "shutdown", "--unattended");
+
+      assertThat(down.exit()).as(down.toString()).isEqualTo(ExitCode.DONE);
+      assertThat(down.toString()).containsIgnoringCase("on hold, but shut down too: lxc 104");
+      assertThat(lost).isTrue();
+    }
+    powerReturns();
   }
 
   @Test

@@ -17,7 +17,8 @@ final class ClusterShutdownCommand implements Command {
   public void declare(CommandOptions options) {
     options
         .flag("--dry-run", "only show the order and how long it takes")
-        .flag("--unattended", "approve it without asking, for use by UPS software")
+        .flag(
+            "--unattended", "for UPS software: asks nothing, ends other runs, and needs no quorum")
         .value(
             "--timeout",
             "SECONDS",

@@ -10,8 +10,10 @@ import pivm.cli.terminal.Command;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
 import pivm.engine.ExitCode;
+import pivm.engine.PivmException;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.Request;
+import pivm.engine.workspace.Workspace;
 import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.TimeSource;
 
@@ -75,8 +77,14 @@ final class ClusterStartCommand implements Command {
   }
 
   /** Opens a manager with the manifests that the cluster follows. */
-  static ClusterManager manager(CommandCall call) throws IOException, InterruptedException {
-    return ClusterManager.open(
-        new FollowedRepository().working(call, _ -> List.of()), call.caller());
+  static ClusterManager manager(CommandCall call) throws InterruptedException {
+    Workspace site;
+    try {
+      site = new FollowedRepository().working(call, _ -> List.of());
+    } catch (PivmException | IOException unreadable) {
+      call.say("The manifests from git can't be read, so those of this folder are used.");
+      site = call.workspace();
+    }
+    return ClusterManager.open(site, call.caller());
   }
 }

@@ -57,6 +57,7 @@ import pivm.engine.run.settle.GuestUnlocker;
 import pivm.engine.run.work.OperationWorker;
 import pivm.engine.run.work.OperationWorkers;
 import pivm.engine.store.Store;
+import pivm.engine.store.UrgentStore;
 import pivm.engine.workspace.SetupScripts;
 import pivm.engine.workspace.Workspace;
 import pivm.engine.workspace.secret.ClusterKey;
@@ -154,7 +155,7 @@ final class ClusterParts {
             store,
             shell,
             new GuestRoles(null, machine)::runsPivm);
-    workers.put(PowerOperation.KIND, power.worker());
+    workers.put(PowerOperation.KIND, power.worker(store));
     workers.put(
         MaintenanceOperation.KIND,
         maintenance.worker(declared::relations, caller.actor().displayName()));
@@ -292,6 +293,11 @@ final class ClusterParts {
    * restart.
    */
   PipelineContext around(Request request) {
+    if (request.urgent()) {
+      var store = new UrgentStore(around.store());
+      var workers = new OperationWorkers(Map.of(PowerOperation.KIND, power.worker(store)));
+      return around.with(workers, around.shell()).urgent(store);
+    }
     if (!(request instanceof Request.UpdateAll)) {
       return around;
     }
@@ -301,6 +307,11 @@ final class ClusterParts {
         hostUpdate.worker(
             UpdateParts.continuation(site, "all"), around.policy(), maintenance.parallel()));
     return around.with(new OperationWorkers(workers), around.shell());
+  }
+
+  /** Returns the guests that are on hold. */
+  Set<Integer> held() {
+    return new AnswerStore(around.store()).holds().keySet();
   }
 
   ClusterPower power() {

@@ -29,6 +29,7 @@ public final class MaintenanceRequests {
             request.node(),
             declared.relations(),
             request.staying(),
+            parts.held(),
             request.window(),
             around.window(),
             around.time().now());

@@ -66,6 +66,11 @@ public sealed interface Request {
         "only changing, starting, stopping and moving guests can be done one by one");
   }
 
+  /** True if it has precedence over other runs, and doesn't need quorum. */
+  default boolean urgent() {
+    return this instanceof ShutDownCluster down && down.options().unattended();
+  }
+
   /** True if it must be done completely or not at all. */
   default boolean atomic() {
     return switch (this) {

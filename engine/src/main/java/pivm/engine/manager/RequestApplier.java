@@ -34,6 +34,9 @@ record RequestApplier(
   ApplyOutcome apply(Request request, List<String> ids, ApplyClient face)
       throws InterruptedException {
     var answers = new PlanApprovals(parts.around(), site, ids, face.backsUpFirst());
+    if (request.urgent()) {
+      return urgently(request, face);
+    }
     try (FollowedRun run = begin(request, face)) {
       settled(run);
       Proposal proposal = planning.plan(request, () -> answers);
@@ -68,6 +71,19 @@ record RequestApplier(
         looked(request, left);
       }
       return new ApplyOutcome(agreed, result, left);
+    }
+  }
+
+  /**
+   * Leaves interrupted runs and the checks of their guests to the next run, since they can take
+   * long.
+   */
+  private ApplyOutcome urgently(Request request, ApplyClient face) throws InterruptedException {
+    var answers = new PlanApprovals(parts.around(request), site);
+    try (FollowedRun run = begin(request, face)) {
+      Proposal proposal = planning.plan(request, () -> answers);
+      boolean runs = face.decide(proposal) instanceof PlanDecision.Run;
+      return new ApplyOutcome(proposal, runs ? run.run(proposal, answers) : null, null);
     }
   }
 

@@ -83,7 +83,10 @@ final class RequestPlanner {
       case Request.UpdateHosts update -> updates(answers).hosts(update);
       case Request.UpdateAll update -> updates(answers).all(update);
       case Request.ShutDownCluster down ->
-          power(down, answers, entries -> parts.power().shutdown(entries, down.options()));
+          power(
+              down,
+              answers,
+              entries -> parts.power().shutdown(entries, down.options(), parts.held()));
       case Request.StartCluster up ->
           power(up, answers, entries -> parts.power().start(entries, up.forget()));
       case Request.Maintenance maintenance -> maintenance(maintenance, answers);

@@ -205,6 +205,11 @@ public final class NodeStore implements Store {
   }
 
   @Override
+  public Store local() {
+    return local;
+  }
+
+  @Override
   public Path downloads() {
     return local.downloads();
   }

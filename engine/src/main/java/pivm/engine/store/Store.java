@@ -59,6 +59,11 @@ public interface Store {
   /** A local folder for large files that can be downloaded again. */
   Path downloads();
 
+  /** Returns the part that is kept on this machine, and can be written without quorum. */
+  default Store local() {
+    return this;
+  }
+
   /** A journal that is open for writing. Thread-safe. */
   interface Lines extends AutoCloseable {
 

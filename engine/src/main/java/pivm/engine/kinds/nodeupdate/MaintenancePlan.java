@@ -2,10 +2,12 @@ package pivm.engine.kinds.nodeupdate;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.plan.Change;
 import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.ChangeEffect;
@@ -42,6 +44,18 @@ final class MaintenancePlan {
   /** The notes other than the lists of guests. */
   List<String> remarks() {
     return remarks;
+  }
+
+  /** A hold protects a guest from its entry, not from the maintenance of its node. */
+  void held(Set<Integer> vmids) {
+    List<ObservedGuest> held =
+        guests.fates().stream()
+            .filter(fate -> fate.way() != Way.STAYS && vmids.contains(fate.guest().vmid()))
+            .map(Fate::guest)
+            .toList();
+    if (!held.isEmpty()) {
+      note("on hold, but moved or shut down too: " + StoppedGuests.names(held));
+    }
   }
 
   void obstacle(String reason) {

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -55,12 +56,14 @@ public record NodeMaintenance(
   /**
    * The terms of a request.
    *
+   * @param held the guests that are on hold
    * @param windowed true if the plan is for the maintenance window
    */
   public record Terms(
       String node,
       GuestRelations declared,
       StayingGuests chosen,
+      Set<Integer> held,
       boolean windowed,
       WindowState window,
       Instant now) {}
@@ -130,6 +133,7 @@ public record NodeMaintenance(
             .plan(node);
     var plan = new MaintenancePlan(inventory, guests);
     checkNamed(terms, plan, inventory, out);
+    plan.held(terms.held());
     StoppedGuests.missed(guests, inventory, terms.declared().order()).forEach(plan::note);
     boolean done =
         out != null

@@ -2,6 +2,7 @@ package pivm.engine.kinds.power;
 
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
@@ -36,11 +37,17 @@ public record ClusterPower(
   /** The number of steps at the same time. */
   public static final int PARALLEL = PowerWaves.IN_TOTAL;
 
-  public OperationWorker worker() {
-    return new PowerWorker(store, shell);
+  /**
+   * @param records keeps what a start has to take back
+   */
+  public OperationWorker worker(Store records) {
+    return new PowerWorker(records, shell);
   }
 
-  public Plan shutdown(DesiredState entries, ShutdownOptions options) {
+  /**
+   * @param held the guests that are on hold
+   */
+  public Plan shutdown(DesiredState entries, ShutdownOptions options, Set<Integer> held) {
     Inventory inventory = withConfigs(PowerPlan::running);
     List<ObservedGuest> running = PowerPlan.running(inventory);
     var switches = new ClusterSwitches(proxmox);
@@ -51,7 +58,8 @@ public record ClusterPower(
             // Without the privilege, the safety rail for permissions explains the solution.
             audits ? switches.arming() : ClusterSwitches.Arming.ARMED,
             switches.noout(),
-            running.stream().filter(runsPivm).findFirst().orElse(null));
+            running.stream().filter(runsPivm).findFirst().orElse(null),
+            held);
   }
 
   /**

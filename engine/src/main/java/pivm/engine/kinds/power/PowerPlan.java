@@ -32,6 +32,8 @@ import pivm.engine.model.plan.PowerOperation;
 import pivm.engine.model.plan.Step;
 import pivm.engine.rails.PendingChange;
 import pivm.engine.rails.SpelledNumbers;
+import pivm.proxmox.config.BooleanText;
+import pivm.proxmox.config.GuestConfig;
 
 /** Plans the shutdown of a cluster, or its start. Free of side effects. */
 final class PowerPlan {
@@ -74,13 +76,22 @@ final class PowerPlan {
   /**
    * @param own the guest that PIVM runs in; null for none
    */
-  Plan shutdown(ShutdownOptions options, Arming arming, Noout noout, @Nullable ObservedGuest own) {
+  Plan shutdown(
+      ShutdownOptions options,
+      Arming arming,
+      Noout noout,
+      @Nullable ObservedGuest own,
+      Set<Integer> held) {
     List<ObservedGuest> running = running(inventory);
     List<String> online = inventory.nodes().keySet().stream().filter(inventory::online).toList();
     boolean ha = inventory.guests().values().stream().anyMatch(guest -> guest.ha() != null);
-    boolean disarm = ha && !arming.leavesGuestsAlone();
+    boolean quorate = !Boolean.FALSE.equals(inventory.cluster().quorate());
+    boolean disarm = ha && quorate && arming == Arming.ARMED;
+    if (!quorate && !options.unattended()) {
+      obstacle("without quorum, it can only be shut down with --unattended");
+    }
     if (ha) {
-      describe(arming);
+      describe(arming, quorate, options.unattended());
     }
     add(
         BEGIN,
@@ -117,6 +128,12 @@ final class PowerPlan {
     notes.addAll(waves.notes("shuts down"));
     describe(noout);
     powerOff(online, own, ha, noout == Noout.UNSET, stage + 1);
+    List<ObservedGuest> onHold =
+        running.stream().filter(guest -> held.contains(guest.vmid())).toList();
+    if (!onHold.isEmpty()) {
+      notes.add("on hold, but shut down too: " + PowerWaves.names(onHold));
+    }
+    warnOfAutostart(running);
     running.forEach(this::warnOfPending);
     Duration before = disarm ? DISARMING : Duration.ZERO;
     notes.add(
@@ -134,18 +151,57 @@ final class PowerPlan {
     return plan(ChangeAction.STOP, "running", "off");
   }
 
-  private void describe(Arming arming) {
+  /** In a power cut, HA is no reason to leave the cluster on. */
+  private void describe(Arming arming, boolean quorate, boolean unattended) {
+    if (!quorate && !arming.leavesGuestsAlone()) {
+      notes.add(
+          "warning: HA can't be disarmed without quorum; it resets nodes with HA guests within a minute");
+      return;
+    }
     switch (arming) {
       case ARMED -> notes.add("HA is disarmed first");
       case DISARMING, DISARMED -> notes.add("HA is already disarmed");
-      case FROZEN ->
+      case FROZEN -> {
+        if (unattended) {
+          notes.add("warning: HA is frozen, so its guests are left to their nodes");
+        } else {
           obstacle(
               "HA is frozen, so its guests can't be shut down; first run: ha-manager crm-command arm-ha");
+        }
+      }
       case UNSUPPORTED ->
-          obstacle(
-              "this version of Proxmox VE can't disarm HA, so HA would move guests and"
-                  + " reset nodes; upgrade to 9.2");
+          notes.add(
+              "this version of Proxmox VE can't disarm HA, so HA is asked to stop its guests");
     }
+  }
+
+  /** A node starts guests with {@code onboot} by itself, in the order of their {@code startup}. */
+  private void warnOfAutostart(List<ObservedGuest> running) {
+    List<ObservedGuest> early =
+        running.stream()
+            .filter(PowerPlan::startsAtBoot)
+            .filter(guest ->
+                needs.needs(guest.vmid()).stream()
+                    .map(inventory::guest)
+                    .anyMatch(needed ->
+                        needed != null && needed.running() && !startsFirst(needed, guest)))
+            .toList();
+    if (!early.isEmpty()) {
+      notes.add(
+          "because of onboot, these may start before the guests that they need: "
+              + PowerWaves.names(early));
+    }
+  }
+
+  private static boolean startsFirst(ObservedGuest first, ObservedGuest then) {
+    return startsAtBoot(first)
+        && first.node().equals(then.node())
+        && StartupSetting.of(first).order() < StartupSetting.of(then).order();
+  }
+
+  private static boolean startsAtBoot(ObservedGuest guest) {
+    GuestConfig config = guest.config();
+    return config != null && !guest.byHa() && BooleanText.isOn(config.value("onboot"));
   }
 
   private void describe(Noout noout) {

@@ -35,6 +35,12 @@ import pivm.proxmox.command.NodeShell;
 /** Executes the steps of a cluster's shutdown and start. All of them can be repeated. */
 final class PowerWorker implements OperationWorker {
   private static final Duration HA = Duration.ofMinutes(2);
+
+  /**
+   * Four rounds of HA's manager. If its node has failed, another one only takes over in minutes.
+   */
+  private static final Duration HA_IN_A_HURRY = Duration.ofSeconds(40);
+
   private static final Duration CEPH = Duration.ofMinutes(10);
   private static final Duration PAUSE = Duration.ofSeconds(2);
   private static final String TOLD = "powering off the nodes";
@@ -100,18 +106,31 @@ final class PowerWorker implements OperationWorker {
       return WorkEnd.done("the list of running guests is saved");
     }
     var switches = new ClusterSwitches(context.proxmox());
-    switches.disarm();
-    String problem =
-        await(
-            context, HA, () -> switches.arming().leavesGuestsAlone() ? null : "HA is still armed");
-    return problem == null
-        ? WorkEnd.done("HA is disarmed")
-        : WorkEnd.failed(
-            "nothing was shut down: " + problem + "; to cancel the request: pivm cluster start");
+    String problem;
+    try {
+      switches.disarm();
+      problem =
+          await(
+              context,
+              begin.unattended() ? HA_IN_A_HURRY : HA,
+              () -> switches.arming().leavesGuestsAlone() ? null : "HA is still armed");
+    } catch (ProxmoxException refused) {
+      problem = "HA could not be disarmed (" + String.valueOf(refused.getMessage()).strip() + ")";
+    }
+    if (problem == null) {
+      return WorkEnd.done("HA is disarmed");
+    }
+    if (begin.unattended()) {
+      context.remark(problem + "; the shutdown goes on");
+      return WorkEnd.done("the list of running guests is saved");
+    }
+    return WorkEnd.failed(
+        "nothing was shut down: " + problem + "; to cancel the request: pivm cluster start");
   }
 
   /** Never fails, since too many failures would end the run with the nodes still on. */
-  private static WorkEnd shutDown(PowerOperation.GuestOff off, WorkContext context) {
+  private static WorkEnd shutDown(PowerOperation.GuestOff off, WorkContext context)
+      throws InterruptedException {
     String name = off.type().manifestName() + " " + off.guest();
     String problem;
     try {
@@ -119,18 +138,38 @@ final class PowerWorker implements OperationWorker {
       if (guest == null || guest.power() == PowerState.STOPPED) {
         return WorkEnd.done(name + " is stopped already");
       }
-      problem =
-          task(
-              context,
-              call(guest, "shutdown")
-                  .with("timeout", off.timeoutSeconds())
-                  .with("forceStop", true));
+      problem = shutDown(guest, off.timeoutSeconds(), context);
     } catch (ProxmoxException refused) {
       problem = refused.getMessage();
     }
     return problem == null
         ? WorkEnd.done(name + " is shut down")
         : WorkEnd.skipped(name + " will be stopped when its node shuts down: " + problem);
+  }
+
+  /**
+   * HA remembers a request to stop a guest. If it were disarmed afterwards, it would stop the guest
+   * again when the next start arms it.
+   */
+  private static @Nullable String shutDown(ObservedGuest guest, int seconds, WorkContext context)
+      throws InterruptedException {
+    Arming arming =
+        guest.byHa() ? new ClusterSwitches(context.proxmox()).arming() : Arming.DISARMED;
+    if (arming == Arming.ARMED || arming == Arming.FROZEN) {
+      return "HA isn't disarmed";
+    }
+    String problem =
+        task(context, call(guest, "shutdown").with("timeout", seconds).with("forceStop", true));
+    if (problem != null || arming.leavesGuestsAlone()) {
+      return problem;
+    }
+    return await(
+        context,
+        HA_IN_A_HURRY.plusSeconds(seconds),
+        () -> {
+          ObservedGuest now = context.observer().guest(guest.vmid());
+          return now != null && now.running() ? "HA has not stopped " + guest.subject() : null;
+        });
   }
 
   private static ApiCall call(ObservedGuest guest, String verb) {
@@ -155,7 +194,9 @@ final class PowerWorker implements OperationWorker {
                 context,
                 HA,
                 () ->
-                    switches.arming() == Arming.DISARMED ? null : "HA's watchdogs are still active")
+                    switches.arming() != Arming.DISARMING
+                        ? null
+                        : "HA's watchdogs are still active")
             != null) {
       problems.add("HA has not released its watchdogs, which may reset nodes");
     }
@@ -222,6 +263,16 @@ final class PowerWorker implements OperationWorker {
       if (problem != null && (now == null || !now.running())) {
         return WorkEnd.failed(
             name + " could not be started: " + problem + "; to retry: pivm cluster start");
+      }
+      // For a guest of an armed HA, the task only sends a request.
+      if (guest.byHa()) {
+        await(
+            context,
+            HA,
+            () -> {
+              ObservedGuest seen = context.observer().guest(on.guest());
+              return seen == null || seen.running() ? null : "for HA to start " + name;
+            });
       }
       context.pause(Duration.ofSeconds(on.delay()));
     }

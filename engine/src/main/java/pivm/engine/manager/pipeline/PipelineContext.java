@@ -13,6 +13,7 @@ import pivm.engine.run.lock.ClusterLock;
 import pivm.engine.run.settle.GuestUnlocker;
 import pivm.engine.run.work.OperationWorkers;
 import pivm.engine.store.Store;
+import pivm.engine.store.UrgentStore;
 import pivm.proxmox.Proxmox;
 import pivm.proxmox.TimeSource;
 import pivm.proxmox.command.NodeShell;
@@ -123,6 +124,27 @@ public record PipelineContext(
         unlocker,
         doers,
         root,
+        time);
+  }
+
+  /** Returns the context of a run that waits neither for other runs nor for quorum. */
+  public PipelineContext urgent(UrgentStore own) {
+    return new PipelineContext(
+        proxmox,
+        observer,
+        actor,
+        user,
+        policy,
+        own,
+        cluster,
+        version,
+        limits,
+        secrets,
+        preflights,
+        (_, _) -> clusterLock.seize(own.locked()),
+        unlocker,
+        workers,
+        shell,
         time);
   }
 

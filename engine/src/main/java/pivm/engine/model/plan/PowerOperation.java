@@ -7,6 +7,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.manifest.GuestHealth;
+import pivm.engine.model.plan.WorkDescription.Trait;
 import pivm.proxmox.GuestType;
 
 /**
@@ -71,14 +72,18 @@ public sealed interface PowerOperation extends Work {
                   new DestructiveAction(
                       DestructiveAction.Kind.REBOOT_NODE, "shut down all guests and nodes of")),
               new UndoRemainder(subject(), "it stays shut down", "pivm cluster start"),
-              Set.of());
+              begin.unattended() ? Set.of(Trait.WITHOUT_QUORUM) : Set.of());
       case GuestOff off ->
-          doing("shutting down " + off.type().manifestName() + " " + off.guest(), "");
-      case NodesOff _ -> doing("powering off its nodes", "shut down");
+          switchingOff("shutting down " + off.type().manifestName() + " " + off.guest(), "");
+      case NodesOff _ -> switchingOff("powering off its nodes", "shut down");
       case AwaitCeph _ -> doing("waiting for Ceph", "");
       case GuestOn on -> doing("starting " + on.type().manifestName() + " " + on.guest(), "");
       case EndStart _ -> doing("taking back the flags of its shutdown", "started");
     };
+  }
+
+  private static WorkDescription switchingOff(String running, String done) {
+    return new WorkDescription(running, done, List.of(), null, Set.of(Trait.WITHOUT_QUORUM));
   }
 
   private static WorkDescription doing(String running, String done) {

@@ -29,6 +29,8 @@ public record WorkDescription(
   public enum Trait {
     RESTARTS_NODE,
     RESTARTS_GUEST,
+    /** It only switches things off, which Proxmox allows without quorum. */
+    WITHOUT_QUORUM,
     /** The guest is stopped, and only started for the duration of the work. */
     STARTS_GUEST,
     /** It changes data that is included in a snapshot or backup. */

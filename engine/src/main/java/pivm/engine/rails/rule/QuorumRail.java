@@ -5,6 +5,8 @@ import java.util.List;
 import pivm.engine.model.inventory.Cluster;
 import pivm.engine.model.plan.Operation;
 import pivm.engine.model.plan.Step;
+import pivm.engine.model.plan.Work;
+import pivm.engine.model.plan.WorkDescription;
 import pivm.engine.rails.ProjectedCluster;
 import pivm.engine.rails.Rail;
 import pivm.engine.rails.RailRule;
@@ -20,6 +22,10 @@ public final class QuorumRail implements RailRule {
     }
     Cluster cluster = start.inventory().cluster();
     Boolean quorate = cluster.quorate();
+    if (!Boolean.TRUE.equals(quorate)
+        && start.plan().steps().stream().allMatch(QuorumRail::needsNone)) {
+      return List.of(Verdict.allowed(Rail.QUORUM, null, "a shutdown needs no quorum"));
+    }
     if (quorate == null && cluster.name() != null) {
       return List.of(
           Verdict.blocked(
@@ -69,6 +75,11 @@ public final class QuorumRail implements RailRule {
       offline(step, target, before, verdicts);
     }
     return verdicts;
+  }
+
+  private static boolean needsNone(Step step) {
+    return step.operation() instanceof Work work
+        && work.description().traits().contains(WorkDescription.Trait.WITHOUT_QUORUM);
   }
 
   private static void offline(

@@ -83,6 +83,18 @@ public interface ClusterLock {
     return null;
   }
 
+  /**
+   * Acquires the lock at once, also from another manager, which then writes nothing more. If that
+   * fails, as it does without quorum, the caller goes on without the lock.
+   *
+   * @param storeLocked false if another run with the same store may be alive
+   * @return a lock that is never lost
+   * @throws InterruptedException if the thread is interrupted
+   */
+  default Held seize(boolean storeLocked) throws InterruptedException {
+    return NONE;
+  }
+
   /** A lock without any effect, for connections that can't have one. */
   static ClusterLock none() {
     return (_, _) -> NONE;

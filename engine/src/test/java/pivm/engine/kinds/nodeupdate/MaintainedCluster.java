@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -183,7 +184,8 @@ final class MaintainedCluster {
   }
 
   private NodeMaintenance.Terms terms(String node, StayingGuests chosen) {
-    return new NodeMaintenance.Terms(node, relations(), chosen, false, window, proxmox.now());
+    return new NodeMaintenance.Terms(
+        node, relations(), chosen, Set.of(), false, window, proxmox.now());
   }
 
   MaintenanceForecast emptying(String node, StayingGuests chosen) throws InterruptedException {

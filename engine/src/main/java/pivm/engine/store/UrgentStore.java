@@ -1,0 +1,81 @@
+package pivm.engine.store;
+
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+import pivm.proxmox.json.Json;
+
+/**
+ * The store of a run that must not be held up, neither by another run on this machine nor by a
+ * cluster file system that can't be written without quorum.
+ */
+public final class UrgentStore implements Store {
+  private final Store store;
+  private volatile boolean locked;
+
+  public UrgentStore(Store store) {
+    this.store = store;
+  }
+
+  /** True if no other run on this machine had the lock. */
+  public boolean locked() {
+    return locked;
+  }
+
+  @Override
+  public Json read(String document) {
+    return store.read(document);
+  }
+
+  /** A node's own copy of a document is read too, and shared again with the next change. */
+  @Override
+  public void change(String document, UnaryOperator<Json> change) {
+    try {
+      store.change(document, change);
+    } catch (UncheckedIOException unwritable) {
+      Json known = store.read(document);
+      Json changed = change.apply(known);
+      if (!changed.equals(known)) {
+        store.local().change(document, _ -> changed);
+      }
+    }
+  }
+
+  @Override
+  public List<String> journals() {
+    return store.journals();
+  }
+
+  @Override
+  public String journal(String name) {
+    return store.journal(name);
+  }
+
+  @Override
+  public Lines append(String journal) {
+    return store.local().append(journal);
+  }
+
+  @Override
+  public Held lock(String what) {
+    try {
+      Held held = store.lock(what);
+      locked = true;
+      return held;
+    } catch (Busy another) {
+      return () -> {};
+    }
+  }
+
+  @Override
+  public @Nullable String holder() {
+    return store.holder();
+  }
+
+  @Override
+  public Path downloads() {
+    return store.downloads();
+  }
+}
