@@ -21,7 +21,7 @@ import pivm.proxmox.json.JsonText;
 
 /**
  * The tools for AI assistants. Plans and runs are identified by ids, so no tool needs a session.
- * Only {@code apply_plan} changes a cluster, and no argument of any tool is a consent.
+ * Only {@code apply_plan} changes a cluster, and no tool argument counts as approval.
  */
 public final class AssistantTools implements ToolCalls, AutoCloseable {
   /** Tools that compare the cluster with its manifests. */
@@ -31,7 +31,7 @@ public final class AssistantTools implements ToolCalls, AutoCloseable {
   /** Tools that wait for runs or people, after planning. */
   private static final Set<String> LONG = Set.of(ToolCatalog.APPLY, ToolCatalog.SHOW);
 
-  /** Some clients time out after a minute. */
+  /** Some clients time out after a minute, so calls must return sooner. */
   private static final Duration PATIENCE = Duration.ofSeconds(50);
 
   private static final int LONGEST_ERROR = 600;

@@ -16,7 +16,7 @@ import pivm.engine.report.BackupJson;
 import pivm.engine.report.BackupText;
 import pivm.proxmox.json.Json;
 
-/** The backups of guests, as the tools describe them. */
+/** Describes guest backups for the tools. */
 record BackupsText(ToolContext scene) {
   private static final int MOST_SHOWN = 3;
 

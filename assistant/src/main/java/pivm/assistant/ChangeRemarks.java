@@ -76,7 +76,7 @@ record ChangeRemarks(PlanningResult planned) {
         .toList();
   }
 
-  /** Says which guests get PIVM's safety snapshot, and which lose an earlier one. */
+  /** Reports which guests get PIVM's safety snapshot, and which lose an earlier one. */
   List<String> safetySnapshots() {
     var taken = new TreeSet<Integer>();
     var deleted = new TreeSet<Integer>();
@@ -105,7 +105,7 @@ record ChangeRemarks(PlanningResult planned) {
     return NameList.some(vmids.stream().map(String::valueOf).toList(), MOST_GUESTS);
   }
 
-  /** Says if a node that is upgraded reboots; empty for other changes. */
+  /** Reports whether an upgraded node reboots; empty for other changes. */
   private List<String> reboot(Change change) {
     if (!change.kind().equals(HostOperation.KIND)) {
       return List.of();
@@ -156,7 +156,7 @@ record ChangeRemarks(PlanningResult planned) {
     };
   }
 
-  /** Names defaults of Proxmox that users don't expect. A clone has the values of its source. */
+  /** Warns about surprising Proxmox defaults. A clone inherits the values of its source. */
   private List<String> undeclared(int vmid) {
     DesiredGuest entry = planned.desired().guest(vmid);
     if (entry == null || entry.origin() instanceof Origin.Clone) {

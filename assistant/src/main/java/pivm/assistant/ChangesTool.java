@@ -36,7 +36,7 @@ record ChangesTool(ToolContext scene) {
   private static final int DIGITS = 4;
   private static final int MOST_RUNS = 10;
 
-  /** A run that did the same to more objects than this gets one line for all of them. */
+  /** If a run made the same change to more objects than this, they share one line. */
   private static final int MOST_ALIKE = 2;
 
   private static final int MOST_NAMED = 4;

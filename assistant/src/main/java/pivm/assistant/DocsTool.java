@@ -18,7 +18,8 @@ import pivm.proxmox.GuestType;
 import pivm.proxmox.schema.GuestKeys;
 
 /**
- * {@code read_docs}: the fields of manifests, from the tables for reading them, and short guides.
+ * {@code read_docs}: describes manifest fields, using the readers' field tables, and provides short
+ * guides.
  */
 final class DocsTool {
 

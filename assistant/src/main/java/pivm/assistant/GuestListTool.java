@@ -96,7 +96,7 @@ record GuestListTool(ToolContext scene) {
         .toList();
   }
 
-  /** Most guests of a node start alike, so they share a line. */
+  /** Most guests on a node have the same start settings, so they share a line. */
   private static List<String> start(List<ObservedGuest> guests, GuestAspect aspect) {
     SequencedMap<String, List<String>> alike = new LinkedHashMap<>();
     guests.forEach(guest ->
@@ -123,7 +123,9 @@ record GuestListTool(ToolContext scene) {
         .put("memory", guest.maxMemory());
   }
 
-  /** Lists a few guests by name; the names of many are in the rows below. */
+  /**
+   * Lists the guests by name if there are only a few; otherwise their names are in the rows below.
+   */
   private static String few(List<ObservedGuest> guests) {
     return guests.stream()
         .map(guest -> guests.size() > MOST_NAMED ? String.valueOf(guest.vmid()) : named(guest))

@@ -182,7 +182,7 @@ record InfrastructureTool(ToolContext scene) {
     return lines;
   }
 
-  /** Returns an empty text if there are none, or this account can't read them. */
+  /** Returns an empty string if there are none, or this account can't read them. */
   private String nameServers(String node) {
     try {
       ApiCall call = ApiCall.get("/nodes/" + node + "/dns");

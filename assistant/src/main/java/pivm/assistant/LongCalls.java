@@ -13,11 +13,11 @@ import org.jspecify.annotations.Nullable;
 import pivm.proxmox.TimeSource;
 
 /**
- * Calls that can take longer than clients wait. A late call continues without its client, and the
- * next identical call gets its answer.
+ * Calls that can take longer than a client's timeout. A slow call continues without its client, and
+ * the next identical call gets its answer.
  */
 final class LongCalls {
-  /** Later, the answer may be outdated. */
+  /** After this time, the answer may be outdated. */
   private static final Duration FRESH = Duration.ofMinutes(5);
 
   private final TimeSource time;
@@ -35,7 +35,7 @@ final class LongCalls {
   }
 
   /**
-   * Answers a call in time.
+   * Answers a call before the client times out.
    *
    * @param about identifies identical calls
    * @return null if it is still running

@@ -121,7 +121,7 @@ record NewGuestCompletion(ToolContext scene, Set<Integer> planned) {
     return all;
   }
 
-  /** Replaces {@code like=GUEST} by the fields of that guest which the request doesn't set. */
+  /** Replaces {@code like=GUEST} with that guest's fields, unless the request sets them. */
   private void copy(Map<String, String> set) {
     String like = set.remove("like");
     if (like == null) {

@@ -14,12 +14,12 @@ import pivm.engine.workspace.Workspace;
 import pivm.gitops.plan.PlanDraft;
 import pivm.proxmox.json.Json;
 
-/** The things that a user has to know or do after a plan, beyond its changes. */
+/** Follow-up information and next steps for the user after a plan. */
 record NextSteps(Workspace site) {
   private static final Set<String> EVERYTHING =
       Set.of("all", "all_nodes", "all_containers", "all_vms");
 
-  /** Returns the lines for a plan that isn't applied yet; mostly none. */
+  /** Returns the lines for a plan that isn't applied yet; usually empty. */
   List<String> planned(PlanDraft draft) {
     Json.Obj resolved = draft.resolved();
     List<String> lines = new ArrayList<>();
@@ -44,7 +44,7 @@ record NextSteps(Workspace site) {
     return lines;
   }
 
-  /** Returns the lines for a plan that is done; mostly none. */
+  /** Returns the lines for a plan that is done; usually empty. */
   List<String> done(Json.Obj resolved) {
     List<String> lines = new ArrayList<>();
     if (resolved.text("task", "").equals("restore")) {
@@ -54,7 +54,7 @@ record NextSteps(Workspace site) {
     return lines;
   }
 
-  /** Says if scheduled updates reboot nodes. */
+  /** Reports whether scheduled updates reboot nodes. */
   static String reboots(HostUpdates manifest) {
     if (manifest.reboot() == HostUpdates.Reboot.NEVER) {
       return "Updates never reboot nodes.";
@@ -97,7 +97,7 @@ record NextSteps(Workspace site) {
     return first.matches("[\\w.-]{1,32}") ? first : "GUEST";
   }
 
-  /** Says if a timer runs the schedule of a kind; empty for kinds without updates. */
+  /** Reports whether a timer runs a kind's schedule; empty for kinds without updates. */
   List<String> timer(String kind) {
     SettingKey key =
         switch (kind) {

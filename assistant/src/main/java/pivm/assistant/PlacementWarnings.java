@@ -14,7 +14,7 @@ import pivm.engine.report.LoadText;
 
 /** Warns about new guests on nodes that {@code cluster_status} shows as slow or at risk. */
 record PlacementWarnings(ToolContext scene) {
-  /** Returns a line for each such node. A plan without new guests takes no calls. */
+  /** Returns a line for each such node. A plan without new guests needs no API calls. */
   List<String> of(PlanningResult planned) {
     Inventory seen = planned.inventory();
     var nodes = new TreeSet<String>();

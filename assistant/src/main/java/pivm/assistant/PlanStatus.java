@@ -204,7 +204,7 @@ final class PlanStatus {
     return PlanData.of(kept, needs, needs == Needs.PERSON ? behalf.link(kept.id()) : "");
   }
 
-  /** Returns true if this client has planned it. */
+  /** Returns true if this client created the plan. */
   boolean isOwn(PlanRecord kept) {
     return kept.isOf(caller.actor().label(), behalf.user().user());
   }

@@ -132,7 +132,7 @@ final class PlanTools {
     return text.matches("\\d{1,9}") ? Long.parseLong(text) : 0;
   }
 
-  /** Finds an open plan for the same request. In git, it can be that of another client. */
+  /** Finds an open plan for the same request. In git, the plan may belong to another client. */
   private @Nullable PlanRecord same(Json.Obj arguments) {
     return records.all().stream()
         .filter(one ->
@@ -187,7 +187,9 @@ final class PlanTools {
     return plan(arguments, resolved);
   }
 
-  /** Fixes the date of a restore, since "yesterday" changes its meaning while a plan waits. */
+  /**
+   * Resolves the date of a restore, because the meaning of "yesterday" changes while a plan waits.
+   */
   private Json.Obj dated(Json.Obj arguments) {
     String date = arguments.text("to", "");
     if (date.matches("(?i)|last|latest|last night")) {

@@ -24,7 +24,7 @@ import pivm.proxmox.schema.GuestKeys;
 
 /**
  * Completes an assistant's request: new guests, the guests that a word matches, and relative
- * amounts. The result means the same when it is planned again.
+ * amounts. Planning the result again gives the same meaning.
  *
  * @param planned VMIDs that other plans use
  */
@@ -113,7 +113,9 @@ record RequestCompletion(ToolContext scene, Set<Integer> planned) {
     return with(change, words);
   }
 
-  /** Replaces relative amounts by their sums, with one change for each resulting set of values. */
+  /**
+   * Resolves relative amounts to absolute values, with one change for each resulting set of values.
+   */
   private List<Json.Obj> absolute(Json.Obj change) {
     List<String> words = words(change);
     if (words.stream().noneMatch(EntryFields::isRelative)) {
@@ -137,7 +139,7 @@ record RequestCompletion(ToolContext scene, Set<Integer> planned) {
         .toList();
   }
 
-  /** Guests without an entry are adopted as they run before they are changed. */
+  /** Guests without an entry are imported with their current settings before they are changed. */
   private List<Json> adopted(Json.Obj change) {
     var foreign = new ArrayList<String>();
     for (String vmid : change.text("id", "").split(",")) {
@@ -155,7 +157,9 @@ record RequestCompletion(ToolContext scene, Set<Integer> planned) {
                 .build());
   }
 
-  /** Replaces words by VMIDs, and adds the names of the differences to ignore. */
+  /**
+   * Resolves guest names and selectors to VMIDs, and adds the names of the differences to ignore.
+   */
   private Json.Obj meant(Json.Obj change, String action) throws InterruptedException {
     String id = change.text("id", "");
     if (id.isEmpty()) {

@@ -84,7 +84,7 @@ record StatusTool(ToolContext scene) {
         : UntrustedText.sentence(risk.message(), seen);
   }
 
-  /** Names the guests that use almost all of their cores. */
+  /** Lists the guests that use almost all of their cores. */
   private List<String> busy(Inventory seen) {
     List<String> busy = new ArrayList<>();
     try {
@@ -274,7 +274,7 @@ record StatusTool(ToolContext scene) {
     return plan.state() == PlanRecord.State.OPEN;
   }
 
-  /** Lists the newest plans by their ids, and the number of further ones. */
+  /** Lists the newest plans by their ids, and the number of remaining ones. */
   private static void plans(
       List<String> lines, String what, List<PlanRecord> all, Predicate<PlanRecord> which) {
     List<String> ids = all.stream().filter(which).map(PlanRecord::id).toList().reversed();

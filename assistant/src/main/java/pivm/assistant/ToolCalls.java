@@ -22,7 +22,7 @@ public interface ToolCalls {
   ToolAnswer call(From from, String tool, Json.Obj arguments, Progress progress)
       throws InterruptedException;
 
-  /** Variant without progress and page. */
+  /** Variant without progress reports or a web page. */
   default ToolAnswer call(String client, String tool, Json.Obj arguments)
       throws InterruptedException {
     return call(new From(client, ""), tool, arguments, Progress.unheard());

@@ -12,9 +12,8 @@ import pivm.proxmox.json.Json;
 import pivm.proxmox.json.JsonText;
 
 /**
- * The tools, prompts and resources for clients, in the form of the protocol. The schemas of
- * structured answers are included only for programs that request them, since models don't need
- * them.
+ * The tools, prompts and resources for clients, in the protocol's format. The schemas of structured
+ * answers are included only for programs that request them, since models don't need them.
  */
 public final class ToolCatalog {
   /** General instructions, which clients pass to their model. */

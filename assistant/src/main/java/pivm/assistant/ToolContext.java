@@ -40,7 +40,7 @@ final class ToolContext implements AutoCloseable {
   }
 
   /**
-   * Opens the manifests in force: on a cluster that follows git, those of the applied commit.
+   * Opens the active manifests: on a cluster that follows git, those of the applied commit.
    *
    * @param now to check if the agent is suspended
    */

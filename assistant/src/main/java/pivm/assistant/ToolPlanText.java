@@ -63,7 +63,7 @@ final class ToolPlanText {
     return lines;
   }
 
-  /** The answer if planning takes longer than clients wait. */
+  /** The answer if planning takes longer than the client's timeout. */
   static ToolAnswer stillPlanning(String id) {
     return ToolAnswer.of(
             "Plan "
@@ -132,7 +132,7 @@ final class ToolPlanText {
         + "\nThen show_plan shows the result.";
   }
 
-  /** Lists changes of manifests without an effect on the cluster. */
+  /** Lists manifest changes that have no effect on the cluster. */
   private static List<String> settings(List<String> edited) {
     List<String> lines = new ArrayList<>();
     edited.forEach(line -> lines.add(UntrustedText.line(line)));
@@ -256,7 +256,7 @@ final class ToolPlanText {
     return lines;
   }
 
-  /** A long value must not hide those after it. */
+  /** Keeps a long value from hiding the ones after it. */
   private static String each(String values) {
     return Stream.of(values.split(", "))
         .map(UntrustedText::value)

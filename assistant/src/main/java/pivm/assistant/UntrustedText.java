@@ -91,7 +91,7 @@ final class UntrustedText {
     return text.length() <= longest ? text : text.substring(0, longest - 1) + "…";
   }
 
-  /** A sentence by PIVM, in which guests' names are marked as names. */
+  /** A message from PIVM, in which guests' names are marked as names. */
   static String sentence(String text, Inventory seen) {
     String shown = PrintableText.line(text);
     for (ObservedGuest guest : seen.guests().values()) {

@@ -22,7 +22,7 @@ import pivm.gitops.plan.AssistantPolicy;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.json.Json;
 
-/** {@code read_untrusted}: the only access to untrusted text. Its use is recorded. */
+/** {@code read_untrusted}: the only way to read untrusted text. Its use is recorded. */
 record UntrustedTool(ToolContext scene) {
   private static final String TASK =
       "UPID:([A-Za-z0-9-]+):[0-9A-Fa-f:]+:[A-Za-z0-9_-]*:[^:/?#&%\\s]*:[^:/?#&%\\s]+:";
@@ -79,7 +79,7 @@ record UntrustedTool(ToolContext scene) {
     return String.join("\n", text);
   }
 
-  /** People have merged it, but a part of it may come from adopted guests. */
+  /** The text was merged by people, but parts of it may come from imported guests. */
   private String manifest(String kind) {
     ResourceKind<?> wanted = ResourceKinds.ofEntry(kind);
     if (wanted == null) {

@@ -41,7 +41,9 @@ import pivm.simulator.config.Kind;
 import pivm.simulator.state.SimulatedTime;
 import pivm.simulator.state.Volume;
 
-/** Rehearses the backups of containers on a simulated cluster, at once and one after the other. */
+/**
+ * Rehearses the backups of containers on a simulated cluster, both in parallel and sequentially.
+ */
 final class Rehearsing {
 
   private static final int NODES = 4;

@@ -136,7 +136,7 @@ public final class Report {
     tenThousand(ratio("the simulator's own pace"));
   }
 
-  /** Each round contains raw reads and a plan, to ensure the same conditions for both. */
+  /** Each round contains raw reads and a plan, so that both run under the same conditions. */
   private double ratio(String pace, String... how) throws IOException, InterruptedException {
     try (Processes.Cluster cluster = processes.cluster(1000, how)) {
       Path folder = processes.declared("thousand", cluster);

@@ -45,8 +45,8 @@ import pivm.simulator.state.Task;
 
 /**
  * Updates 200 guests and their 8 nodes on a simulated cluster with shared storage, and compares the
- * simulated time and the guests' downtime with the least possible. Three of five guests are
- * containers. A third of the guests, and all nodes, need a restart.
+ * simulated time and the guests' downtime with the theoretical minimum. Three out of five guests
+ * are containers. A third of the guests, and all nodes, need a restart.
  */
 final class UpdatingAll {
   private static final int NODES = 8;

@@ -38,7 +38,7 @@ final class AllClusters {
   private static final int AT_ONCE = 16;
   private static final Duration USUAL_LIMIT = Duration.ofMinutes(1);
 
-  /** After this time without another answer, those that have arrived are shown. */
+  /** If no further answer arrives within this time, the ones received so far are shown. */
   private static final Duration PATIENCE = Duration.ofSeconds(3);
 
   private final CommandCall call;

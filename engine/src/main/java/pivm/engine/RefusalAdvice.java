@@ -5,7 +5,7 @@ import pivm.proxmox.ProxmoxException;
 /** Suggests a solution if Proxmox refuses a request. */
 public final class RefusalAdvice {
 
-  /** Returns one sentence, suitable both during a run and before it. */
+  /** Returns one sentence, suitable both before and during a run. */
   public static String on(ProxmoxException refusal) {
     return switch (refusal) {
       case ProxmoxException.Unreachable _ ->

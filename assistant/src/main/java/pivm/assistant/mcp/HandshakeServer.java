@@ -36,7 +36,7 @@ import reactor.core.publisher.Mono;
 /** The server for clients that start with a handshake: all revisions up to 2025-11-25. */
 record HandshakeServer(ProtocolForms forms) {
 
-  /** Takes the library's server without one of its transports. */
+  /** Uses the SDK's server without any of its transports. */
   private static final class Held implements McpStatelessServerTransport {
     private @Nullable McpStatelessServerHandler handler;
 

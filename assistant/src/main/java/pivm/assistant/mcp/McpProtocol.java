@@ -53,12 +53,12 @@ final class McpProtocol {
     this.version = version;
   }
 
-  /** The response to a text that is no message. */
+  /** The response to text that is not a valid message. */
   static String unreadable() {
     return BROKEN.formatted(-32700, "Parse error");
   }
 
-  /** The response to a message that is no request. */
+  /** The response to a message that is not a request. */
   static String invalid() {
     return BROKEN.formatted(-32600, "Invalid request");
   }

@@ -13,8 +13,8 @@ import pivm.proxmox.json.Json;
 import pivm.proxmox.json.JsonText;
 
 /**
- * Tools and answers in the form of the protocol. The SDK has two families of types, for clients
- * with and without a handshake; both are created from here.
+ * Tools and answers in the protocol's format. The SDK has two families of types, for clients with
+ * and without a handshake; both are created from here.
  */
 record ProtocolForms(ToolCalls calls, ToolCatalog offer) {
 

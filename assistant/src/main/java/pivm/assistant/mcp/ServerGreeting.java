@@ -8,7 +8,7 @@ import pivm.proxmox.json.JsonText;
 
 /**
  * The first response of a conversation, in the same form as the SDK's. Clients wait for it at each
- * start, and most of that time is the start of the SDK; so the SDK is started with the next
+ * start, and most of that time is spent starting the SDK, so the SDK is started with the next
  * message.
  */
 final class ServerGreeting {

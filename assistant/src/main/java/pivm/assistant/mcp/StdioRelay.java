@@ -34,7 +34,7 @@ final class StdioRelay implements StdioServer.Answerer {
   /** The prefix of each message in an event stream. */
   private static final String DATA = "data:";
 
-  /** Longer than any tool waits. */
+  /** Longer than the maximum wait of any tool. */
   private static final Duration PATIENCE = Duration.ofSeconds(150);
 
   private final URI address;

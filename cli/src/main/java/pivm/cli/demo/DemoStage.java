@@ -92,7 +92,7 @@ final class DemoStage {
     }
   }
 
-  /** Gives a person at a terminal the time to read. */
+  /** Gives the user time to read. */
   void pause() throws InterruptedException {
     if (shell.terminal().out()) {
       Thread.sleep(READING);

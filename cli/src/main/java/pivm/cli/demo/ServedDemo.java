@@ -18,7 +18,7 @@ import pivm.proxmox.json.Json;
 import pivm.proxmox.json.JsonText;
 
 /**
- * A demo of the web page and the git agent. Its cluster has a past, made by real commits and
+ * A demo of the web page and the git agent. Its cluster has a history, created by real commits and
  * commands, and a colleague commits a change when the user logs in.
  */
 final class ServedDemo {

@@ -116,8 +116,8 @@ final class AgentSettings {
   }
 
   /**
-   * Returns settings to keep: all about git if the repository is the same, also from another
-   * cluster that uses it, and all settings that are independent of the repository.
+   * Returns settings to keep: all git settings if the repository is the same (even from another
+   * cluster that uses it), and all settings that are independent of the repository.
    */
   private Map<SettingKey, String> before(@Nullable String url) throws IOException {
     var before = new HashMap<SettingKey, String>();

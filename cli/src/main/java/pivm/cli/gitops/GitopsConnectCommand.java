@@ -25,7 +25,7 @@ import pivm.gitops.git.RepositoryAddress;
 import pivm.gitops.proposal.ProposalDelivery;
 
 /**
- * {@code pivm gitops connect}: configures the credentials with which PIVM creates merge requests.
+ * {@code pivm gitops connect}: configures the credentials that PIVM uses to create merge requests.
  */
 public final class GitopsConnectCommand implements Command {
   private static final String TOKEN = "--forge-token";

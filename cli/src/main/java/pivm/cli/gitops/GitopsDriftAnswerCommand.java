@@ -13,7 +13,8 @@ import pivm.gitops.proposal.GitProposals;
 import pivm.proxmox.TimeSource;
 
 /**
- * {@code pivm gitops update} and {@code pivm gitops ignore}: keep a manual change and adapt git.
+ * {@code pivm gitops update} and {@code pivm gitops ignore}: keep a manual change and update git to
+ * match.
  */
 public final class GitopsDriftAnswerCommand implements Command {
   private final boolean updates;

@@ -76,7 +76,7 @@ public final class GitopsRunCommand implements Command {
     }
   }
 
-  /** Handles Ctrl-C and the stop of the service: running steps finish, and no new ones start. */
+  /** Handles Ctrl-C and service shutdown: running steps finish, and no new ones start. */
   private static void end(GitAgents agents, CountDownLatch ended) {
     agents.end();
     try {

@@ -14,8 +14,8 @@ import pivm.engine.model.inventory.ObservedGuest;
 import pivm.proxmox.GuestType;
 
 /**
- * {@code pivm guest console}: opens the guest's console if this is its node, else shows the way to
- * it.
+ * {@code pivm guest console}: opens the guest's console if this is its node, and otherwise shows
+ * how to reach it.
  */
 public final class ConsoleCommand implements Command {
 

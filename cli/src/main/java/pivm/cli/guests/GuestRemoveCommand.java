@@ -84,7 +84,9 @@ public final class GuestRemoveCommand implements Command {
     return exit;
   }
 
-  /** Returns true if the guest doesn't exist. Users who can't see all guests don't know this. */
+  /**
+   * Returns true if the guest doesn't exist. Users who can't see all guests can't be sure of this.
+   */
   private static boolean isGone(ClusterManager manager, int vmid) {
     Inventory seen =
         manager.connection().observer().observe(ObservationRequest.of(new TreeSet<>()));

@@ -58,8 +58,8 @@ final class NewGuest {
   private static final List<String> KEYS = List.of("id_ed25519.pub", "id_ecdsa.pub", "id_rsa.pub");
 
   /**
-   * Time for which a VMID stays reserved, because a commit can't be applied if two merged proposals
-   * use the same one.
+   * How long a VMID stays reserved. A commit can't be applied if two merged proposals use the same
+   * one.
    */
   private static final Duration MERGING = Duration.ofDays(14);
 
@@ -130,7 +130,7 @@ final class NewGuest {
     return exit;
   }
 
-  /** Takes the fields of another guest, and returns its template; null if it has none. */
+  /** Copies the fields of another guest, and returns its template; null if it has none. */
   private @Nullable String copy(ClusterManager manager, String like) {
     DesiredGuest model = manager.declared().guests().guest(manager.guest(like));
     if (model == null) {
@@ -160,7 +160,7 @@ final class NewGuest {
                 changes(repository.newest(), vmid, found), "Add " + name, Actors.of(call.shell())));
   }
 
-  /** An image that is on no storage is declared too, so that the same apply fetches it. */
+  /** An image that isn't on any storage is declared too, so that the same apply fetches it. */
   private List<ManifestChange> changes(Workspace site, int vmid, FoundImage image)
       throws IOException {
     List<ManifestChange> changes = new ArrayList<>();

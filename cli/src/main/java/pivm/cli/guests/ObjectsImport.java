@@ -35,7 +35,7 @@ record ObjectsImport(CommandCall call, List<ClusterCollection> named, List<Strin
     return call.parsed().has(ALL) ? ClusterCollections.ALL : named;
   }
 
-  /** True if the command is about guests too. */
+  /** True if the command also applies to guests. */
   boolean withGuests() {
     return named.isEmpty() || !guestWords.isEmpty() || call.parsed().has(ALL);
   }

@@ -24,7 +24,7 @@ import pivm.engine.observe.Observer;
 import pivm.engine.report.RehearsalText;
 import pivm.proxmox.json.Json;
 
-/** {@code pivm rehearse}: proves backups on temporary copies. */
+/** {@code pivm rehearse}: tests backups by restoring temporary copies. */
 public final class RehearseCommand implements Command {
 
   private final FollowedCluster followed;

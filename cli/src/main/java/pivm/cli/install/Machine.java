@@ -50,7 +50,7 @@ public record Machine(
     return unchecked(call);
   }
 
-  /** Variant for users with read access only. */
+  /** Variant for users with read-only access. */
   public static Machine unchecked(CommandCall call) throws IOException {
     String root = call.parsed().given("--root");
     Settings settings = call.settings();

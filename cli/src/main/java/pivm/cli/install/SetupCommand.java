@@ -222,7 +222,7 @@ public final class SetupCommand implements Command {
     }
   }
 
-  /** Asks only after the changes were shown. */
+  /** Asks only after showing the changes. */
   private static @Nullable String question(
       CommandCall call, Machine machine, String names, Prompt prompt) {
     if (!prompt.present()) {

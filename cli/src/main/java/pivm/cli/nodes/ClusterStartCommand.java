@@ -17,7 +17,7 @@ import pivm.engine.workspace.Workspace;
 import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.TimeSource;
 
-/** {@code pivm cluster start}: takes back a shutdown when the nodes are on again. */
+/** {@code pivm cluster start}: reverses a shutdown once the nodes are powered on again. */
 final class ClusterStartCommand implements Command {
   private static final int WAIT_SECONDS = 600;
   private static final Duration PAUSE = Duration.ofSeconds(5);

@@ -68,7 +68,7 @@ public final class NodeMaintenanceCommand implements Command {
     }
   }
 
-  /** Says if the node can be switched off, by a new look at the cluster. */
+  /** Checks the cluster again and reports whether the node can be switched off. */
   private static void conclude(CommandCall call, MaintenanceForecast now, boolean ran) {
     String node = now.guests().node();
     if (call.output().json()) {

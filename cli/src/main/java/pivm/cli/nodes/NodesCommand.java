@@ -95,8 +95,8 @@ public final class NodesCommand implements Command {
   }
 
   /**
-   * Returns the guest's name, or its VMID if the name isn't unique or contains special characters
-   * of the shell.
+   * Returns the guest's name, or its VMID if the name isn't unique or contains shell
+   * metacharacters.
    */
   private static String word(ObservedGuest guest, Inventory seen) {
     boolean plain = guest.name().matches("[A-Za-z][A-Za-z0-9.-]*");

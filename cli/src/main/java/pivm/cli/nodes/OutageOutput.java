@@ -24,7 +24,7 @@ record OutageOutput(CommandCall call, OutageForecast forecast) {
     return table.build();
   }
 
-  /** Returns the command that explains the first outage that does harm; null if none does. */
+  /** Returns the command that explains the first harmful outage; null if there is none. */
   @Nullable String next() {
     return forecast.all().stream()
         .filter(outage -> outage.harmful() || outage.uncertain())

@@ -32,7 +32,8 @@ final class ApplyExitCodes {
   }
 
   /**
-   * True if there is nothing more to report: a step can be done although a part of its task failed.
+   * True if there is nothing more to report. A step can count as done even if part of its task
+   * failed.
    */
   static boolean isFlawless(RunResult result) {
     return result.succeeded()

@@ -34,7 +34,7 @@ import pivm.engine.run.progress.RunEventForm;
 import pivm.engine.run.progress.RunResult;
 import pivm.proxmox.TimeSource;
 
-/** An apply at the terminal: shows the plan, asks, follows the run, and prints the result. */
+/** Runs an apply in the terminal: shows the plan, asks, follows the run, and prints the result. */
 public final class ApplyFlow implements ApplyClient {
   private static final String QUESTION = "Apply this?";
 
@@ -210,7 +210,9 @@ public final class ApplyFlow implements ApplyClient {
     return reviewed.openConfirmations().isEmpty() ? start(planned) : ask(planned, whole);
   }
 
-  /** For a maintenance, the remarks say who goes where, so they are part of the output. */
+  /**
+   * For node maintenance, the remarks list where each guest goes, so they are part of the output.
+   */
   private void remarks(Proposal proposal) {
     if (!(request instanceof Request.Maintenance) || call.output().json()) {
       proposal.settled().forEach(one -> call.say(one + "."));

@@ -17,7 +17,7 @@ import pivm.gitops.plan.ApprovalNeed;
 import pivm.gitops.plan.PlanDraft;
 import pivm.gitops.plan.PlanTopic;
 
-/** Approves a plan of an assistant: the changes to manifests and their effects. */
+/** Approves an assistant's plan: the changes to manifests and their effects. */
 final class AssistantApproval {
 
   /**

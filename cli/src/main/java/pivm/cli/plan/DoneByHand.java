@@ -20,7 +20,7 @@ import pivm.gitops.proposal.GitProposals;
 import pivm.gitops.proposal.HeldUntilMerged;
 
 /**
- * A manual change of guests that git declares differently. It is proposed in git, and the agent
+ * A manual change to guests that git declares differently. It is proposed in git, and the agent
  * doesn't revert it until the proposal is merged.
  */
 public record DoneByHand(CommandCall call, ClusterManager manager) {
@@ -70,7 +70,7 @@ public record DoneByHand(CommandCall call, ClusterManager manager) {
   }
 
   /**
-   * Proposes that git declares the guests as they are now, and holds them until that is merged.
+   * Proposes the guests' current state in git, and holds them until that is merged.
    *
    * @param cause for which the guests are held
    * @param done {@code shut down}, {@code moved to pve-2}

@@ -113,7 +113,7 @@ public final class DriftCommand implements Command {
         .toList();
   }
 
-  /** Returns the time since when each field differs; empty if there is no store. */
+  /** Returns when each field started to differ; empty if there is no store. */
   private static SortedMap<Field, Instant> since(PlanningResult planned, ClusterManager manager) {
     try {
       return new DriftLog(manager.around().store())
@@ -257,7 +257,7 @@ public final class DriftCommand implements Command {
     }
   }
 
-  /** Returns the fields that the entry ignores already, with one more. */
+  /** Returns the fields that the entry already ignores, plus one more. */
   private static String ignored(@Nullable DesiredGuest entry, @Nullable String name) {
     var all = new TreeSet<>(entry == null ? Set.of() : entry.ignored());
     all.add(String.valueOf(name));

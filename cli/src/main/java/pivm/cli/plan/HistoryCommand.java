@@ -127,7 +127,7 @@ public final class HistoryCommand implements Command {
     return table.build();
   }
 
-  /** Shortens an id as far as it stays unique. */
+  /** Shortens an id as much as possible while keeping it unique. */
   private static String shortId(Run run, List<Run> runs) {
     String id = run.id();
     for (int length = SHORTEST_ID; length < id.length(); length++) {

@@ -9,8 +9,9 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.run.follow.StopSignal;
 
 /**
- * While open, Ctrl-C and a service's stop end a run in order: no new steps start, running tasks are
- * followed to their end, and only then the process exits. A second Ctrl-C stops following them.
+ * While open, Ctrl-C and stopping the service end a run gracefully: no new steps start, running
+ * tasks are followed to their end, and only then does the process exit. A second Ctrl-C stops
+ * following them.
  */
 final class InterruptHandler implements AutoCloseable {
   private static final Duration LONGEST = Duration.ofMinutes(30);

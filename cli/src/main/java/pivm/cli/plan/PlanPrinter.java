@@ -71,7 +71,7 @@ public final class PlanPrinter {
     }
   }
 
-  /** Writes what a merge would do. Nobody can approve that yet. */
+  /** Prints the effect of a merge, which can't be approved yet. */
   public static void ofMerge(CommandCall call, PlanningResult planned) {
     if (call.format() == CommandCall.Format.TABLE) {
       call.output().text(PlanText.ofMerge(report(planned), call.output().screen()));
@@ -80,7 +80,7 @@ public final class PlanPrinter {
     }
   }
 
-  /** Writes what an assistant has planned, all of which a person is asked about. */
+  /** Prints an assistant's plan, all of which needs a person's approval. */
   static void ofAssistant(CommandCall call, PlanningResult planned) {
     if (call.format() == CommandCall.Format.TABLE) {
       call.output().text(PlanText.ofAnother(report(planned), call.output().screen()));

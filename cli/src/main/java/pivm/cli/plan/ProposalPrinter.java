@@ -7,7 +7,7 @@ import pivm.engine.report.PrintableText;
 import pivm.gitops.proposal.Proposals;
 import pivm.proxmox.json.Json;
 
-/** Shows a proposal while it is made. */
+/** Shows a proposal while it is being created. */
 public record ProposalPrinter(CommandCall call) {
 
   public ExitCode send(Proposals proposals, Proposals.Draft draft) throws InterruptedException {

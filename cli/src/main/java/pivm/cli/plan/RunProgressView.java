@@ -11,7 +11,7 @@ import pivm.engine.run.progress.RunEventListener;
 /** Shows the progress of a run. */
 interface RunProgressView extends RunEventListener, AutoCloseable {
 
-  /** The user has requested to stop the run. */
+  /** The user has asked to stop the run. */
   void stopping();
 
   @Override

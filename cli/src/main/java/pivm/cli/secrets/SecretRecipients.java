@@ -9,10 +9,7 @@ import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.workspace.SafeFile;
 
-/**
- * The file beside the manifests with the public keys for which secrets are encrypted, in age's
- * format.
- */
+/** The file beside the manifests with the public keys used to encrypt secrets, in age's format. */
 final class SecretRecipients {
   static final String FILE = "recipients.txt";
 

@@ -24,8 +24,8 @@ import pivm.server.web.PemKeys;
 /**
  * The main class of the listening process. Its arguments are the manager's socket, the address to
  * listen on, and the accepted host names. It receives the key on standard input, because it can't
- * read a file that contains one, and so does each renewed certificate. It exits at the end of the
- * input, when the manager stops.
+ * read the key file. Renewed certificates arrive the same way. It exits at the end of the input,
+ * when the manager stops.
  */
 final class PageProcess {
   /** The manager's socket. */
@@ -34,7 +34,7 @@ final class PageProcess {
   /** The manager's socket for AI assistants. */
   static final String ASSISTANTS = "assistants";
 
-  /** Terminates each certificate and key. */
+  /** Marks the end of each certificate and key. */
   static final int END = 0;
 
   public static void main(String[] args) throws Exception {

@@ -10,8 +10,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
- * Properties of a process that a command depends on. Java reads them only at its start, so a
- * command that needs different ones must run in its own process.
+ * Properties of a process that a command depends on. Java reads them only at startup, so a command
+ * that needs different ones must run in its own process.
  *
  * @param build identifies PIVM's program files
  * @param mounts identifies the mounted file systems

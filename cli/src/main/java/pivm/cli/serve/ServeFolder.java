@@ -93,7 +93,7 @@ record ServeFolder(Path folder, boolean lowered) implements AutoCloseable {
     return folder.resolve(name);
   }
 
-  /** Gives the web process access to a socket, and no other user. */
+  /** Gives only the web process access to a socket. */
   void give(Path socket) throws IOException {
     if (lowered) {
       Files.setOwner(

@@ -63,7 +63,7 @@ public final class Actors {
   }
 
   /**
-   * Rejects assistants. This prevents mistakes; it is no protection against an assistant with root
+   * Rejects assistants. This prevents mistakes; it doesn't protect against an assistant with root
    * access.
    *
    * @param what the action, as the end of "only a person can"

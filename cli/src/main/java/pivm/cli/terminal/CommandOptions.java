@@ -111,7 +111,7 @@ public final class CommandOptions {
     return parameters.size() > most ? "too many arguments: " + parameters.get(most) : null;
   }
 
-  /** Adds how Proxmox is reached. */
+  /** Adds the options for connecting to Proxmox. */
   public CommandOptions connection() {
     common(
         valueSpec(
@@ -149,7 +149,7 @@ public final class CommandOptions {
     return this;
   }
 
-  /** Adds which manifests are meant. */
+  /** Adds the options that select manifests. */
   public CommandOptions manifest() {
     common(
         valueSpec(

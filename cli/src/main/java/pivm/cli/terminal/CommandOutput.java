@@ -12,7 +12,7 @@ import pivm.engine.report.WrappedText;
 import pivm.proxmox.json.Json;
 import pivm.proxmox.json.JsonText;
 
-/** Writes results to standard output in the form that was asked for. */
+/** Writes results to standard output in the requested format. */
 public final class CommandOutput {
   private final CommandEnvironment shell;
   private final CommandCall.Format format;
@@ -60,12 +60,12 @@ public final class CommandOutput {
     return new DateText(ZoneId.systemDefault(), Instant.now(), !shell.terminal().out());
   }
 
-  /** Writes a table in any of the forms. */
+  /** Writes a table in the requested format. */
   public void table(TextTable table) {
     table(table, format);
   }
 
-  /** Writes a table in another form than the one that was asked for. */
+  /** Writes a table in a format other than the requested one. */
   public void table(TextTable table, CommandCall.Format form) {
     if (tables != null) {
       tables.accept(table);
@@ -94,7 +94,7 @@ public final class CommandOutput {
     return shell.terminal().out() ? width() : Integer.MAX_VALUE;
   }
 
-  /** Writes a sentence, or several. */
+  /** Writes one or more sentences. */
   public void line(String text) {
     shell.out().println(terminal() ? WrappedText.fit(text, width()) : text);
   }

@@ -50,7 +50,7 @@ public final class ParsedArguments {
   }
 
   /**
-   * Returns the command line that asks the same again: without answers, secrets and output formats.
+   * Returns the command line that repeats the request, without answers, secrets and output formats.
    */
   public String line() {
     var line = new StringBuilder("pivm " + command);

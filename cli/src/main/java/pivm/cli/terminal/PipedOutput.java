@@ -8,7 +8,7 @@ import java.nio.file.Path;
 
 /**
  * Standard output to a program that may stop reading, as {@code head} does. The command then
- * continues without an error; any other write failure is one.
+ * continues without an error; any other write failure is an error.
  */
 final class PipedOutput extends FilterOutputStream {
   private static final Path PIPE = Path.of("/proc/self/fd/1");

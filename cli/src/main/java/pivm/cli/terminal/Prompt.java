@@ -89,8 +89,8 @@ public final class Prompt {
   }
 
   /**
-   * Asks the open questions of a plan that is to run now. The number of changes made at once is
-   * asked about last, for the selected ones.
+   * Asks the open questions of a plan that is to run now. The question about the number of changes
+   * comes last, and counts only the selected ones.
    *
    * @param waits true if a restart can wait: it isn't all that is asked for
    * @param window the start of the next maintenance window as text; null while it is open, or if
@@ -128,7 +128,10 @@ public final class Prompt {
     return steps;
   }
 
-  /** Asks for the word that approves a question, then for a backup of what is destroyed. */
+  /**
+   * Asks for the word that approves a question, then offers a backup of anything that would be
+   * destroyed.
+   */
   private Answer confirm(Question question, ReviewRequest request) {
     String typed = ask(words(question, request));
     declined |= "no".equals(typed);
@@ -138,8 +141,8 @@ public final class Prompt {
   }
 
   /**
-   * Asks for approval of a whole plan for its next run: for the name of each guest whose data is
-   * lost, and once for yes to everything else.
+   * Asks for approval of a whole plan for its next run: the user types the name of each guest that
+   * loses data, and yes once for everything else.
    *
    * @param planned null if only settings change
    * @param more true if the plan also approves something that it doesn't ask about
@@ -170,12 +173,15 @@ public final class Prompt {
     return answers;
   }
 
-  /** True if the person has typed no to the last plan, not just Enter. */
+  /** True if the person typed no for the last plan, rather than just pressing Enter. */
   public boolean declined() {
     return declined;
   }
 
-  /** Asks for a backup of what is destroyed, unless the command line requests it for everything. */
+  /**
+   * Offers a backup of anything that would be destroyed, unless the command line requests it for
+   * everything.
+   */
   private boolean backupFirst(Question question, ReviewRequest request) {
     BackupFirst.Offer offer = BackupFirst.offer(question, request);
     if (offer == null || call.parsed().has(BACKUP_FIRST)) {

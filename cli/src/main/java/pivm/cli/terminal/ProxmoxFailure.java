@@ -25,7 +25,7 @@ public final class ProxmoxFailure {
         : message + " (" + call.method() + " " + call.path() + ")";
   }
 
-  /** Two fingerprints can't be compared within a sentence. */
+  /** Two fingerprints are hard to compare inside a sentence. */
   private static List<String> untrusted(ProxmoxException.Untrusted refusal) {
     ProxmoxException.Certificate certificate = refusal.certificate();
     String place = refusal.endpoint();

@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 /** Temporary folders of a command. */
 public final class TemporaryFolders {
 
-  /** Deletes a folder with all that is in it. */
+  /** Deletes a folder and its contents. */
   public static void delete(Path folder) throws IOException {
     try (Stream<Path> files = Files.walk(folder)) {
       List<Path> deepest = files.sorted(Comparator.reverseOrder()).toList();

@@ -53,8 +53,8 @@ public record Terminal(
   }
 
   /**
-   * Uses the first variable of the locale that is set. A node's own console shows letters of UTF-8
-   * but few of its symbols.
+   * Uses the first variable of the locale that is set. A node's own console shows UTF-8 letters,
+   * but few symbols.
    */
   private static boolean unicode(Map<String, String> environment) {
     if ("linux".equals(environment.get("TERM"))) {

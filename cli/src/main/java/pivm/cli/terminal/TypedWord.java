@@ -20,7 +20,7 @@ final class TypedWord implements NetworkConfirmation {
   }
 
   /**
-   * Returns an implementation without a user if there is no terminal, and for timers and
+   * Returns an implementation that never asks if there is no terminal, and for timers and
    * assistants.
    */
   static NetworkConfirmation of(CommandCall call) {

@@ -40,7 +40,7 @@ public record FolderPart(Path place, String path, String mode, boolean kept)
     Files.setPosixFilePermissions(place, PosixFilePermissions.fromString(mode));
   }
 
-  /** Removes the folder only if it is empty, to keep files of others. */
+  /** Removes the folder only if it is empty, to keep other people's files. */
   @Override
   public String remove() throws IOException {
     try {

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 import pivm.proxmox.command.CommandRunner;
 
 /**
- * The git repository in the folder of manifests.
+ * The git repository in the manifest folder.
  *
  * @param repository the URL to clone; null to create a new repository
  */
@@ -73,7 +73,7 @@ public record GitPart(Path place, String path, @Nullable String repository, Comm
     }
   }
 
-  /** The repository is removed with its folder, and remains if that contains files of others. */
+  /** The repository is removed with its folder, and remains if the folder contains other files. */
   @Override
   public String remove() {
     return Files.exists(place.resolve(".git")) ? "it holds the history of the manifests" : "";

@@ -13,7 +13,7 @@ import pivm.engine.model.manifest.schema.KnownKeys;
 import pivm.engine.model.manifest.schema.SchemaFields;
 
 /**
- * The content of a kind's manifest.
+ * The format of a kind's manifest.
  *
  * @param reader reads the files, with all errors
  * @param none the value where there is no manifest
@@ -46,7 +46,7 @@ public record ManifestFormat<T>(
   }
 
   /**
-   * Reads the text of a single file that names no others.
+   * Reads the text of a single file that doesn't refer to other files.
    *
    * @param file the name of the file in findings
    */
@@ -60,7 +60,7 @@ public record ManifestFormat<T>(
             }));
   }
 
-  /** Adapts a reader of one file: its name in findings, its text. */
+  /** Adapts a single-file reader, which takes the file's display name and its text. */
   public static <T> Reader<T> single(BiFunction<String, String, ReadManifest<T>> reader) {
     return (files, _) -> reader.apply(files.getFirst().file(), files.getFirst().text());
   }

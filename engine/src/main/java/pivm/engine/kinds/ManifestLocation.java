@@ -4,7 +4,7 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.model.settings.SettingKey;
 
 /**
- * The place of a kind's manifest.
+ * The location of a kind's manifest.
  *
  * @param path the usual file in a manifest folder
  * @param severalFiles true if all files of that folder count that belong to no other kind
@@ -19,12 +19,12 @@ public record ManifestLocation(
     return new ManifestLocation(path, false, setting, null);
   }
 
-  /** The folder of the usual file: {@code compute/guest}. */
+  /** The folder of the default file: {@code compute/guest}. */
   public String folder() {
     return path.substring(0, path.lastIndexOf('/'));
   }
 
-  /** The name of the usual file without its extension. */
+  /** The name of the default file without its extension. */
   public String stem() {
     return path.substring(path.lastIndexOf('/') + 1).replaceFirst("\\.[^.]*$", "");
   }

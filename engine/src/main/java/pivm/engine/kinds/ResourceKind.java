@@ -4,8 +4,8 @@ import pivm.engine.model.plan.ObjectKind;
 import pivm.engine.model.plan.RequiredPrivileges;
 
 /**
- * A kind of resource that manifests declare. Commands, the git agent, assistants and the page go
- * over {@link ResourceKinds#ALL} and take from here what they need to know.
+ * A kind of resource that manifests declare. Commands, the git agent, assistants and the page
+ * iterate over {@link ResourceKinds#ALL} and get all details of a kind from here.
  *
  * @param <T> the declared resources
  * @param object the same kind in plans, with its names
@@ -36,7 +36,7 @@ public record ResourceKind<T>(
     return object.word();
   }
 
-  /** The name in tools of assistants, singular if there can be several: {@code image}. */
+  /** The name in the assistant tools, singular if there can be several: {@code image}. */
   public String entry() {
     return object.entry();
   }
@@ -51,7 +51,7 @@ public record ResourceKind<T>(
     return noun().endsWith("s") ? noun() : noun() + "s";
   }
 
-  /** The usual file in a manifest folder. */
+  /** The default file in a manifest folder. */
   public String path() {
     return location.path();
   }

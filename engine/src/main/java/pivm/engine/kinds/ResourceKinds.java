@@ -208,7 +208,7 @@ public final class ResourceKinds {
     return found;
   }
 
-  /** Finds a kind by its name in tools of assistants; null if not found. */
+  /** Finds a kind by its name in the assistant tools; null if not found. */
   public static @Nullable ResourceKind<?> ofEntry(String name) {
     for (ResourceKind<?> kind : ALL) {
       if (kind.entry().equals(name)) {

@@ -1,6 +1,6 @@
 /**
  * The kinds of resources that manifests declare, listed once in {@link
- * pivm.engine.kinds.ResourceKinds}. Each kind has its planner and workers in a package of its own.
+ * pivm.engine.kinds.ResourceKinds}. Each kind has its planner and workers in a separate package.
  */
 @NullMarked
 package pivm.engine.kinds;

@@ -15,7 +15,7 @@ public interface ApplyClient {
   PlanDecision decide(Proposal proposal) throws InterruptedException;
 
   /**
-   * True if guests are backed up before they are destroyed, also if questions are answered by id.
+   * True if guests are backed up before they are destroyed, even if questions are answered by id.
    */
   default boolean backsUpFirst() {
     return false;

@@ -16,7 +16,7 @@ import pivm.engine.store.Store;
 import pivm.proxmox.Proxmox;
 import pivm.proxmox.ProxmoxException;
 
-/** Joins backup jobs, backups and rehearsals, for every face. */
+/** Combines backup jobs, backups and rehearsals, for all interfaces. */
 public final class BackupCoverage {
 
   /**

@@ -287,7 +287,7 @@ public final class ClusterManager implements AutoCloseable {
   }
 
   /**
-   * Finds the image that a word such as {@code debian-13} means, for a new guest.
+   * Finds the image that a name such as {@code debian-13} refers to, for a new guest.
    *
    * @throws PivmException if there is no such image, and none can be downloaded
    */

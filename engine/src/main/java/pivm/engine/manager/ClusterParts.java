@@ -289,7 +289,7 @@ final class ClusterParts {
   }
 
   /**
-   * Returns the context for a request's run: an update of everything goes on as such after a
+   * Returns the context for a request's run: an update of everything continues as a whole after a
    * restart.
    */
   PipelineContext around(Request request) {

@@ -21,7 +21,7 @@ final class EditedTexts {
   /** The text of a manifest that declares nothing. */
   static final String EMPTY_LIST = "[]\n";
 
-  /** Finds what is wrong in an edited text. */
+  /** Finds errors in an edited text. */
   interface Check {
     List<Finding> faults(String name, String before, String after);
   }

@@ -9,8 +9,8 @@ import pivm.engine.workspace.Workspace;
 import pivm.proxmox.json.Json;
 
 /**
- * The repository that a cluster follows. Meanwhile, manifests from elsewhere can only be planned,
- * because the next commit would revert them.
+ * The repository that a cluster follows. While it does, manifests from elsewhere can only be
+ * planned, because the next commit would revert them.
  *
  * @param repository its display name: {@code infra/proxmox}
  * @param by the user who enabled it

@@ -57,7 +57,7 @@ public record GuestSearch(ClusterManager manager) {
   }
 
   /**
-   * Replaces a {@link NetworkQuery} by the VMIDs of its guests; returns other words unchanged.
+   * Replaces a {@link NetworkQuery} with the VMIDs of its guests; returns other words unchanged.
    *
    * @throws PivmException if it matches no guest
    */

@@ -21,9 +21,9 @@ import pivm.engine.report.PrintableText;
 import pivm.engine.workspace.GuestManifests;
 import pivm.engine.workspace.Workspace;
 
-/** The manifests of guests, with the changes that were applied so far. */
+/** The guest manifests, with the changes that were applied so far. */
 record GuestTexts(Workspace site, GuestManifests guests, KnownKeys keys, EditedTexts texts) {
-  /** Refuses changes that add a circle of {@code needs}, or leave it with an unknown name. */
+  /** Refuses changes that create a cycle in {@code needs}, or leave an unknown name in it. */
   void requireNeeded() throws IOException {
     boolean any = !Collections.disjoint(texts.files(), files());
     List<Finding> errors = any ? errors(NeedsCheck.findings(desired())) : List.of();
@@ -66,21 +66,21 @@ record GuestTexts(Workspace site, GuestManifests guests, KnownKeys keys, EditedT
   }
 
   /**
-   * Writes existing settings to a manifest of guests. They may include keys that PIVM doesn't know,
-   * and errors in other entries of the file don't matter.
+   * Writes existing settings to a guest manifest. They may include keys that PIVM doesn't know, and
+   * errors in other entries of the file don't matter.
    */
   void restate(Path file, UnaryOperator<String> edit) throws IOException {
     texts.edit(file, EditedTexts.EMPTY_LIST, edit, null);
   }
 
-  /** Returns all manifests of guests, including new ones. */
+  /** Returns all guest manifests, including new ones. */
   SortedSet<Path> files() {
     var files = new TreeSet<>(guests.files());
     texts.files().stream().filter(file -> file.endsWith(GuestManifests.FILE)).forEach(files::add);
     return files;
   }
 
-  /** Edits a manifest of guests. */
+  /** Edits a guest manifest. */
   void edit(Path file, UnaryOperator<String> edit) throws IOException {
     texts.edit(file, EditedTexts.EMPTY_LIST, edit, this::guestFaults);
   }

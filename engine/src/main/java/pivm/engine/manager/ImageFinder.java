@@ -27,7 +27,7 @@ import pivm.proxmox.GuestType;
 import pivm.proxmox.Proxmox;
 import pivm.proxmox.json.Json;
 
-/** Finds the image that a word such as {@code debian-13} means. */
+/** Finds the image that a name such as {@code debian-13} refers to. */
 final class ImageFinder {
   /** A distribution with its version. */
   private static final Pattern NAMED = Pattern.compile("[a-z]+(?:-[a-z]+)*-[0-9][0-9.]*(?=[-_])");
@@ -168,7 +168,7 @@ final class ImageFinder {
         usual + ":import/" + image.file(), entry.put("type", "import").put("node", node).build());
   }
 
-  /** Selects the node to download an image on that no node has. */
+  /** Selects a node to download an image that no node has yet. */
   private static String roomiest(Inventory inventory) {
     List<Node> online = new ArrayList<>(inventory.nodes().values());
     online.removeIf(node -> !node.online());

@@ -38,7 +38,7 @@ public final class MaintenanceRequests {
         : parts.maintenance().emptying(terms, request.reason());
   }
 
-  /** The guests that an update of nodes can't move, and that have no choice yet. */
+  /** The guests that an update of nodes can't move, and for which no choice was made yet. */
   public List<Evacuation.Fate> undecided(Request.UpdateHosts request) {
     HostUpdate update = hostUpdate(request);
     return update.undecided(

@@ -42,8 +42,8 @@ import pivm.engine.workspace.Workspace;
 import pivm.proxmox.json.Json;
 
 /**
- * The manifests of a folder with changes applied. Text that isn't changed is kept unchanged, and
- * nothing is written before {@link #write}.
+ * The manifests of a folder with changes applied. All other text is preserved, and nothing is
+ * written before {@link #write}.
  *
  * <p>{@link #apply} is the only way to apply a {@link ManifestChange}: in the folder itself, in the
  * copy that a plan is made from, and in the manifests of a commit.
@@ -87,7 +87,7 @@ public final class ManifestTexts {
   }
 
   /**
-   * Applies changes to the folder of manifests and writes them, while no other process edits it.
+   * Applies changes to the manifest folder and writes them, while no other process edits it.
    *
    * @return the files that were written
    * @throws PivmException if a change is refused; nothing is written then

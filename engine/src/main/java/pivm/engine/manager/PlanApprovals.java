@@ -22,8 +22,8 @@ import pivm.engine.rails.review.Rails;
 import pivm.engine.workspace.Workspace;
 
 /**
- * Handles the answers to plans for every face: keeps the questions, records approvals and declines,
- * passes them to the review, and uses them up when the run starts.
+ * Handles the answers to plans for all interfaces: stores the questions, records approvals and
+ * declines, passes them to the review, and uses them up when the run starts.
  */
 public final class PlanApprovals {
   private final PipelineContext around;
@@ -97,7 +97,7 @@ public final class PlanApprovals {
   }
 
   /**
-   * Approves questions beforehand. Every approval is recorded here, also those for the next
+   * Approves questions in advance. Every approval is recorded here, including those for the next
    * maintenance window.
    *
    * @param answers at least to the questions that take a guest's name; each can ask for a backup,
@@ -186,7 +186,7 @@ public final class PlanApprovals {
   }
 
   /**
-   * Returns the answers and holds that a plan is judged with.
+   * Returns the answers and holds used to review a plan.
    *
    * @param named guests that the request itself names
    */

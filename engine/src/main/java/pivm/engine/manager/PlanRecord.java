@@ -167,7 +167,7 @@ public record PlanRecord(
         id, asked, resolved, by, user, at, directory, options, state, person, run, told, now);
   }
 
-  /** Returns the stored form. Only plans of assistants have a state. */
+  /** Returns the stored form. Only assistants' plans have a state. */
   Json.Obj form() {
     return ofAssistant()
         ? CODEC.write(this)

@@ -68,8 +68,8 @@ public record PlanRecords(Store store) {
   }
 
   /**
-   * Finds a plan of a user, a timer or git by its id or an unambiguous beginning of it; null if it
-   * has expired.
+   * Finds a plan of a user, a timer or git by its id or an unambiguous prefix; null if it has
+   * expired.
    */
   public @Nullable PlanRecord kept(String id) {
     List<Json.Obj> found =
@@ -84,10 +84,7 @@ public record PlanRecords(Store store) {
     return store.read(DOCUMENT).objects().stream().map(PlanRecord::of).toList();
   }
 
-  /**
-   * Finds an assistant's plan by its id, an unambiguous beginning of it, or its run; null if not
-   * found.
-   */
+  /** Finds an assistant's plan by its id, an unambiguous prefix, or its run; null if not found. */
   public @Nullable PlanRecord find(String id) {
     if (id.length() < SHORTEST) {
       return null;
@@ -141,7 +138,8 @@ public record PlanRecords(Store store) {
   }
 
   /**
-   * Approves a plan as it was shown, but not a different plan that has got the same id since.
+   * Approves a plan as it was shown, but not a different plan that has since been given the same
+   * id.
    *
    * @throws IllegalArgumentException if the actor is not a person
    */
@@ -213,7 +211,8 @@ public record PlanRecords(Store store) {
 
   /**
    * Marks a plan as running. Only one of several callers succeeds, so that nothing is done twice.
-   * It fails if the same was requested again since, because the approval was for the first request.
+   * It fails if the same plan has since been requested again, because the approval was for the
+   * first request.
    *
    * @param judged the plan as it was when it needed no further approval
    * @param most the number of plans that may start in an hour without a person
@@ -249,7 +248,7 @@ public record PlanRecords(Store store) {
         .toList();
   }
 
-  /** Returns how many plans were started in the last hour without a person. */
+  /** Returns how many plans were started in the last hour without approval. */
   public int unattended(Instant now) {
     return lately(store.read(BEGUN), now).size();
   }

@@ -6,7 +6,7 @@ import pivm.engine.manager.pipeline.KindObserver;
 import pivm.engine.run.work.OperationWorker;
 
 /**
- * The planning and the work of a kind of resource other than guests.
+ * The planner and worker for a kind of resource other than guests.
  *
  * @param worker carries out its operations
  */

@@ -17,7 +17,7 @@ import pivm.engine.model.plan.UndoRemainder;
 import pivm.engine.report.TextTable;
 
 /**
- * A judged plan with its request.
+ * A reviewed plan with its request.
  *
  * @param settled notes about guests that match already, or that an earlier run left unfinished
  * @param leftOut by VMID, the reason why a container is left out

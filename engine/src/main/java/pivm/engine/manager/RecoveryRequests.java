@@ -37,7 +37,7 @@ import pivm.engine.run.history.RunChanges;
 import pivm.engine.workspace.GuestManifests;
 import pivm.engine.workspace.Workspace;
 
-/** Plans the requests that save a guest or bring it back: backup, restore, re-creation and undo. */
+/** Plans the requests that back up or recover a guest: backup, restore, re-creation and undo. */
 record RecoveryRequests(
     ClusterParts parts, DeclaredResources declared, Workspace site, Pipeline pipeline) {
 

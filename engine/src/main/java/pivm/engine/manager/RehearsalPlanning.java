@@ -41,7 +41,7 @@ import pivm.engine.rails.backup.KnownBackups;
 import pivm.engine.workspace.Workspace;
 import pivm.proxmox.GuestType;
 
-/** Reads what a rehearsal needs to know, and plans it. */
+/** Reads the data that a rehearsal needs, and plans it. */
 public record RehearsalPlanning(
     PipelineContext around, DesiredState desired, RehearsalSettings settings) {
 

@@ -48,7 +48,7 @@ public sealed interface Request {
   }
 
   /**
-   * Returns the same request, carried out in another manner.
+   * Returns the same request, with a different run manner.
    *
    * @throws IllegalArgumentException if this kind of request has only the usual one
    */
@@ -136,7 +136,7 @@ public sealed interface Request {
       this(resources, guests, NetworkOptions.DEFAULT);
     }
 
-    /** Reverts manual changes of guests. */
+    /** Reverts manual changes to guests. */
     public static Reconcile reset(SortedSet<Integer> guests) {
       return new Reconcile(
           new TreeSet<ResourceKind<?>>(List.of(ResourceKinds.GUESTS)),
@@ -210,7 +210,7 @@ public sealed interface Request {
   }
 
   /**
-   * Proves backups on temporary copies, and removes copies that earlier runs have left.
+   * Tests backups on temporary copies, and removes copies left by earlier runs.
    *
    * @param vmids selected guests; empty for all
    * @param share percent of them, those that have waited longest
@@ -224,7 +224,7 @@ public sealed interface Request {
   }
 
   /**
-   * Tries the changes that the manifests ask for on copies from backups.
+   * Tests the changes that the manifests ask for on copies restored from backups.
    *
    * @param vmids selected guests; empty for all
    * @param upgrades true to upgrade the packages of containers too
@@ -290,7 +290,7 @@ public sealed interface Request {
   record ShutDownCluster(ShutdownOptions options) implements Request {}
 
   /**
-   * Takes back the shutdown of the cluster.
+   * Reverses a cluster shutdown.
    *
    * @param forget true to start no guest
    */

@@ -70,7 +70,7 @@ record UpdateRequests(
         renewal);
   }
 
-  /** Returns a note if VMs run that the update of everything leaves out; otherwise nothing. */
+  /** Returns a note if the update of everything skips running VMs; otherwise nothing. */
   private List<String> unselectedVms(Inventory seen) {
     ContainerUpdates settings = declared.of(ResourceKinds.CONTAINER_UPDATES);
     long left =

@@ -17,7 +17,7 @@ import pivm.proxmox.json.Json;
 
 /**
  * The update of guests and nodes in one run. Guests are upgraded first, then the nodes. Containers
- * that moving hasn't restarted by then are restarted last.
+ * that weren't already restarted by a move are restarted last.
  *
  * <p>Only its start time is stored. The results of guests and nodes since then show what is left.
  */

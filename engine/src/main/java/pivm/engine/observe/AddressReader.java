@@ -61,7 +61,7 @@ public final class AddressReader {
             + (vm ? "/agent/network-get-interfaces" : "/interfaces"));
   }
 
-  /** Returns the addresses at which others can reach the guest. */
+  /** Returns the addresses under which the guest is reachable. */
   public static List<String> addresses(GuestType type, Json answer) {
     Json all = type == GuestType.QEMU ? answer.asObject().get("result") : answer;
     var addresses = new ArrayList<String>();

@@ -12,7 +12,7 @@ import pivm.engine.model.inventory.UnreadPart;
 import pivm.proxmox.Proxmox;
 
 /**
- * Reads over the API the configurations that the first request left out. Proxmox has no list of
+ * Uses the API to read the configurations that the first request left out. Proxmox has no list of
  * addresses: they are only in each guest's configuration.
  */
 final class AddressReading {

@@ -77,8 +77,8 @@ public final class CreationTimes {
 
   /**
    * Returns a guest's creation time. A restored guest is as old as the guest in the backup, which
-   * the restore task doesn't show. The task of a clone bears the VMID of its source (pve-container,
-   * src/PVE/API2/LXC.pm {@code clone_vm}), so it tells nothing.
+   * the restore task doesn't show. The task of a clone has the VMID of its source (pve-container,
+   * src/PVE/API2/LXC.pm {@code clone_vm}), so it is of no use here.
    *
    * @param tasks returns the guest's tasks of a type
    * @return null if unknown: each node keeps only its own tasks, for a limited time

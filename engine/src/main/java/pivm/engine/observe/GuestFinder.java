@@ -19,7 +19,10 @@ import pivm.proxmox.Proxmox;
 import pivm.proxmox.config.Subnet;
 import pivm.proxmox.json.Json;
 
-/** Finds guests by name, tag, pool, node or network, and reads only what the words need. */
+/**
+ * Finds guests by name, tag, pool, node or network, and reads only the data that the search terms
+ * require.
+ */
 public record GuestFinder(Proxmox proxmox, Observer observer) {
   private static final int SHOWN = 5;
 

@@ -32,7 +32,7 @@ import pivm.proxmox.json.Json;
 final class InventoryDetails {
 
   /**
-   * Number of guests from which listing all guests of a node is faster than reading the status of
+   * Number of guests above which listing all guests of a node is faster than reading the status of
    * each.
    */
   private static final int WORTH_A_LIST = 4;

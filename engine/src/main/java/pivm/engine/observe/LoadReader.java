@@ -54,8 +54,8 @@ public final class LoadReader {
   }
 
   /**
-   * Reads the last 24 hours with one call, and the file systems of a VM with another. Only if the
-   * guest lacks a resource, reads its node too.
+   * Reads the last 24 hours with one call, and the file systems of a VM with another. Reads its
+   * node too, but only if the guest is short of a resource.
    *
    * @param guest with its configuration, which tells if the guest agent is enabled
    */

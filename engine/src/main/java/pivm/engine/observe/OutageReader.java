@@ -122,7 +122,7 @@ public final class OutageReader {
             .collect(Collectors.toSet()));
   }
 
-  /** Only the node of a guest knows when it was last replicated. */
+  /** Only a guest's own node knows when it was last replicated. */
   private @Nullable Map<Integer, Map<String, Instant>> replicas(Inventory inventory) {
     List<Json.Obj> jobs =
         ask(ApiCall.get("/cluster/replication"), "replication jobs", Json::objects);

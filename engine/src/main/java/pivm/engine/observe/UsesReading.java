@@ -19,7 +19,7 @@ import pivm.proxmox.config.GuestConfig;
 import pivm.proxmox.json.Json;
 
 /**
- * Reads over the API which volumes each guest uses. Proxmox has no call for this, so the
+ * Uses the API to find the volumes that each guest uses. Proxmox has no call for this, so the
  * configuration and snapshots of every guest are read individually.
  */
 final class UsesReading {

@@ -4,8 +4,8 @@ import java.time.Duration;
 import java.time.Instant;
 
 /**
- * A user's answer to a question of a plan. Answers for the current run end with it. An approval in
- * advance is valid until it is used or withdrawn, until the plan would do or lose something else,
+ * A user's answer to a question about a plan. Answers for the current run end with it. An advance
+ * approval is valid until it is used or withdrawn, until the plan would do or lose something else,
  * or until {@link #VALID} has passed. A decline is valid until the plan would do something else, or
  * a user approves it.
  *
@@ -14,7 +14,7 @@ import java.time.Instant;
  */
 public record Answer(Question question, When when, String by, Instant at, boolean backup) {
 
-  /** The validity of an approval in advance. */
+  /** How long an advance approval is valid. */
   public static final Duration VALID = Duration.ofDays(7);
 
   /** The time to which an answer applies. */
@@ -105,7 +105,7 @@ public record Answer(Question question, When when, String by, Instant at, boolea
     return when == When.WINDOW;
   }
 
-  /** True if it is an approval in advance. */
+  /** True if it is an advance approval. */
   public boolean isApproval() {
     return when == When.NEXT_RUN || when == When.WINDOW;
   }
@@ -129,9 +129,9 @@ public record Answer(Question question, When when, String by, Instant at, boolea
   }
 
   /**
-   * Explains why this answer doesn't count for the same question as it is asked now. An approval in
-   * advance may be a week old, so it only ends if more would be lost; an answer for the current run
-   * ends with any change of the guest.
+   * Explains why this answer doesn't count for the same question as it is asked now. An advance
+   * approval may be a week old, so it only ends if more would be lost; an answer for the current
+   * run ends with any change to the guest.
    *
    * @return empty if it counts
    */

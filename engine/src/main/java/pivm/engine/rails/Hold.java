@@ -22,14 +22,14 @@ public record Hold(
 
   /** The causes of holds. */
   public enum Cause {
-    /** A person has held the guest. */
+    /** A person has put the guest on hold. */
     HELD,
     ROLLED_BACK,
     /** It didn't work after a change, which was reverted. */
     UNHEALTHY,
-    /** A person has started or stopped it against its entry. */
+    /** A person has started or stopped it contrary to its entry. */
     SWITCHED,
-    /** A person has moved it, or undone a run, against its entry. */
+    /** A person has moved it, or undone a run, contrary to its entry. */
     CHANGED;
 
     /** Earlier releases stored only the reason. */
@@ -38,7 +38,7 @@ public record Hold(
 
     private static final Pattern CHANGING = Pattern.compile("(?:moved to \\S+|undone) by ");
 
-    /** The cause of a stored hold; an unknown name is one of a later release. */
+    /** The cause of a stored hold; an unknown name comes from a later release. */
     public static Cause stored(@Nullable String name, String reason) {
       for (Cause one : values()) {
         if (one.name().equals(name)) {

@@ -67,7 +67,7 @@ public sealed interface NodeMemory {
     return of(inventory, name, inventory.guests().values());
   }
 
-  /** Returns the memory of all nodes, going over the guests only once. */
+  /** Returns the memory of all nodes, iterating over the guests only once. */
   static SortedMap<String, NodeMemory> all(Inventory inventory) {
     var guests = new HashMap<String, List<ObservedGuest>>();
     for (ObservedGuest guest : inventory.guests().values()) {

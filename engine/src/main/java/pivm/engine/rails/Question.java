@@ -35,7 +35,7 @@ public record Question(
 
   private static final int KEY_DIGITS = 8;
 
-  /** The validity of an id. */
+  /** How long an id is valid. */
   public static final Duration VALID = Duration.ofMinutes(15);
 
   /** The answer that approves a question if no data is lost. */

@@ -222,7 +222,7 @@ public record ReviewRequest(
     }
   }
 
-  /** Returns the name of a guest in messages, also of one that does not exist yet. */
+  /** Returns the name of a guest in messages, even of one that does not exist yet. */
   public String subject(int vmid) {
     ObservedGuest observed = inventory.guest(vmid);
     if (observed != null) {

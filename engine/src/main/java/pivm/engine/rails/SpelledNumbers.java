@@ -80,7 +80,10 @@ public final class SpelledNumbers {
         : duration.toHours() + " h " + duration.toMinutesPart() + " min";
   }
 
-  /** Returns a share in percent. It is rounded down, so that an exceeded limit never looks kept. */
+  /**
+   * Returns a share in percent. It is rounded down, so that an exceeded limit never appears to be
+   * met.
+   */
   public static long percent(long part, long whole) {
     return Math.floorDiv(part * 100, whole);
   }

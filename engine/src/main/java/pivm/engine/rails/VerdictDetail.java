@@ -3,7 +3,7 @@ package pivm.engine.rails;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** The facts behind a verdict. Reports use them instead of taking its sentence apart. */
+/** The facts behind a verdict. Reports use them instead of parsing its message. */
 public sealed interface VerdictDetail {
   /**
    * The protection of a guest that gets no snapshot before a change.

@@ -28,7 +28,10 @@ public final class BackupJobMembers {
     return named;
   }
 
-  /** Returns an error for each guest about which its own entry and that of its job both speak. */
+  /**
+   * Returns an error for each guest whose membership is declared both in its own entry and in the
+   * job's.
+   */
   public static List<Finding> faults(DesiredState guests, DesiredObjects jobs) {
     List<Finding> faults = new ArrayList<>();
     named(guests)
@@ -98,7 +101,7 @@ public final class BackupJobMembers {
     return with(job, "vmid", listed, seen, facts);
   }
 
-  /** One way to select guests replaces the others, as in Proxmox. */
+  /** Each way of selecting guests replaces the others, as in Proxmox. */
   private static DesiredObject exclusive(DesiredObject job) {
     var none = new Setting.Unset();
     if (job.value("pool") != null) {
@@ -117,7 +120,7 @@ public final class BackupJobMembers {
   }
 
   /**
-   * Adds no VMID without a guest: Proxmox takes a destroyed guest out of its jobs, and a VMID in a
+   * Skips VMIDs without a guest: Proxmox removes a destroyed guest from its jobs, and a VMID in a
    * job isn't free for a new guest.
    */
   private static DesiredObject with(

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 final class BackupRetention {
   private static final String FIELD = "prune-backups";
 
-  /** Asks if the next backup may delete older ones that are kept now. */
+  /** Requires approval if the next backup could delete older ones that are currently kept. */
   static void review(ObjectDifference change, ObjectReview review) {
     if (change.changes(FIELD)
         && !keepsAsMany(change.before().get(FIELD), change.after().get(FIELD))) {
@@ -17,7 +17,7 @@ final class BackupRetention {
     }
   }
 
-  /** Without a value, that of the storage or the node counts, which may be any. */
+  /** Without a value, the storage's or node's setting applies, which could be anything. */
   private static boolean keepsAsMany(@Nullable String before, @Nullable String after) {
     if (after == null) {
       return false;

@@ -88,14 +88,15 @@ public final class ClusterCollection {
     return this;
   }
 
-  /** The list lacks fields, so each object is read by itself. */
+  /** The list lacks fields, so each object is read individually. */
   ClusterCollection listedBriefly() {
     listedBriefly = true;
     return this;
   }
 
   /**
-   * Sets the privileges to see an object, of which one is enough; the path may end in {@code {id}}.
+   * Sets the privileges needed to see an object (any one is enough); the path may end in {@code
+   * {id}}.
    */
   ClusterCollection seenWith(String on, String... anyOf) {
     toSee = RequiredPrivileges.on(on, toSee.what(), anyOf);
@@ -137,37 +138,40 @@ public final class ClusterCollection {
     return this;
   }
 
-  /** Names the fields that objects of a {@code type} need, and that can't change afterwards. */
+  /** Lists the fields that objects of a {@code type} need, and that can't change afterwards. */
   ClusterCollection variant(String type, String... fixed) {
     variants.put(type, List.of(fixed));
     return this;
   }
 
-  /** Names fields that can't be unset. */
+  /** Lists fields that can't be unset. */
   ClusterCollection alwaysSet(String... names) {
     alwaysSet.addAll(List.of(names));
     return this;
   }
 
-  /** Names fields that a new object needs, although the schema calls them optional. */
+  /** Lists fields that a new object needs, although the schema marks them as optional. */
   ClusterCollection needed(String... names) {
     needed.addAll(List.of(names));
     return this;
   }
 
-  /** Names parameters that are no fields, such as outdated spellings of others. */
+  /** Lists parameters that aren't fields, such as outdated spellings of others. */
   ClusterCollection without(String... names) {
     leftOut.addAll(List.of(names));
     return this;
   }
 
-  /** Names fields that only root@pam may set. They are compared, but never written. */
+  /** Lists fields that only root@pam may set. They are compared, but never written. */
   ClusterCollection onlyRoot(String... names) {
     onlyRoot.addAll(List.of(names));
     return this;
   }
 
-  /** A field holds the id of another object, which is created before it and can't be removed. */
+  /**
+   * Declares that a field holds the id of another object, which is created before it and can't be
+   * removed.
+   */
   ClusterCollection refers(String name, ClusterCollection other) {
     references.put(name, other);
     return this;
@@ -217,14 +221,14 @@ public final class ClusterCollection {
     return id.matches(newIds);
   }
 
-  /** The pattern of all ids. One that is a part of paths can't lead to another path. */
+  /** The pattern of all ids. An id used in a path can't escape that path. */
   String ids() {
     return addressing == Addressing.PARAMETER
         ? "[A-Za-z0-9._-]+(/[A-Za-z0-9._-]+){0,2}"
         : "[A-Za-z0-9][A-Za-z0-9._:+-]*";
   }
 
-  /** The privileges to see all objects. */
+  /** The privileges needed to see all objects. */
   public RequiredPrivileges toSee() {
     return on(toSee, "");
   }

@@ -5,7 +5,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The table of collections that manifests declare. Everything else about them is derived from their
- * rows: see {@code docs/adding-a-kind.md}. A row follows those that it refers to.
+ * rows: see {@code docs/adding-a-kind.md}. Each row comes after the rows it refers to.
  */
 public final class ClusterCollections {
 

@@ -48,7 +48,7 @@ public record CollectionField(
     TEXT,
     /** Words whose order doesn't matter. */
     SET,
-    /** Texts in order, each sent as a parameter of its own. */
+    /** An ordered list of strings, each sent as a separate parameter. */
     LINES,
     /** A property string, whose parts may be in any order. */
     PARTS,
@@ -134,12 +134,12 @@ public record CollectionField(
         .collect(Collectors.joining(","));
   }
 
-  /** A storage may be named like a boolean. */
+  /** A storage name may look like a boolean. */
   private static String part(String name, String value) {
     return name.equals("storage") ? value : flag(value);
   }
 
-  /** Splits a property string; a part without a name has the empty one. */
+  /** Splits a property string; a part without a name gets the empty name. */
   static SortedMap<String, String> parts(String text) {
     var parts = new TreeMap<String, String>();
     for (String part : text.split(",", -1)) {

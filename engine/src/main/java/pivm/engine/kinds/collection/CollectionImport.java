@@ -25,7 +25,7 @@ public final class CollectionImport {
   }
 
   /**
-   * Returns the entries for objects, with references in the place of secrets.
+   * Returns the entries for objects, with references in place of secrets.
    *
    * @param seen the objects as Proxmox returns them, by id
    * @param guests members that name an object themselves aren't listed again
@@ -64,7 +64,7 @@ public final class CollectionImport {
   }
 
   /**
-   * Adds the entries that a manifest lacks. A manifest that was empty is complete then, and reports
+   * Adds the entries that a manifest lacks. A manifest that was empty is then complete, and reports
    * objects that are added later.
    *
    * @param update true to also set the differing fields of entries that it has

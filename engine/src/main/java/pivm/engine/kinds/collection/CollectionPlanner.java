@@ -65,9 +65,7 @@ public record CollectionPlanner(
     return row.rules().complete(declared.objects(), guests, facts);
   }
 
-  /**
-   * Returns the differences in the order of their steps: what adds comes before what takes away.
-   */
+  /** Returns the differences in the order of their steps: additions come before removals. */
   private List<ObjectDifference> differences(ObjectFacts facts) {
     List<ObjectDifference> found = new ArrayList<>();
     for (DesiredObject object : wanted(facts).values()) {
@@ -94,7 +92,7 @@ public record CollectionPlanner(
     return found;
   }
 
-  /** Proxmox leaves objects out of its list that the user may not see. */
+  /** Proxmox omits objects that the user isn't allowed to see from its list. */
   private boolean isHidden(String id) {
     return !seen.objects().containsKey(id) && !row.toSee(id).holds(seen.inventory().rights());
   }

@@ -8,7 +8,10 @@ import pivm.engine.model.plan.Operation;
 import pivm.engine.model.plan.RequiredPrivileges;
 import pivm.proxmox.ApiCall;
 
-/** The code of a collection, for everything that its row can't say as data. All of it is pure. */
+/**
+ * Custom logic for a collection, for anything that its row can't express as data. Free of side
+ * effects.
+ */
 public interface CollectionRules {
 
   /**
@@ -18,28 +21,26 @@ public interface CollectionRules {
     return false;
   }
 
-  /** Returns the errors of an entry whose fields are each valid. */
+  /** Returns the errors of an entry whose individual fields are valid. */
   default List<String> faults(DesiredObject entry) {
     return List.of();
   }
 
   /**
    * Prepares an import: removes values that Proxmox returns but doesn't accept, and those that
-   * entries of guests declare.
+   * guest entries declare.
    */
   default void dropDerived(String id, SortedMap<String, String> values, DesiredState guests) {}
 
   /**
-   * Returns a sentence for each demand of a guest's entry that the objects don't meet after the
+   * Returns a message for each requirement of a guest's entry that the objects won't meet after the
    * plan.
    */
   default List<String> unmet(DesiredState guests, ObjectFacts then) {
     return List.of();
   }
 
-  /**
-   * Returns the entries together with the facts that stand elsewhere, such as in entries of guests.
-   */
+  /** Returns the entries, combined with settings declared elsewhere, such as in guest entries. */
   default SortedMap<String, DesiredObject> complete(
       SortedMap<String, DesiredObject> declared, DesiredState guests, ObjectFacts facts) {
     return declared;
@@ -63,7 +64,7 @@ public interface CollectionRules {
     return inventory;
   }
 
-  /** True if a step of a guest or an image needs the object. */
+  /** True if a guest or image step needs the object. */
   default boolean isNeededBy(String id, Operation operation) {
     return false;
   }

@@ -12,7 +12,7 @@ import pivm.proxmox.ApiCall;
 import pivm.proxmox.json.Json;
 
 /**
- * The facts for the review of a change.
+ * The facts needed to review a change.
  *
  * @param objects the fields of all visible objects of the collection, by id
  * @param answers to the calls that the review asked for, without the refused ones

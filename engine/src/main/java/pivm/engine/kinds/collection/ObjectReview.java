@@ -12,7 +12,7 @@ import pivm.proxmox.ApiCall;
 import pivm.proxmox.json.Json;
 
 /**
- * The findings about a change of an object.
+ * The findings from reviewing a change to an object.
  *
  * @param hindrances the reasons why it must not be made
  * @param risks the consequences that a person has to approve
@@ -37,7 +37,7 @@ public record ObjectReview(
         .toList();
   }
 
-  /** Checks a change by the collection's row and rules. */
+  /** Checks a change against the collection's row and rules. */
   public static ObjectReview of(ClusterCollection row, ObjectDifference change, ObjectFacts facts) {
     var review = new ObjectReview(new ArrayList<>(), new ArrayList<>(), new TreeSet<>());
     if (change.removes()) {
@@ -57,7 +57,7 @@ public record ObjectReview(
     risks.add(new ObjectOperation.Risk(effect, affected));
   }
 
-  /** Waits for the steps that remove a hindrance; without any, the change is blocked. */
+  /** Waits for the steps that remove an obstacle; if there are none, the change is blocked. */
   void blockUnless(List<String> steps, String reason) {
     after.addAll(steps);
     if (steps.isEmpty()) {

@@ -10,7 +10,7 @@ import pivm.engine.model.plan.Operation;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.json.Json;
 
-/** Protects pools in use, and lets guests join a pool of the same plan. */
+/** Protects pools in use, and lets guests join a pool created by the same plan. */
 final class PoolRules implements CollectionRules {
 
   @Override
@@ -23,7 +23,7 @@ final class PoolRules implements CollectionRules {
     return change.removes() ? List.of(members(change)) : List.of();
   }
 
-  /** This call lists all members, also those that the user may not see. */
+  /** This call lists all members, including those that the user isn't allowed to see. */
   private static ApiCall members(ObjectDifference change) {
     return ApiCall.get("/pools").with("poolid", change.id());
   }

@@ -19,7 +19,7 @@ import pivm.engine.model.plan.SetupHandOver;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.json.Json;
 
-/** Protects the volumes on storages, and lets new guests use a storage of the same plan. */
+/** Protects the volumes on storages, and lets new guests use a storage created by the same plan. */
 final class StorageRules implements CollectionRules {
   private static final Set<String> CONTENT =
       Set.of("images", "rootdir", "vztmpl", "iso", "backup", "snippets", "import", "none");
@@ -28,7 +28,7 @@ final class StorageRules implements CollectionRules {
   private static final Set<String> SHARED =
       Set.of("iscsi", "nfs", "cifs", "rbd", "cephfs", "iscsidirect", "zfs", "pbs");
 
-  /** The fields that say where the volumes are, as far as Proxmox lets them change. */
+  /** The changeable fields that determine where the volumes are stored. */
   private static final List<String> LOCATION =
       List.of(
           "pool",

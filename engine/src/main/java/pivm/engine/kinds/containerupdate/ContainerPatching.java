@@ -33,7 +33,7 @@ import pivm.proxmox.GuestType;
 import pivm.proxmox.command.NodeShell;
 import pivm.proxmox.json.Json;
 
-/** The entry point to the patching of containers and VMs, for commands. */
+/** The entry point that commands use to patch containers and VMs. */
 public final class ContainerPatching {
   /** The stage of the restarts that wait until the nodes are updated. */
   public static final int LAST_RESTARTS = 2;

@@ -27,7 +27,7 @@ final class PatchLanes {
     return new TreeSet<>(List.of("patch:" + where + "#" + parallel));
   }
 
-  /** The system of a VM is taken to be on its first disk. */
+  /** A VM's operating system is assumed to be on its first disk. */
   private static @Nullable String rootVolume(ObservedGuest guest) {
     GuestConfig config = guest.config();
     return Stream.of("rootfs", "scsi0", "virtio0", "sata0", "ide0")

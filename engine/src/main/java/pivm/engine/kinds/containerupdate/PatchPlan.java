@@ -62,7 +62,7 @@ final class PatchPlan {
   private final SortedMap<Integer, String> left = new TreeMap<>();
   private final List<UnreadPart> unseen = new ArrayList<>();
 
-  /** The last step of each guest that is planned so far, in their order. */
+  /** The last step of each guest planned so far, in order. */
   private final SequencedMap<Integer, String> ends = new LinkedHashMap<>();
 
   /**
@@ -140,7 +140,7 @@ final class PatchPlan {
     steps.sort(Comparator.comparingLong(step -> -seconds.getOrDefault(step.vmid(), 0L)));
   }
 
-  /** A first upgrade is estimated by the number of its packages. */
+  /** A first upgrade is estimated from the number of its packages. */
   private long seconds(int vmid) {
     Long before = took.get(vmid);
     if (before != null) {
@@ -224,7 +224,7 @@ final class PatchPlan {
     change(guest, new FieldChange("packages", "as installed", "upgraded", effect, system), notes);
   }
 
-  /** Returns the steps that end the work on the guests before this one in its groups. */
+  /** Returns the final steps of the guests that precede this one in its groups. */
   private SortedSet<String> turn(ObservedGuest guest) {
     var after = new TreeSet<String>();
     groups
@@ -261,8 +261,8 @@ final class PatchPlan {
   }
 
   /**
-   * A container restarts when it moves off its node, which saves a restart of its own. That isn't
-   * waited for if a rollback or the next guest of a group depends on the result.
+   * A container restarts when it moves off its node, which saves a separate restart. PIVM doesn't
+   * wait for that if a rollback or the next guest of a group depends on the result.
    */
   private boolean waitsForNodes(ObservedGuest guest) {
     return scope.stage() != PatchScope.Stage.ALONE
@@ -341,7 +341,7 @@ final class PatchPlan {
     return !scope.earlier().getOrDefault(vmid, true);
   }
 
-  /** All of Proxmox's types of Windows start with a w: wxp, w2k8, wvista, win11. */
+  /** All of Proxmox's Windows OS types start with a w: wxp, w2k8, wvista, win11. */
   private boolean isWindows(ObservedGuest guest) {
     Found said = found.get(guest.vmid());
     String declared = guest.config() == null ? null : guest.config().value("ostype");

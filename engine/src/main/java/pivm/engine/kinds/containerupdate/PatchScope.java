@@ -17,7 +17,7 @@ import pivm.engine.model.plan.Obstacle;
 import pivm.proxmox.GuestType;
 
 /**
- * The guests that a run is about.
+ * The guests that a run applies to.
  *
  * @param named guests named on the command line; empty for all that the manifest selects
  * @param spare true to skip recently patched guests. If another node's timer or an interrupted run
@@ -32,7 +32,7 @@ public record PatchScope(
     boolean spare,
     Stage stage,
     SortedMap<Integer, Boolean> earlier) {
-  /** The relation of a run to an update of the nodes. */
+  /** How a run relates to a node update. */
   public enum Stage {
     ALONE,
     /** Nodes are updated next, which may restart containers anyway. */

@@ -79,7 +79,7 @@ final class CloudInit {
     return GuestAgent.on(config(vmid, node, context));
   }
 
-  /** Removes what an interrupted run has left. */
+  /** Removes the leftovers of an interrupted run. */
   void takeBack(int vmid, String node, WorkContext context) throws InterruptedException {
     SetupSnippet left = given(vmid, node, context);
     if (left != null) {

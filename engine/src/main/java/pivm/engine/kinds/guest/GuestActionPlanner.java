@@ -80,7 +80,7 @@ public sealed interface GuestActionPlanner {
     return name.matches("[A-Za-z][A-Za-z0-9_-]{1,39}");
   }
 
-  /** Returns the privileges on the guest of which Proxmox demands one. */
+  /** Returns the privileges on the guest, of which Proxmox requires at least one. */
   default List<String> privileges() {
     return switch (this) {
       case Start _, Shutdown _, Stop _, Reboot _ -> List.of("VM.PowerMgmt");

@@ -38,7 +38,7 @@ import pivm.engine.model.plan.Step;
 
 /** Plans the kind "guests". */
 public final class GuestPlanner implements KindPlanner {
-  /** The number of guests from which planning in parallel pays off. */
+  /** The number of guests above which parallel planning pays off. */
   private static final int PARALLEL_FROM = 200;
 
   @Override

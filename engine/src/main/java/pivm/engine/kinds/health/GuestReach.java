@@ -8,7 +8,7 @@ import java.net.NetworkInterface;
 import java.net.Socket;
 import java.net.URI;
 
-/** Connects to guests over the network, like their users. */
+/** Connects to guests over the network, as their users would. */
 interface GuestReach {
   int MILLIS = 3000;
 

@@ -28,7 +28,7 @@ record CephDaemons(Proxmox proxmox, String node) {
     return found;
   }
 
-  /** Goes through the CRUSH tree (pve-manager, PVE/API2/Ceph/OSD.pm {@code index}). */
+  /** Walks the CRUSH tree (pve-manager, PVE/API2/Ceph/OSD.pm {@code index}). */
   private static void collect(Json.Obj bucket, String host, List<Json.Obj> found) {
     if ("osd".equals(bucket.text("type")) && host.equals(bucket.text("host"))) {
       found.add(bucket);

@@ -49,7 +49,7 @@ public final class CephHealth {
   private CephHealth() {}
 
   /**
-   * The state of Ceph for a node that is to stop.
+   * The state of Ceph for a node that is about to stop.
    *
    * @param problem why it must not stop now; null if Ceph allows it or isn't installed
    * @param complete placement groups that have all their copies
@@ -61,7 +61,7 @@ public final class CephHealth {
       return groups > 0 && (complete > earlier.complete || objects < earlier.objects);
     }
 
-    /** Combines the best figures of both. */
+    /** Combines the best figures of both readings. */
     Recovery best(Recovery other) {
       return new Recovery(
           problem, Math.max(complete, other.complete), groups, Math.min(objects, other.objects));

@@ -10,16 +10,16 @@ import pivm.proxmox.ApiCall;
 import pivm.proxmox.Proxmox;
 import pivm.proxmox.json.Json;
 
-/** Prepares Ceph for the absence of a node, and reverts that. */
+/** Prepares Ceph for a node's downtime, and reverts this afterwards. */
 record CephNode(NodeUpdate node) {
   private static final String FLAG = "/cluster/ceph/flags/noout";
   private static final Duration PAUSE = Duration.ofSeconds(5);
 
-  /** The time that OSDs get to come up after their node has. */
+  /** How long OSDs get to come up after their node is back. */
   private static final Duration STARTING = Duration.ofMinutes(5);
 
   /**
-   * Waits until Ceph can do without the node, for as long as its recovery makes progress.
+   * Waits until Ceph can tolerate losing the node, as long as its recovery makes progress.
    *
    * @param minutes time limit without progress
    * @return why the node must stay up; null if it may stop
@@ -47,7 +47,7 @@ record CephNode(NodeUpdate node) {
 
   /**
    * Sets {@code noout} if the node has OSDs, so that Ceph doesn't copy their data elsewhere while
-   * they are down. A flag that an administrator has set is left to them.
+   * they are down. If an administrator set the flag, PIVM leaves it alone.
    */
   void preventRebalancing(DrainRecord record) {
     Proxmox proxmox = node.context().proxmox();
@@ -59,8 +59,8 @@ record CephNode(NodeUpdate node) {
   }
 
   /**
-   * Unsets {@code noout} if PIVM has set it for this node. The flag is for the whole cluster, so
-   * another node that is out of service takes it over.
+   * Unsets {@code noout} if PIVM has set it for this node. The flag applies to the whole cluster,
+   * so another node that is out of service takes it over.
    */
   void allowRebalancing(DrainRecord record) {
     if (!record.read().flag(DrainRecord.NOOUT)) {

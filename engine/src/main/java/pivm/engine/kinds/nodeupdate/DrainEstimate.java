@@ -12,7 +12,7 @@ import pivm.proxmox.GuestType;
 import pivm.proxmox.Proxmox;
 
 /**
- * The time that emptying a node or bringing it back takes.
+ * The estimated time to empty a node or bring it back.
  *
  * @param basis how it is known, as a sentence without a full stop; empty if no guest is concerned
  */
@@ -26,7 +26,8 @@ public record DrainEstimate(Duration takes, String basis) {
   private static final long SECONDS_EACH = 15;
 
   /**
-   * Estimates it from the node's task list, which has the last move of each guest away from it.
+   * Estimates the time from the node's task list, which has the last move of each guest away from
+   * it.
    *
    * @param verb the task of the guests that don't move: {@code shutdown} or {@code start}
    * @param parallel the number of guests that move at the same time

@@ -26,7 +26,7 @@ record DrainRecord(Supplier<Json.Obj> reader, Consumer<UnaryOperator<Json.Builde
   static final String STOPPED = "stopped";
   static final String BY_HA = "movedByHa";
 
-  /** Guests whose start at boot is turned off. */
+  /** Guests for which start at boot was disabled. */
   static final String AUTOSTART = "autostart";
 
   /** The node's total memory, and the part that its guests had before they left, in bytes. */

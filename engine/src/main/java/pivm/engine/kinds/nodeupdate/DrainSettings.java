@@ -7,7 +7,7 @@ import pivm.engine.rails.move.GuestRelations;
 import pivm.engine.run.work.WorkContext;
 
 /**
- * The rules by which guests leave a node and return.
+ * The rules for moving guests off a node and back.
  *
  * @param parallel the number of guests that move at the same time
  */

@@ -48,7 +48,8 @@ final class FreeMemory {
       @Nullable String node, String reason, @Nullable ObservedGuest guest, Inventory seen) {}
 
   /**
-   * Assigns nodes to guests as a whole, so that no guest takes the room of one that moves later.
+   * Assigns nodes to all guests at once, so that no guest takes the room needed by one that moves
+   * later.
    *
    * @param vmids the guests that are hardest to place come first
    * @param planned nodes to keep if they still have room, by VMID

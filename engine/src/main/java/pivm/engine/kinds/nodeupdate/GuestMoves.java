@@ -30,13 +30,13 @@ final class GuestMoves {
 
   private static final Duration PAUSE = Duration.ofSeconds(2);
 
-  /** The time after which a request to HA that shows no effect has failed. */
+  /** A request to HA counts as failed if it has no effect after this time. */
   private static final Duration STUCK = Duration.ofMinutes(5);
 
-  /** The time that the result of a finished task may take to reach all nodes. */
+  /** How long the result of a finished task may take to reach all nodes. */
   private static final Duration DELAYED = Duration.ofSeconds(30);
 
-  /** The time that a backup or another task gets to release a guest. */
+  /** How long to wait for a backup or another task to release a guest. */
   private static final Duration LOCKED = Duration.ofMinutes(30);
 
   private final NodeUpdate node;
@@ -93,7 +93,7 @@ final class GuestMoves {
   }
 
   /**
-   * Waits for a guest's lock, such as that of a migration that an interrupted run has started.
+   * Waits for a guest's lock, such as one from a migration that an interrupted run started.
    *
    * @return its current state, which may still be locked; null if it is gone
    */
@@ -187,7 +187,9 @@ final class GuestMoves {
     return await(guest, node::runs, "start") ? null : guest.subject() + " did not start in time";
   }
 
-  /** Waits until the cluster's list shows that guests run, and so counts their memory. */
+  /**
+   * Waits until the cluster's list shows the guests as running, and therefore counts their memory.
+   */
   void awaitListed(Collection<Integer> vmids) {
     Instant until = context.now().plus(DELAYED);
     while (!node.find(vmids).stream().allMatch(Guest::active) && context.now().isBefore(until)) {
@@ -214,7 +216,10 @@ final class GuestMoves {
     }
   }
 
-  /** The warning about devices that a stop would remove because of pending changes; else null. */
+  /**
+   * The warning about devices that a stop would remove because of pending changes; null if there
+   * are none.
+   */
   private @Nullable String loss(Guest guest) {
     GuestConfig config =
         GuestConfig.ofPending(

@@ -13,18 +13,18 @@ import pivm.proxmox.ApiCall;
 import pivm.proxmox.json.Json;
 
 /**
- * Switches HA's maintenance mode of a node. In this mode, HA moves its guests away, and neither
- * recovery nor balancing places any there; afterwards it moves them back (pve-ha-manager,
+ * Turns HA maintenance mode on or off for a node. In this mode, HA moves its guests away, and
+ * neither recovery nor balancing places any there; afterwards it moves them back (pve-ha-manager,
  * src/PVE/HA/Manager.pm {@code select_service_node}).
  */
 record HaMaintenance(NodeUpdate node, DrainRecord record) {
   private static final String MODE = "maintenance";
   private static final Duration PAUSE = Duration.ofSeconds(5);
 
-  /** HA decides every ten seconds. If it moves nothing for this long, it won't. */
+  /** HA decides every ten seconds. If it moves nothing for this long, it isn't going to. */
   private static final Duration STUCK = Duration.ofMinutes(5);
 
-  /** The time without a migration after which HA has returned all that it is going to. */
+  /** If no migration starts for this long, HA has finished moving guests back. */
   private static final Duration SETTLED = Duration.ofSeconds(60);
 
   /** True if HA manages any guest. Otherwise no HA manager runs that could switch the mode. */
@@ -33,7 +33,7 @@ record HaMaintenance(NodeUpdate node, DrainRecord record) {
   }
 
   /**
-   * Turns the mode on, and waits until HA's guests have left.
+   * Turns the mode on, and waits until the HA-managed guests have left.
    *
    * @param stay guests that HA may not move
    * @return the problem; null if there is none
@@ -92,7 +92,9 @@ record HaMaintenance(NodeUpdate node, DrainRecord record) {
     return null;
   }
 
-  /** Waits while HA moves its guests back. It doesn't if they were moved again in the meantime. */
+  /**
+   * Waits while HA moves its guests back. HA skips them if they were moved again in the meantime.
+   */
   void awaitReturn(Instant deadline) {
     SortedSet<Integer> expected = DrainRecord.vmids(record.read(), DrainRecord.BY_HA);
     Duration idle = Duration.ZERO;

@@ -66,7 +66,9 @@ public final class HostUpdate {
     this.chosen = chosen;
   }
 
-  /** Adds the entries and a user's choices, which decide on guests that can't move. */
+  /**
+   * Adds the entries and a user's choices, which determine what happens to guests that can't move.
+   */
   public HostUpdate with(Supplier<GuestRelations> entries, StayingGuests choices) {
     return new HostUpdate(shell, records, local, entries, choices);
   }
@@ -169,7 +171,7 @@ public final class HostUpdate {
   }
 
   /**
-   * The guests that can't move and have no choice yet.
+   * The guests that can't move and for which no choice was made yet.
    *
    * @param named empty for every node
    */

@@ -14,7 +14,7 @@ import pivm.engine.rails.move.Evacuation.Fate;
 import pivm.engine.rails.move.Evacuation.Way;
 
 /**
- * The effects of emptying a node or of bringing it back, for users, with the plan for it.
+ * The predicted effects of emptying a node or bringing it back, with the plan.
  *
  * @param out null if the node is in service
  * @param guests for a return: those that move back, those that were shut down and start, and those
@@ -37,7 +37,7 @@ public record MaintenanceForecast(
     remarks = List.copyOf(remarks);
   }
 
-  /** The obstacles that remain when each guest that can't move has a choice. */
+  /** The obstacles that remain once a choice is made for each guest that can't move. */
   public List<String> obstaclesBeyondChoices() {
     List<String> open =
         new ArrayList<>(new Evacuation(guests.node(), guests.of(Way.UNDECIDED)).obstacles());
@@ -105,8 +105,9 @@ public record MaintenanceForecast(
   }
 
   /**
-   * The headline, who goes where, who can't move, and the risks, as sentences without a full stop.
-   * They follow the load of the cluster, so they are not part of the plan that a user approves.
+   * The headline, where each guest goes, which guests can't move, and the risks, as sentences
+   * without a full stop. They depend on the load of the cluster, so they are not part of the plan
+   * that a user approves.
    */
   public List<String> sentences() {
     List<String> lines = new ArrayList<>();

@@ -21,7 +21,7 @@ import pivm.engine.rails.move.Evacuation;
 import pivm.engine.rails.move.Evacuation.Fate;
 import pivm.engine.rails.move.Evacuation.Way;
 
-/** Turns the fates of a node's guests into a plan with one step. Free of side effects. */
+/** Turns the decisions about a node's guests into a plan with one step. Free of side effects. */
 final class MaintenancePlan {
   private final Inventory inventory;
   private final Evacuation guests;

@@ -15,7 +15,7 @@ import pivm.proxmox.json.JsonText;
 
 /**
  * Keeps the record of each node that is out of service in the comment of a resource pool. It is
- * part of the cluster, so any manager can end the maintenance, also one that only has a token.
+ * part of the cluster, so any manager can end the maintenance, even one that only has a token.
  */
 record MaintenancePools(Proxmox proxmox) {
   static final String SINCE = "since";
@@ -27,7 +27,7 @@ record MaintenancePools(Proxmox proxmox) {
 
   static final String STAY = "stay";
 
-  /** Flag: the node holds data of Ceph. */
+  /** Flag: the node stores Ceph data. */
   static final String OSDS = "osds";
 
   /** Flag: the last run has emptied the node, and none has started to bring it back. */
@@ -85,8 +85,8 @@ record MaintenancePools(Proxmox proxmox) {
   }
 
   /**
-   * Takes over a node's returning guests from the records of nodes that left service later. Those
-   * only had them as visitors, and must not fetch or start them again.
+   * Takes over a node's returning guests from the records of nodes that went out of service later.
+   * Those nodes only hosted them temporarily, and must not move them back or start them.
    */
   void reclaim(String node, Collection<Integer> guests) {
     SortedMap<String, Json.Obj> all = all();
@@ -105,7 +105,7 @@ record MaintenancePools(Proxmox proxmox) {
     });
   }
 
-  /** Puts the node into service again. */
+  /** Puts the node back into service. */
   void remove(String node) {
     if (all().containsKey(node)) {
       proxmox.call(ApiCall.delete("/pools").with("poolid", Cluster.MAINTENANCE_POOL + node));

@@ -19,7 +19,7 @@ import pivm.engine.run.work.WorkContext;
 final class MigrationQueue {
   private static final Duration PAUSE = Duration.ofSeconds(2);
 
-  /** The time until the statistics of all nodes show a migration: two of their updates. */
+  /** The time until the statistics of all nodes show a migration: two update cycles. */
   private static final Duration SETTLING = Duration.ofSeconds(20);
 
   private final WorkContext context;
@@ -41,7 +41,7 @@ final class MigrationQueue {
      */
     FreeMemory.@Nullable Found find(Guest guest, boolean last);
 
-    /** Is called right before the migration. */
+    /** Called right before the migration. */
     default void begins(Guest guest) {}
   }
 
@@ -66,8 +66,8 @@ final class MigrationQueue {
   /**
    * Migrates some guests, and waits for them.
    *
-   * <p>A guest that is on its way counts twice for a while: as a reservation, and in the memory
-   * that its new node uses. So a guest that finds no room gets another try when that is over.
+   * <p>A guest that is being migrated counts twice for a while: as a reservation, and in the memory
+   * that its new node uses. So a guest that finds no room is retried afterwards.
    *
    * @param persists true to continue with the other guests after a problem
    * @return the problems

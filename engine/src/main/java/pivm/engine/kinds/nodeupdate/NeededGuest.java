@@ -19,7 +19,7 @@ public record NeededGuest(WorkContext context, NodeShell shell) {
 
   /**
    * Returns the checks to wait for; null for none. Commands in guests are left out, since they need
-   * an approval of their own.
+   * separate approval.
    */
   public static @Nullable GuestHealth checks(@Nullable DesiredGuest entry) {
     GuestHealth health = entry == null ? null : entry.health();
@@ -28,7 +28,7 @@ public record NeededGuest(WorkContext context, NodeShell shell) {
         : new GuestHealth(health.tcp(), health.http(), health.agent(), null, health.within());
   }
 
-  /** Waits until the guest passes its checks, and remarks it if that takes too long. */
+  /** Waits until the guest passes its checks, and adds a remark if that takes too long. */
   public void await(ObservedGuest guest, GuestHealth health) throws InterruptedException {
     var check =
         new HealthCheck(context.proxmox(), ContainerShell.over(shell), context.time(), shell);

@@ -33,7 +33,7 @@ final class NodeDrain {
   private final GuestMoves moves;
 
   /**
-   * The terms of a drain.
+   * The parameters of a drain.
    *
    * @param shutDown selects the guests to shut down
    * @param moves selects the guests to migrate, among the others
@@ -89,9 +89,9 @@ final class NodeDrain {
   }
 
   /**
-   * Finds the guests to shut down before any moves: those that HA would try to move again and
-   * again, and those that need a guest which stops in the meantime. The others are off as briefly
-   * as possible.
+   * Finds the guests to shut down before any moves: those that HA would keep trying to move, and
+   * those that need a guest which stops in the meantime. The others are kept down as briefly as
+   * possible.
    */
   private Set<Integer> shutDownEarly(Terms terms) {
     var early = new TreeSet<Integer>();

@@ -54,7 +54,7 @@ public record NodeMaintenance(
     int parallel) {
 
   /**
-   * The terms of a request.
+   * The parameters of a request.
    *
    * @param held the guests that are on hold
    * @param windowed true if the plan is for the maintenance window
@@ -200,7 +200,7 @@ public record NodeMaintenance(
     return bound;
   }
 
-  /** A choice for a guest of another node is a mistake. */
+  /** A choice for a guest on another node is an error. */
   private static void checkNamed(
       Terms terms, MaintenancePlan plan, Inventory inventory, @Nullable OutOfService out) {
     var named = new TreeSet<>(terms.chosen().shutDown());
@@ -220,7 +220,9 @@ public record NodeMaintenance(
     }
   }
 
-  /** Ceph judges the nodes that are up, so it can't know that another one is about to stop. */
+  /**
+   * Ceph only evaluates the nodes that are up, so it can't know that another one is about to stop.
+   */
   private boolean hasOsds(String node, Inventory inventory, MaintenancePlan plan) {
     var daemons = new CephDaemons(proxmox, node);
     try {

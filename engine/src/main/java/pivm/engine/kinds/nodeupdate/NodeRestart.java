@@ -10,7 +10,7 @@ import pivm.engine.run.work.WorkEnd;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.ProxmoxException;
 
-/** Restarts a node and waits until it is back, healthy and in quorum. */
+/** Restarts a node and waits until it is back, healthy and part of the quorum. */
 final class NodeRestart {
   static final String BOOT = "restarting from boot ";
 

@@ -16,7 +16,9 @@ import pivm.engine.run.work.WorkContext;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.json.Json;
 
-/** Reverts what {@link NodeDrain} has recorded. A guest leaves the record when it is back. */
+/**
+ * Reverts what {@link NodeDrain} has recorded. A guest is removed from the record when it is back.
+ */
 final class NodeReturn {
   private final NodeUpdate node;
   private final DrainRecord record;

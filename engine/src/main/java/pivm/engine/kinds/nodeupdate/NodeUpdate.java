@@ -191,7 +191,7 @@ final class NodeUpdate {
     return present().stream().filter(Guest::active).toList();
   }
 
-  /** Asks the guest's node if it runs. */
+  /** Asks the guest's node whether the guest is running. */
   boolean runs(Guest guest) {
     return "running"
         .equals(
@@ -207,7 +207,7 @@ final class NodeUpdate {
     return find(List.of(vmid)).stream().findFirst().orElse(null);
   }
 
-  /** Finds those of the guests that exist. */
+  /** Returns those of the given guests that exist. */
   List<Guest> find(Collection<Integer> vmids) {
     return listed().map(Guest::of).filter(one -> vmids.contains(one.vmid())).toList();
   }

@@ -15,7 +15,7 @@ import pivm.proxmox.json.Json;
 
 /**
  * A migration in progress. The API answers at once with a task, but the commands of a node only
- * return at the end, and may name no task. So the call is sent by a thread of its own.
+ * return at the end, and may not report a task. The call is therefore sent from a separate thread.
  */
 record SentMigration(Guest guest, String target, ApiCall call, FutureTask<Json> answer) {
   private static final int ANSWER_SECONDS = 3;

@@ -81,7 +81,7 @@ final class StoppedGuests {
         .toList();
   }
 
-  /** Warns of guests that keep running while one that they need is shut down. */
+  /** Warns about guests that keep running while a guest they need is shut down. */
   static List<String> missed(Evacuation guests, Inventory inventory, StartOrder order) {
     List<Integer> off = guests.vmids(fate -> fate.way() == Evacuation.Way.SHUT_DOWN);
     List<String> warnings = new ArrayList<>();

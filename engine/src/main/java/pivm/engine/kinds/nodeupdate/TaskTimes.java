@@ -11,7 +11,7 @@ import pivm.proxmox.Proxmox;
 import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.json.Json;
 
-/** Reads how long the last task of guests took, from the task lists of nodes. */
+/** Reads how long each guest's last task took, from the nodes' task lists. */
 public final class TaskTimes {
   private static final int TASKS_READ = 1000;
 
@@ -23,8 +23,8 @@ public final class TaskTimes {
   public record Source(String node, String type) {}
 
   /**
-   * Returns the seconds by VMID. It doesn't matter who started a task. A node that doesn't answer
-   * only makes a forecast less exact.
+   * Returns the seconds by VMID. It doesn't matter who started a task. A node that doesn't respond
+   * only makes the forecast less accurate.
    */
   public static Map<Integer, Long> read(Proxmox proxmox, Stream<Source> sources) {
     var seconds = new HashMap<Integer, Long>();
@@ -53,7 +53,7 @@ public final class TaskTimes {
     }
   }
 
-  /** Says for how many guests the time is measured. */
+  /** Reports how many of the guests have a measured time. */
   public static String basis(long measured, int guests) {
     return "measured for "
         + measured

@@ -24,7 +24,7 @@ import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.command.NodeShell;
 
 /**
- * The entry point to the shutdown and start of a cluster.
+ * The entry point for shutting down and starting a cluster.
  *
  * @param runsPivm finds the guest that PIVM runs in
  */
@@ -34,7 +34,7 @@ public record ClusterPower(
     Store store,
     NodeShell shell,
     Predicate<ObservedGuest> runsPivm) {
-  /** The number of steps at the same time. */
+  /** The number of steps that run in parallel. */
   public static final int PARALLEL = PowerWaves.IN_TOTAL;
 
   /**
@@ -90,7 +90,7 @@ public record ClusterPower(
     return observer.observe(ObservationRequest.of(new TreeSet<>()));
   }
 
-  /** Returns the changes of a shutdown that no start has taken back; null if there are none. */
+  /** Returns the changes of a shutdown that haven't been reverted yet; null if there are none. */
   public @Nullable String unfinished() {
     ShutdownRecord record = ShutdownRecord.read(store);
     return record.isEmpty()

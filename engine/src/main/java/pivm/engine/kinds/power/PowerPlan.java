@@ -66,7 +66,7 @@ final class PowerPlan {
     this.cluster = Objects.requireNonNullElse(inventory.cluster().name(), entryNode);
   }
 
-  /** Returns the guests that a shutdown is about. */
+  /** Returns the guests that a shutdown affects. */
   static List<ObservedGuest> running(Inventory inventory) {
     return inventory.guests().values().stream()
         .filter(guest -> guest.running() && inventory.online(guest.node()))
@@ -245,7 +245,7 @@ final class PowerPlan {
     }
   }
 
-  /** Returns the guests of a shutdown that can be started now, or have been. */
+  /** Returns the shut-down guests that can be started now or have already been started. */
   static List<ObservedGuest> recorded(ShutdownRecord record, Inventory inventory) {
     return inventory.guests().values().stream()
         .filter(guest -> record.guests().contains(guest.vmid()) && !guest.template())
@@ -316,7 +316,7 @@ final class PowerPlan {
     return plan(ChangeAction.START, "off", "running");
   }
 
-  /** Returns the nodes of a shutdown that aren't back. */
+  /** Returns the shut-down nodes that aren't back yet. */
   static List<String> missing(ShutdownRecord record, Inventory inventory) {
     return record.nodes().stream()
         .filter(node -> inventory.node(node) != null && !inventory.online(node))

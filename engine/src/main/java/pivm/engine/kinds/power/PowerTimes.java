@@ -17,14 +17,14 @@ import pivm.proxmox.Proxmox;
  */
 record PowerTimes(Map<Integer, Long> measured, boolean starts) {
 
-  /** Assumed for a guest without a measurement. */
+  /** The default for a guest without a measurement. */
   private static final long VM_SECONDS = 30;
 
   private static final long CONTAINER_SECONDS = 10;
   private static final long START_SECONDS = 5;
 
   /**
-   * Reads the times. A node that doesn't answer only makes the forecast less exact.
+   * Reads the times. A node that doesn't respond only makes the forecast less accurate.
    *
    * @param verb {@code shutdown} or {@code start}
    */
@@ -43,7 +43,7 @@ record PowerTimes(Map<Integer, Long> measured, boolean starts) {
         starts ? START_SECONDS : guest.type() == GuestType.QEMU ? VM_SECONDS : CONTAINER_SECONDS);
   }
 
-  /** Says how many of the guests' times are measured. */
+  /** Reports how many of the guests have a measured time. */
   String basis(Collection<ObservedGuest> guests) {
     long known = guests.stream().filter(guest -> measured.containsKey(guest.vmid())).count();
     return TaskTimes.basis(known, guests.size());

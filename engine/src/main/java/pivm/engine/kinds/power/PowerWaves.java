@@ -25,7 +25,7 @@ record PowerWaves(List<List<ObservedGuest>> waves) {
   /** The number of guests of one node that start or shut down at the same time. */
   static final int PER_NODE = 8;
 
-  /** The same for the whole cluster. */
+  /** The corresponding limit for the whole cluster. */
   static final int IN_TOTAL = 32;
 
   private static final int NAMES_SHOWN = 8;
@@ -60,7 +60,10 @@ record PowerWaves(List<List<ObservedGuest>> waves) {
     return new TreeSet<>(List.of("power:" + guest.node() + "#" + PER_NODE));
   }
 
-  /** Returns the time for all guests, if each takes the first free place, the longest first. */
+  /**
+   * Returns the time for all guests, assuming that the slowest go first and each takes the first
+   * free slot.
+   */
   Duration duration(ToLongFunction<ObservedGuest> seconds) {
     long all = 0;
     for (List<ObservedGuest> wave : waves) {

@@ -80,7 +80,7 @@ final class PowerWorker implements OperationWorker {
     @Nullable String find() throws InterruptedException;
   }
 
-  /** Waits until a problem has gone; returns it if it hasn't in time. */
+  /** Waits until a problem is resolved; returns the problem on timeout. */
   private static @Nullable String await(WorkContext context, Duration limit, Problem check)
       throws InterruptedException {
     Instant until = context.now().plus(limit);
@@ -184,7 +184,7 @@ final class PowerWorker implements OperationWorker {
     return end == null || end.ok() ? null : end.exitStatus();
   }
 
-  /** The guests are down by now, so nothing is a reason to keep the nodes on. */
+  /** The guests are down by now, so there is no reason to keep the nodes on. */
   private static WorkEnd powerOff(PowerOperation.NodesOff off, WorkContext context)
       throws InterruptedException {
     var switches = new ClusterSwitches(context.proxmox());

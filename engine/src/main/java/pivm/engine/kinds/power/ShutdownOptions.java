@@ -3,7 +3,7 @@ package pivm.engine.kinds.power;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The choices for the shutdown of a cluster.
+ * The options for a cluster shutdown.
  *
  * @param timeoutSeconds after which a guest is powered off; null for each guest's own limit
  * @param unattended true if a person has approved it in advance, as in a UPS's configuration. It

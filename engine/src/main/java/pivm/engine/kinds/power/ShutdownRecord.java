@@ -11,7 +11,7 @@ import pivm.engine.store.Store;
 import pivm.proxmox.json.Json;
 
 /**
- * The changes of a shutdown that no start has taken back yet. Each is stored before it is made.
+ * The changes of a shutdown that haven't been reverted yet. Each is stored before it is made.
  *
  * @param guests those that were running
  * @param nodes those that were online

@@ -1,4 +1,4 @@
-/** The orderly shutdown of a whole cluster, and its start. */
+/** The orderly shutdown and start of a whole cluster. */
 @NullMarked
 package pivm.engine.kinds.power;
 

@@ -12,8 +12,8 @@ import pivm.engine.model.manifest.Setting;
 import pivm.proxmox.config.GuestConfig;
 
 /**
- * The marks by which a copy is known, even to a manager that has no record of it. They are
- * parameters of the restore, so no finished restore lacks them.
+ * The marks that identify a copy, even to a manager that has no record of it. They are parameters
+ * of the restore, so every finished restore has them.
  */
 final class CopyMark {
 
@@ -65,7 +65,7 @@ final class CopyMark {
         .toList();
   }
 
-  /** Returns the start of the names of a copy's bridges; null if it is on none. */
+  /** Returns the name prefix of a copy's bridges; null if it isn't on any. */
   static @Nullable String bridges(GuestConfig config) {
     return config.values().entrySet().stream()
         .filter(one -> GuestCopy.isCard(one.getKey()))

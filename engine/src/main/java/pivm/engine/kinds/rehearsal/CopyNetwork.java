@@ -51,7 +51,7 @@ final class CopyNetwork {
     return moved;
   }
 
-  /** Makes the bridges that cards were moved to. Fails if one exists already. */
+  /** Creates the bridges that cards were moved to. Fails if one already exists. */
   void open() throws IOException, InterruptedException {
     for (String bridge : bridges.values()) {
       if (opened.add(bridge)) {

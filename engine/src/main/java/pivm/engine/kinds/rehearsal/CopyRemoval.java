@@ -20,7 +20,7 @@ import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.Upid;
 import pivm.proxmox.json.Json;
 
-/** Removes copies. It is the only code of a rehearsal that stops or destroys a guest. */
+/** Removes copies. This is the only rehearsal code that stops or destroys a guest. */
 record CopyRemoval(WorkContext context, GuestUnlocker unlocker) {
 
   private static final Duration PAUSE = Duration.ofSeconds(2);
@@ -55,7 +55,7 @@ record CopyRemoval(WorkContext context, GuestUnlocker unlocker) {
   }
 
   /**
-   * Removes a copy that an earlier run has left, unless somebody has taken it into use.
+   * Removes a copy left by an earlier run, unless someone has started using it.
    *
    * @param restore the last task that this run is known to have started; null if none is known
    * @return why it is still there; null if it isn't
@@ -102,7 +102,7 @@ record CopyRemoval(WorkContext context, GuestUnlocker unlocker) {
         .objects();
   }
 
-  /** Reads the guest once no task works on it. A restore goes on after PIVM was killed. */
+  /** Reads the guest once no task is working on it. A restore continues even if PIVM is killed. */
   private @Nullable ObservedGuest idle(GuestLocation copy) {
     Instant until = context.now().plus(LOCK_WAIT);
     while (true) {

@@ -18,13 +18,13 @@ import pivm.engine.rails.NodeMemory;
 import pivm.engine.rails.SpelledNumbers;
 
 /**
- * The memory and storage that copies may take. Disks count with their whole size.
+ * The memory and storage that copies may use. Disks are counted at their full size.
  *
  * @param storagePercent the use that no storage may exceed
  */
 public record CopyRoom(RailPolicy policy, int storagePercent) {
 
-  /** Returns the bytes that copies may take on a storage; 0 if its use is unknown. */
+  /** Returns the bytes that copies may use on a storage; 0 if its usage is unknown. */
   long space(Inventory seen, String node, String id) {
     Storage storage = seen.storage(id);
     Storage.Use use = storage == null ? null : storage.use().get(node);
@@ -35,7 +35,7 @@ public record CopyRoom(RailPolicy policy, int storagePercent) {
         : Math.max(0, available - total / 100 * (100 - storagePercent));
   }
 
-  /** Returns the memory that copies may take on a node, as the memory rail counts it. */
+  /** Returns the memory that copies may use on a node, as the memory rail counts it. */
   long memory(Inventory seen, String node) {
     NodeMemory.Known known = NodeMemory.of(seen, node).known();
     return known == null
@@ -82,7 +82,8 @@ public record CopyRoom(RailPolicy policy, int storagePercent) {
   }
 
   /**
-   * Reads a node's room again. Other copies are left out, since the plan has reserved theirs.
+   * Reads a node's free resources again. Other copies are left out, since the plan has reserved
+   * theirs.
    *
    * @return why the copy doesn't fit any more; null if it does
    */

@@ -72,7 +72,7 @@ final class CopyRun {
     this.copy = new GuestLocation(member.type(), member.copy(), node);
   }
 
-  /** Leaves the copy as it is, also after a failure. */
+  /** Leaves the copy as it is, even after a failure. */
   RehearsalResult run(CopyRoom room, @Nullable String storage)
       throws NotTried, IOException, InterruptedException {
     if (original == null || original.type() != member.type() || original.config() == null) {
@@ -171,7 +171,7 @@ final class CopyRun {
     context.log(member.name() + ": " + action);
   }
 
-  /** Starts the copy, once it is certain to be isolated, and waits for its health. */
+  /** Starts the copy, once its isolation is verified, and waits until it is healthy. */
   private InsideCheck.Said start() throws NotTried, IOException, InterruptedException {
     phase = RehearsedCopy.CopyPhase.START;
     GuestConfig config = isolated();

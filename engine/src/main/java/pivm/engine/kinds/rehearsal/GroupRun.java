@@ -15,7 +15,7 @@ import pivm.proxmox.ProxmoxException;
 /** Rehearses the guests of one step, and removes their copies whatever the result. */
 final class GroupRun {
 
-  /** Starts the checkpoint before a copy is made; its VMID follows. */
+  /** The prefix of the checkpoint written before a copy is created; the copy's VMID follows. */
   static final String MAKING = "copy ";
 
   private final RehearsalWorker parts;

@@ -22,7 +22,7 @@ import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.command.NodeShell;
 import pivm.proxmox.config.GuestConfig;
 
-/** Asks a copy's declared health from inside, since nothing can reach it over a network. */
+/** Runs a copy's health check from inside, because nothing can reach it over a network. */
 record InsideCheck(NodeShell shell, WorkContext context, GuestLocation copy, GuestConfig config) {
 
   private static final String SCRIPT = script("inside.sh");
@@ -31,7 +31,7 @@ record InsideCheck(NodeShell shell, WorkContext context, GuestLocation copy, Gue
   private static final int WEB = 80;
 
   /**
-   * The answer of a copy.
+   * The result of checking a copy.
    *
    * @param output what the guest said about a failure
    */
@@ -49,7 +49,7 @@ record InsideCheck(NodeShell shell, WorkContext context, GuestLocation copy, Gue
     }
   }
 
-  /** Asks until the copy is healthy, its time is over, or the user stops the run. */
+  /** Retries until the copy is healthy, the time is up, or the user stops the run. */
   Said await(@Nullable GuestHealth health) throws InterruptedException {
     boolean vm = copy.type() == GuestType.QEMU;
     if (health == null || (vm && !GuestAgent.on(config))) {

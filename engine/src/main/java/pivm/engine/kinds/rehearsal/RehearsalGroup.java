@@ -32,7 +32,7 @@ record RehearsalGroup(
   /** Limits the time that a group takes, so that several nodes share guests with the same needs. */
   private static final int MOST = 5;
 
-  /** Groups guests by what they need. A guest that another one needs gets no group of its own. */
+  /** Groups guests by what they need. A guest that another one needs doesn't get its own group. */
   static List<RehearsalGroup> of(
       List<ObservedGuest> guests,
       StartOrder order,
@@ -75,12 +75,12 @@ record RehearsalGroup(
     return new GuestCopy(Objects.requireNonNull(guest.config()), storage);
   }
 
-  /** Returns the most memory that the copies take at a time, in bytes. */
+  /** Returns the copies' peak memory usage, in bytes. */
   long memory() {
     return peak(guest -> Trials.memory(copy(guest), guests.contains(guest) ? trial : null));
   }
 
-  /** Returns the most that the copies take on each storage at a time, in bytes. */
+  /** Returns the copies' peak usage of each storage, in bytes. */
   SortedMap<String, Long> disks() {
     var disks = new TreeMap<String, Long>();
     for (ObservedGuest one : all()) {

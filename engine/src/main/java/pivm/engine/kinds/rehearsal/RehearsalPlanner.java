@@ -34,7 +34,7 @@ import pivm.proxmox.GuestType;
 import pivm.proxmox.config.BooleanText;
 import pivm.proxmox.config.GuestConfig;
 
-/** Plans rehearsals, after the removal of copies that earlier ones have left. Pure. */
+/** Plans rehearsals, after removing copies left by earlier ones. Free of side effects. */
 public final class RehearsalPlanner {
 
   private record Placed(RehearsalGroup group, String node) {}
@@ -347,7 +347,7 @@ public final class RehearsalPlanner {
     return guest.name().isEmpty() || shared ? Integer.toString(guest.vmid()) : guest.name();
   }
 
-  /** Lets only as many groups run at a time as fit even if they are the largest ones. */
+  /** Limits the number of parallel groups so that even the largest ones fit together. */
   private SortedSet<String> lanes(Placed one) {
     String node = one.node();
     var lanes = new TreeSet<String>();

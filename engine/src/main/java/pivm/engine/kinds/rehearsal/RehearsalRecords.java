@@ -21,7 +21,7 @@ import pivm.engine.store.Store;
 import pivm.proxmox.Proxmox;
 import pivm.proxmox.json.Json;
 
-/** Stores the last rehearsal of each guest. On nodes, all of them share it. */
+/** Stores the last rehearsal of each guest. On a cluster's nodes, this record is shared. */
 public record RehearsalRecords(Store store, String document) {
 
   public RehearsalRecords(Store store) {
@@ -33,7 +33,7 @@ public record RehearsalRecords(Store store, String document) {
     return new RehearsalRecords(store, "trials");
   }
 
-  /** Returns the results from a time on. */
+  /** Returns the results since the given time. */
   public List<RehearsalResult> since(Instant began) {
     return last().values().stream().filter(one -> !one.at().isBefore(began)).toList();
   }
@@ -49,7 +49,8 @@ public record RehearsalRecords(Store store, String document) {
   }
 
   /**
-   * Returns the last results of some guests, without those of earlier guests with their VMIDs.
+   * Returns the last results of some guests, excluding results of earlier guests with the same
+   * VMIDs.
    *
    * @param vmids guests of {@code seen}; their missing configurations are read
    */

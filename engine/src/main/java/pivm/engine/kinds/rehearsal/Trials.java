@@ -24,13 +24,13 @@ import pivm.proxmox.GuestType;
 import pivm.proxmox.config.GuestConfig;
 
 /**
- * The changes of a plan that can be tried on copies. Pure.
+ * The changes of a plan that can be tried on copies. Free of side effects.
  *
  * @param untried sentences about changes that can't be tried
  */
 public record Trials(SortedMap<Integer, RehearsalOperation.Trial> byGuest, List<String> untried) {
 
-  /** These keys don't reach the guest, and some of them keep a copy harmless. */
+  /** These keys aren't visible inside the guest, and some of them keep a copy isolated. */
   private static final Set<String> OUTSIDE =
       Set.of("tags", "description", "onboot", "protection", "startup");
 
@@ -102,7 +102,7 @@ public record Trials(SortedMap<Integer, RehearsalOperation.Trial> byGuest, List<
     return new RehearsalOperation.Trial(set, delete, upgrade);
   }
 
-  /** False for disks, and for what reaches into the node. */
+  /** False for disks, and for keys that access the node's resources. */
   private static boolean isOwn(GuestType type, String key, String value) {
     return !GuestDisk.isDisk(type, key)
         && !GuestDisk.isUnused(key)

@@ -1,4 +1,4 @@
-/** Proves backups by restoring them as temporary, isolated copies. */
+/** Tests backups by restoring them as temporary, isolated copies. */
 @NullMarked
 package pivm.engine.kinds.rehearsal;
 

@@ -147,8 +147,8 @@ public final class GuestScript {
   }
 
   /**
-   * Returns the input for a shell that runs a subcommand. The API takes 64 KiB, so the script's
-   * text is sent once even if it is an argument too.
+   * Returns the input for a shell that runs a subcommand. The API accepts at most 64 KiB, so the
+   * script's text is sent once even if it is an argument too.
    */
   public String forAgent(String... words) {
     var line = new StringBuilder("exec /bin/sh -c \"$script\" " + name);

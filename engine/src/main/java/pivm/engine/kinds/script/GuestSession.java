@@ -153,7 +153,7 @@ public final class GuestSession {
     context.log(line);
   }
 
-  /** True if the guest is running, as far as known. The guest is searched on all nodes. */
+  /** True if the guest is running, as far as known. All nodes are searched for it. */
   public boolean running() {
     for (Json.Obj one :
         context.proxmox().call(ApiCall.get("/cluster/resources").with("type", "vm")).objects()) {

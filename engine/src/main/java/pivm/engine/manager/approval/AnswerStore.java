@@ -114,8 +114,8 @@ public final class AnswerStore {
   }
 
   /**
-   * Keeps approvals and declines, also standing ones. Each replaces earlier answers to the same
-   * question; expired approvals are deleted.
+   * Stores approvals and declines, including standing ones. Each replaces earlier answers to the
+   * same question; expired approvals are deleted.
    */
   public void answer(Collection<Answer> answers, Instant now) {
     change(entries -> {

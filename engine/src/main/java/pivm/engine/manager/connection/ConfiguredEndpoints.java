@@ -50,7 +50,7 @@ public final class ConfiguredEndpoints {
     file = stateFolder.resolve("nodes").resolve(names + ".json");
   }
 
-  /** Returns the addresses in the settings, without anything behind the port. */
+  /** Returns the addresses in the settings, without anything after the port. */
   public static List<URI> addresses(Settings settings) {
     @Nullable String text = settings.text(SettingKeys.ENDPOINT);
     return words(text)

@@ -41,8 +41,8 @@ public record LoginTicket(String text, boolean needsCode) {
   }
 
   /**
-   * Uses Proxmox's own rules to tell them apart; it compares recovery keys literally, as it has
-   * shown them.
+   * Uses Proxmox's own rules to tell them apart; it compares recovery keys literally, in the form
+   * in which it showed them.
    */
   private static String response(String code) {
     if (code.matches("\\d{6,8}")) {

@@ -27,8 +27,8 @@ import pivm.engine.run.StepGuard;
 /**
  * Checks the rails again before each step of a run. The cluster as a whole is read again at most
  * every few seconds and shared by the steps in between; the step's own guest is always read again.
- * If memory is missing, the guests that this run has stopped or moved are read one by one for some
- * time before the step is refused.
+ * If there isn't enough memory, the guests that this run has stopped or moved are read one by one
+ * for some time before the step is refused.
  */
 final class RailGuard implements StepGuard {
   private static final Duration MAX_AGE = Duration.ofSeconds(3);

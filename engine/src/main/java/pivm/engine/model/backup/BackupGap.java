@@ -2,9 +2,9 @@ package pivm.engine.model.backup;
 
 import java.util.Locale;
 
-/** The ways in which a guest's backups fall short, the worst first. A guest can have several. */
+/** The possible shortcomings of a guest's backups, worst first. A guest can have several. */
 public enum BackupGap {
-  /** The last rehearsal didn't bring it back. */
+  /** It failed its last rehearsal. */
   FAILED_REHEARSAL,
   /** No enabled job includes it. */
   NO_JOB,
@@ -12,7 +12,7 @@ public enum BackupGap {
   OVERDUE,
   /** A job includes it, but there is no backup. */
   NO_BACKUP_YET,
-  /** It has a backup, but no recorded rehearsal has brought it back. */
+  /** It has a backup, but has never passed a recorded rehearsal. */
   UNPROVEN;
 
   /** The word in JSON and in the names of metrics. */

@@ -21,7 +21,7 @@ import pivm.engine.model.inventory.Storage;
 import pivm.engine.model.inventory.UnreadPart;
 
 /**
- * The backups of all guests except templates and the copies of rehearsals.
+ * The backups of all guests except templates and rehearsal copies.
  *
  * @param jobs null if they could not be read
  * @param unread what could not be read
@@ -64,7 +64,7 @@ public record BackupStatus(
     return new BackupStatus(guests, jobs, unread);
   }
 
-  /** Returns true if Proxmox lists a guest's backups to the user, instead of leaving them out. */
+  /** Returns true if Proxmox lists a guest's backups for the user, instead of leaving them out. */
   public static boolean isListed(Inventory seen, int vmid) {
     return seen.rights().has("/vms/" + vmid, "VM.Backup")
         || seen.storages().values().stream()
@@ -136,7 +136,7 @@ public record BackupStatus(
     return new BackupStatus(rehearsed, jobs, unread);
   }
 
-  /** Returns the part that a person could read in Proxmox; the rest is unknown to them. */
+  /** Returns the part that a person could read in Proxmox; the rest is reported as unknown. */
   public BackupStatus seenBy(AccessRights rights, Instant now, ZoneId zone) {
     var visible = new TreeMap<>(guests);
     visible.keySet().removeIf(vmid -> !rights.has("/vms/" + vmid, "VM.Audit"));

@@ -55,7 +55,7 @@ public record GuestBackup(
     excluded = List.copyOf(excluded);
   }
 
-  /** Returns when a rehearsal last brought it back; null if none has. */
+  /** Returns when it last passed a rehearsal; null if it never has. */
   public @Nullable Instant proven() {
     return rehearsal == null ? null : rehearsal.proven();
   }

@@ -29,11 +29,11 @@ public record RehearsalResult(
     @Nullable Instant proven,
     @Nullable RehearsedCopy copy) {
 
-  /** The end of a rehearsal. */
+  /** The outcome of a rehearsal. */
   public enum Outcome {
     /** The copy passed the guest's health check. */
     CAME_BACK,
-    /** The copy started, but no health check is declared or could be asked. */
+    /** The copy started, but no health check is declared or could be run. */
     STARTED,
     /** The backup couldn't be restored, or the copy didn't start or isn't healthy. */
     FAILED
@@ -58,8 +58,8 @@ public record RehearsalResult(
   }
 
   /**
-   * Returns the part of the result that is about a guest, and not about an earlier one with its
-   * VMID.
+   * Returns the part of the result that belongs to this guest, rather than an earlier one with the
+   * same VMID.
    *
    * @param made when the guest was created; null if unknown
    * @return null if no part is
@@ -79,12 +79,12 @@ public record RehearsalResult(
     return outcome == Outcome.FAILED;
   }
 
-  /** Returns the time until the guest was back. */
+  /** Returns how long the guest took to come back. */
   public Duration took() {
     return restoring.plus(starting);
   }
 
-  /** Keeps the time of the last proof if this rehearsal gave none. */
+  /** Keeps the time of the last successful rehearsal if this one didn't succeed. */
   public RehearsalResult after(@Nullable RehearsalResult earlier) {
     Instant last =
         cameBack() ? at : earlier == null || !isOfSameGuest(earlier) ? null : earlier.proven();

@@ -5,7 +5,7 @@ import pivm.engine.model.inventory.GuestIdentity;
 import pivm.engine.model.inventory.ObservedGuest;
 
 /**
- * The copy in a rehearsal, and the guest that it stood for.
+ * The copy in a rehearsal, and the guest that it was copied from.
  *
  * @param identity the original's {@link GuestIdentity}
  * @param name the original's name
@@ -18,7 +18,7 @@ public record RehearsedCopy(
 
   /** The phases of a rehearsal, in their order. */
   public enum CopyPhase {
-    /** The guests that it needs come back. */
+    /** The guests that it needs are restored. */
     NEEDS,
     RESTORE,
     START,

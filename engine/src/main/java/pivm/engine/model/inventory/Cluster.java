@@ -34,12 +34,12 @@ public record Cluster(
     List<BackupSelection> backupJobs,
     Set<Integer> withHaOrReplication) {
   /**
-   * The start of the name of the resource pool that marks a node as out of service. Every
-   * observation reads the pools, so every manager of the cluster sees the mark.
+   * The name prefix of the resource pool that marks a node as out of service. Every observation
+   * reads the pools, so every manager of the cluster sees the mark.
    */
   public static final String MAINTENANCE_POOL = "pivm-maintenance-";
 
-  /** The start of the names of pools that PIVM uses as its lock. */
+  /** The name prefix of the pools that PIVM uses as its lock. */
   public static final String LOCK_POOLS = "pivm-lock-";
 
   public Cluster {

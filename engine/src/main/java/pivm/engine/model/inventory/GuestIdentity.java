@@ -5,7 +5,7 @@ import org.jspecify.annotations.Nullable;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.config.GuestConfig;
 
-/** Tells a guest from others that have had its VMID. */
+/** Distinguishes a guest from others that have had the same VMID. */
 public final class GuestIdentity {
 
   /**

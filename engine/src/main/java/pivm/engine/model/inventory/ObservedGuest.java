@@ -114,7 +114,7 @@ public record ObservedGuest(
 
   /**
    * Returns true if it is tagged as the temporary copy of a rehearsal. The second tag contains its
-   * own VMID, so a clone of a copy, or a guest that merely has the first tag, is none.
+   * own VMID, so a clone of a copy, or a guest that merely has the first tag, doesn't count as one.
    */
   public boolean rehearsalCopy() {
     return tags.contains(REHEARSAL_TAG) && tags.containsAll(rehearsalTags(vmid));

@@ -8,7 +8,7 @@ import pivm.proxmox.config.BooleanText;
 import pivm.proxmox.config.GuestConfig;
 
 /**
- * A guest's place in the start of its node. Proxmox starts guests by their order, then those
+ * A guest's position in its node's boot order. Proxmox starts guests by their order, then those
  * without one, each by VMID, and leaves HA resources to HA (pve-manager, PVE/API2/Nodes.pm {@code
  * startall}).
  *

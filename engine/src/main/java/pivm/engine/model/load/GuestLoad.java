@@ -26,7 +26,7 @@ public record GuestLoad(
     unread = List.copyOf(unread);
   }
 
-  /** Returns the shortages that continue. */
+  /** Returns the ongoing shortages. */
   public List<Shortage> shortages() {
     return series == null
         ? List.of()

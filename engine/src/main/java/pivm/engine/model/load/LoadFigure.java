@@ -12,12 +12,12 @@ public enum LoadFigure {
   CPU("cpu", 0.9),
   /** In bytes. */
   MEMORY("mem", Double.MAX_VALUE),
-  /** The same of a node. */
+  /** The corresponding figure for a node. */
   NODE_MEMORY("memused", Double.MAX_VALUE),
   /** The used bytes of a node's root file system. */
   ROOT_USED("rootused", Double.MAX_VALUE),
   ROOT_SIZE("roottotal", Double.MAX_VALUE),
-  /** In bytes per second, as all following figures. */
+  /** In bytes per second, like all following figures. */
   DISK_READ("diskread", Double.MAX_VALUE),
   DISK_WRITE("diskwrite", Double.MAX_VALUE),
   NETWORK_IN("netin", Double.MAX_VALUE),
@@ -41,7 +41,7 @@ public enum LoadFigure {
     return field.startsWith("pressure");
   }
 
-  /** The value from which users notice a shortage. */
+  /** The threshold above which users notice a shortage. */
   double unusual() {
     return unusual;
   }

@@ -19,7 +19,7 @@ public record LoadSeries(List<Point> points) {
   /** The time in seconds for which "now" is averaged, and for which a shortage may pause. */
   private static final long SPAN = 300;
 
-  /** The age in seconds from which figures no longer describe the present. */
+  /** The age in seconds after which figures count as outdated. */
   private static final long OLD = 600;
 
   /**
@@ -36,7 +36,7 @@ public record LoadSeries(List<Point> points) {
     points = List.copyOf(points);
   }
 
-  /** Returns the average of the last five minutes; null if nothing was recorded lately. */
+  /** Returns the average of the last five minutes; null if nothing was recorded recently. */
   public @Nullable Double now(LoadFigure figure) {
     return points.isEmpty() ? null : average(figure, points.getLast().time() - OLD);
   }
@@ -69,8 +69,8 @@ public record LoadSeries(List<Point> points) {
   }
 
   /**
-   * Returns the shortages of at least five minutes: first those that continue, the worst first,
-   * then the others, the latest first.
+   * Returns the shortages of at least five minutes: ongoing ones first, worst first, then past
+   * ones, latest first.
    */
   public List<Shortage> shortages() {
     return Stream.of(

@@ -4,7 +4,7 @@ import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A time in which a guest or node lacked a resource.
+ * A period in which a guest or node lacked a resource.
  *
  * @param share the latest share of time spent waiting, or of the cores in use; if it has ended, the
  *     average

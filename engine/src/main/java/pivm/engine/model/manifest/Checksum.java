@@ -23,7 +23,7 @@ public record Checksum(String algorithm, String hex) {
     hex = hex.toLowerCase(Locale.ROOT);
   }
 
-  /** Parses {@code sha256:HEX}; null if the text is no checksum. */
+  /** Parses {@code sha256:HEX}; null if the text is not a checksum. */
   public static @Nullable Checksum parse(String text) {
     Matcher written = WRITTEN.matcher(text);
     if (!written.matches()) {
@@ -36,7 +36,10 @@ public record Checksum(String algorithm, String hex) {
         : null;
   }
 
-  /** Recognizes a checksum without its algorithm by the number of digits; null if it is none. */
+  /**
+   * Recognizes a checksum without its algorithm by the number of digits; null if it isn't a
+   * checksum.
+   */
   public static @Nullable Checksum ofDigits(String hex) {
     if (!HEX.matcher(hex).matches()) {
       return null;
@@ -49,7 +52,7 @@ public record Checksum(String algorithm, String hex) {
     return null;
   }
 
-  /** The name that Java gives the algorithm. */
+  /** The algorithm's name in Java. */
   public String javaName() {
     return algorithm.equals("md5") ? "MD5" : "SHA-" + algorithm.substring(3);
   }

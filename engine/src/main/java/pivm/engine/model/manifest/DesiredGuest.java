@@ -90,7 +90,7 @@ public record DesiredGuest(
     WINDOW
   }
 
-  /** The treatment of a guest that can't move when its node is emptied. */
+  /** What happens to a guest that can't move when its node is emptied. */
   public enum Immovable implements RecordText.Added {
     ASK,
     /** It is shut down, and started again when the node is back. */
@@ -138,23 +138,23 @@ public record DesiredGuest(
   public enum NodePolicy {
     /** The guest can be on any node; new guests are spread over the nodes. */
     ANY,
-    /** Being on another node is a difference. */
+    /** Being on another node counts as a difference. */
     PIN,
     /** New guests go to the node with the most free memory, regardless of other new guests. */
     PACK
   }
 
-  /** True if being on another node is a difference. */
+  /** True if being on another node counts as a difference. */
   public boolean pinned() {
     return nodePolicy == NodePolicy.PIN;
   }
 
-  /** True if another entry declares the same, regardless of its place in the file. */
+  /** True if another entry declares the same values, regardless of its position in the file. */
   public boolean declaresAs(DesiredGuest other) {
     return at(other.place, other.doubts).equals(other);
   }
 
-  /** Returns all declared values as text, regardless of the entry's place in the file. */
+  /** Returns all declared values as text, regardless of the entry's position in the file. */
   public String text() {
     return RecordText.of(at(NOWHERE, new TreeMap<>()));
   }
@@ -190,7 +190,7 @@ public record DesiredGuest(
   }
 
   /**
-   * Returns the doubts about values that an earlier entry did not have.
+   * Returns the warnings about values that an earlier entry did not have.
    *
    * @param before null if there was no earlier entry
    */

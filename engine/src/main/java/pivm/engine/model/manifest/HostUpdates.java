@@ -48,7 +48,7 @@ public record HostUpdates(
     }
   }
 
-  /** The treatment of a node's guests before it restarts. */
+  /** What happens to a node's guests before it restarts. */
   public enum Drain {
     HA_MAINTENANCE("ha-maintenance"),
     MIGRATE("migrate"),

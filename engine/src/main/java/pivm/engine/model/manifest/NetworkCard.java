@@ -100,7 +100,7 @@ public record NetworkCard(
   }
 
   /**
-   * Returns doubts about the card's own addresses, each as the end of a sentence that starts with
+   * Returns warnings about the card's own addresses, each as the end of a sentence that starts with
    * its key.
    */
   public List<String> doubts() {

@@ -29,7 +29,7 @@ public sealed interface NetworkQuery {
 
   record Bridge(String name) implements NetworkQuery {}
 
-  /** Parses a word; returns null if it isn't about networks. */
+  /** Parses a word; returns null if it isn't a network query. */
   static @Nullable NetworkQuery of(String typed) {
     String word = typed.strip().toLowerCase(Locale.ROOT).replaceFirst("^(ip|mac):\\s*", "");
     Matcher vlan = VLAN.matcher(word);

@@ -1,7 +1,7 @@
 package pivm.engine.model.manifest;
 
 /**
- * A place in a manifest file.
+ * A position in a manifest file.
  *
  * @param line counted from 1
  * @param column counted from 1

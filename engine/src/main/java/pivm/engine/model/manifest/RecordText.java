@@ -18,7 +18,7 @@ final class RecordText {
 
   /** A component that earlier records did not have, so that stored texts still match. */
   interface Added {
-    /** True if it means the same as its absence before; it is omitted then. */
+    /** True if it has the value that its absence used to imply; it is then omitted. */
     boolean asBefore();
   }
 

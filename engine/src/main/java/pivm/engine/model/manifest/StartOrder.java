@@ -86,17 +86,17 @@ public final class StartOrder {
     return needs.isEmpty();
   }
 
-  /** Returns the guests that a guest needs, also through others. */
+  /** Returns the guests that a guest needs, directly or indirectly. */
   public SortedSet<Integer> needs(int vmid) {
     return reached(vmid, needs);
   }
 
-  /** Returns the guests that need a guest, also through others. */
+  /** Returns the guests that need a guest, directly or indirectly. */
   public SortedSet<Integer> neededBy(int vmid) {
     return reached(vmid, neededBy);
   }
 
-  /** Returns the guests together with all that they need. */
+  /** Returns the guests together with all guests they need. */
   public SortedSet<Integer> closure(Collection<Integer> vmids) {
     var all = new TreeSet<>(vmids);
     vmids.forEach(vmid -> all.addAll(needs(vmid)));
@@ -118,7 +118,7 @@ public final class StartOrder {
 
   /**
    * Sorts guests into groups that start one after the other. The guests of a group don't need each
-   * other. Those in a circle, which no valid manifest has, come last.
+   * other. Guests in a cycle, which no valid manifest has, come last.
    */
   public List<SortedSet<Integer>> waves(Collection<Integer> vmids) {
     var left = new TreeMap<Integer, SortedSet<Integer>>();
@@ -141,7 +141,7 @@ public final class StartOrder {
   }
 
   /**
-   * Returns a shortest circle for each set of guests that need each other. In a circle, each guest
+   * Returns a shortest cycle for each set of guests that need each other. In a cycle, each guest
    * needs the next, and the last needs the first.
    */
   public List<List<Integer>> circles() {

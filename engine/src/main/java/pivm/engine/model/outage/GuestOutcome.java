@@ -22,7 +22,7 @@ public record GuestOutcome(
   /** The possible outcomes, worst first. */
   public enum Fate {
     STAYS_DOWN,
-    /** Proxmox starts it without checking, on a node that lacks the memory. */
+    /** Proxmox starts it without checking, on a node that doesn't have enough memory. */
     NO_ROOM,
     UNKNOWN,
     STARTS

@@ -13,7 +13,7 @@ import pivm.engine.model.inventory.HaRule;
  * rules (pve-ha-manager, src/PVE/HA/Rules.pm and Rules/ResourceAffinity.pm).
  */
 final class HaAffinity {
-  /** The priority of nodes that a rule which is not strict doesn't name. */
+  /** The priority of nodes that a non-strict rule doesn't list. */
   private static final int UNNAMED = -1;
 
   private final Map<String, Set<String>> together = new HashMap<>();

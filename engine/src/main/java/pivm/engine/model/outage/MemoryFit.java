@@ -14,9 +14,9 @@ import pivm.proxmox.GuestType;
 import pivm.proxmox.config.GuestConfig;
 
 /**
- * Finds guests for which a node lacks the memory. A VM counts with its configured memory. A running
- * container counts with what it uses, because its setting is only a limit. Whatever runs on a node
- * now is known to fit there, even if it is overcommitted.
+ * Finds guests that don't fit in a node's memory. A VM is counted with its configured memory. A
+ * running container is counted with its current usage, because its setting is only a limit.
+ * Whatever runs on a node now is known to fit there, even if it is overcommitted.
  */
 final class MemoryFit {
   private final Inventory inventory;

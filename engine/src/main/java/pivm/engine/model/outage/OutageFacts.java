@@ -10,7 +10,7 @@ import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.UnreadPart;
 
 /**
- * The state of a cluster that decides where its guests can start.
+ * The state of a cluster that determines where its guests can start.
  *
  * @param inventory with the guests' configurations and the nodes' bridges
  * @param ha null if the state of the HA manager could not be read

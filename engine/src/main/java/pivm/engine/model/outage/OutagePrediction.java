@@ -52,7 +52,7 @@ final class OutagePrediction {
   private final MemoryFit memory;
   private final StorageServers servers;
 
-  /** Without templates, in the order in which HA goes over them. */
+  /** Without templates, in the order in which HA processes them. */
   private final List<ObservedGuest> guests;
 
   OutagePrediction(OutageFacts facts) {
@@ -159,7 +159,7 @@ final class OutagePrediction {
     return resource != null && resource.keepsRunning() && !hasFailed(guest);
   }
 
-  /** HA also recovers stopped guests, which count for the choice of the following ones. */
+  /** HA also recovers stopped guests, which affects the placement of later ones. */
   private boolean isMovedStopped(ObservedGuest guest) {
     HaResource resource = guest.ha();
     return resource != null && resource.keepsStopped() && !hasFailed(guest);

@@ -18,7 +18,7 @@ import pivm.engine.model.outage.StartNeeds.Sort;
 import pivm.proxmox.config.GuestConfig;
 
 /**
- * Predicts if a guest starts on a node (qemu-server, src/PVE/QemuServer.pm {@code vm_start};
+ * Predicts whether a guest starts on a node (qemu-server, src/PVE/QemuServer.pm {@code vm_start};
  * pve-container, src/PVE/API2/LXC/Status.pm).
  */
 final class StartAttempt {

@@ -16,7 +16,7 @@ import pivm.proxmox.schema.GuestKey;
 import pivm.proxmox.schema.GuestKeys;
 
 /**
- * The things that a node must have to start a guest, with the guest's pending changes applied.
+ * The resources that a node needs to start a guest, with the guest's pending changes applied.
  *
  * @param cpus the virtual CPUs of a VM; 0 for a container, which starts with fewer if it must
  */
@@ -64,7 +64,7 @@ public record StartNeeds(List<Item> items, int cpus) {
         List.copyOf(items), vm ? count(values.get("sockets")) * count(values.get("cores")) : 0);
   }
 
-  /** Returns the names of all things of one sort. */
+  /** Returns the names of all resources of one type. */
   public Set<String> names(Sort sort) {
     var names = new TreeSet<String>();
     items.stream().filter(item -> item.sort() == sort).forEach(item -> names.add(item.name()));
@@ -108,7 +108,7 @@ public record StartNeeds(List<Item> items, int cpus) {
     return new Item(left ? Sort.UNREPLICATED_DISK : Sort.DISK, key, storage);
   }
 
-  /** A VM starts without a USB device that is not mapped, so that is no need. */
+  /** A VM starts without a USB device that is not mapped, so such a device isn't required. */
   private static @Nullable Item device(GuestType type, String key, String value) {
     int end = key.length();
     while (end > 0 && Character.isDigit(key.charAt(end - 1))) {

@@ -13,7 +13,8 @@ public enum ChangeAction {
   MIGRATE("migrate", "→"),
   TEMPLATE("template", "#"),
   /**
-   * Pending in Proxmox until a restart, which the manifest doesn't allow. Nothing can be done now.
+   * Pending in Proxmox until a restart, which the manifest doesn't allow. No action is possible
+   * yet.
    */
   PENDING("pending", "…"),
   /** Exists without being declared; it is only reported. */

@@ -36,7 +36,7 @@ public record DestructiveAction(Kind kind, String words, boolean obvious) {
      * Removes an object of the cluster's configuration, or changes it so that something is lost.
      */
     WITHDRAW_OBJECT(false),
-    /** Any other change of such an object. It affects all guests, so assistants need approval. */
+    /** Any other change to such an object. It affects all guests, so assistants need approval. */
     CONFIGURE_CLUSTER(false),
     REBOOT_NODE(true),
     /**

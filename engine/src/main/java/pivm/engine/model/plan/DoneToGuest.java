@@ -38,7 +38,7 @@ public record DoneToGuest(
     return !destroyed && (made || fields.values().stream().anyMatch(DoneToGuest::canGoBack));
   }
 
-  /** No disk can shrink again. */
+  /** A disk can't be shrunk back to its old size. */
   private static boolean canGoBack(FieldChange field) {
     return !Objects.equals(field.from(), field.to()) && !field.path().endsWith(".size");
   }

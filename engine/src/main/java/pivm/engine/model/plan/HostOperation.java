@@ -206,7 +206,7 @@ public sealed interface HostOperation extends Work {
   }
 
   /**
-   * Restarts the node if required, and waits until it is online, healthy and in quorum.
+   * Restarts the node if required, and waits until it is online, healthy and part of the quorum.
    *
    * @param always true if it restarts in any case
    * @param agreed the consent in the manifest; null if there is none

@@ -109,7 +109,7 @@ public sealed interface MaintenanceOperation extends Work {
       stay = List.copyOf(stay);
     }
 
-    /** The targets follow the free memory, so an approval doesn't depend on them. */
+    /** The target nodes vary with the free memory, so an approval isn't bound to them. */
     @Override
     public String approved() {
       return List.of("empty", node, targets.keySet(), restarts, shutDown, stay, windowed)
@@ -163,7 +163,7 @@ public sealed interface MaintenanceOperation extends Work {
   }
 
   /**
-   * Brings back the guests that the node has given away, and puts it into service again.
+   * Brings back the guests that were moved off the node, and puts it back into service.
    *
    * @param sources by VMID, the present node of each guest that returns
    * @param start guests that are started again

@@ -18,10 +18,10 @@ import pivm.engine.model.manifest.StartOrder;
 public final class NeedsOrdering {
   private final StartOrder order;
 
-  /** By guest, the last step that brings it up. */
+  /** The last step that brings each guest up. */
   private final Map<Integer, String> up = new HashMap<>();
 
-  /** By guest, the first step that shuts it down. */
+  /** The first step that shuts each guest down. */
   private final Map<Integer, String> down = new HashMap<>();
 
   private final Map<String, List<String>> followers = new HashMap<>();
@@ -88,7 +88,7 @@ public final class NeedsOrdering {
     followers.computeIfAbsent(before, _ -> new ArrayList<>()).add(step);
   }
 
-  /** Returns the step and all that wait for it. */
+  /** Returns the step and all steps that wait for it. */
   private Set<String> waitingFor(String step) {
     var waiting = new HashSet<>(List.of(step));
     var open = new ArrayDeque<>(waiting);

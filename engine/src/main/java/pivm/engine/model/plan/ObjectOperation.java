@@ -103,7 +103,7 @@ public record ObjectOperation(
     return needs;
   }
 
-  /** No manifest approves a removal or a risk, so neither does a commit. */
+  /** A manifest can't approve a removal or a risky change, so a commit can't either. */
   @Override
   public @Nullable String consent() {
     return null;

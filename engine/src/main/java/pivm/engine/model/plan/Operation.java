@@ -25,7 +25,7 @@ public sealed interface Operation permits Operation.Call, Work {
   /** Returns the guest's VMID; 0 for an operation on a node. */
   int vmid();
 
-  /** True if the guest doesn't exist before. */
+  /** True if the guest doesn't exist yet. */
   default boolean makesGuest() {
     return this instanceof Create || this instanceof Clone;
   }

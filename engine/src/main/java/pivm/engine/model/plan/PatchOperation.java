@@ -9,13 +9,13 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.model.plan.WorkDescription.Trait;
 import pivm.proxmox.GuestType;
 
-/** An operation of the update of a container's or VM's packages. */
+/** An operation that updates the packages of a container or VM. */
 public sealed interface PatchOperation extends Work {
   ObjectKind KIND =
       new ObjectKind(
           "containers", "container", "container_updates", ObjectKind.Made.CREATED, false);
 
-  /** The same manifest is for both types of guests. */
+  /** Both types of guests use the same manifest. */
   ObjectKind VM_KIND = new ObjectKind("vms", "VM", KIND.entry(), ObjectKind.Made.CREATED, false);
 
   /**

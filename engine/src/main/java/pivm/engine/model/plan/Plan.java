@@ -107,9 +107,7 @@ public record Plan(
         basis);
   }
 
-  /**
-   * Returns a copy without any word of some objects other than guests, selected by their subjects.
-   */
+  /** Returns a copy that omits some objects other than guests, selected by their subjects. */
   public Plan withoutObjects(Predicate<String> subjects) {
     Plan rest =
         without(

@@ -161,7 +161,7 @@ public final class Planner {
         basis);
   }
 
-  /** Returns a plan with other changes and steps, and an id of its own. */
+  /** Returns a plan with other changes and steps, and a new id. */
   public static Plan revised(Plan plan, List<Change> changes, List<Step> steps) {
     List<Step> ordered = ordered(steps);
     return new Plan(

@@ -53,7 +53,7 @@ public record PlanningNeeds(
     return new PlanningNeeds(guests, new TreeSet<>(), new TreeMap<>(), new TreeSet<>());
   }
 
-  /** The power of certain guests, and nothing else. */
+  /** The power state of certain guests, and nothing else. */
   public static PlanningNeeds power(SortedSet<Integer> guests) {
     return new PlanningNeeds(new TreeSet<>(), guests, new TreeMap<>(), new TreeSet<>());
   }

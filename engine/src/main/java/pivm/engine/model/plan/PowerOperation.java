@@ -11,8 +11,8 @@ import pivm.engine.model.plan.WorkDescription.Trait;
 import pivm.proxmox.GuestType;
 
 /**
- * An operation of the shutdown or start of a whole cluster. One approval covers it all, and none of
- * the rails for single guests apply: in a power cut, a guest on hold goes down too.
+ * An operation in shutting down or starting a whole cluster. One approval covers it all, and none
+ * of the rails for single guests apply: in a power cut, a guest on hold goes down too.
  */
 public sealed interface PowerOperation extends Work {
   ObjectKind KIND =
@@ -152,7 +152,7 @@ public sealed interface PowerOperation extends Work {
   }
 
   /**
-   * Records what the start has to take back, and disarms HA.
+   * Records what the start has to revert, and disarms HA.
    *
    * @param guests those that run
    * @param nodes those that are online
@@ -170,7 +170,7 @@ public sealed interface PowerOperation extends Work {
       boolean unattended)
       implements PowerOperation {}
 
-  /** Shuts a guest down, and powers it off if it hasn't ended in time. */
+  /** Shuts a guest down, and powers it off if it doesn't stop in time. */
   record GuestOff(String cluster, GuestType type, int guest, int timeoutSeconds)
       implements PowerOperation {}
 

@@ -43,7 +43,7 @@ public sealed interface RehearsalOperation extends Work {
     return null;
   }
 
-  /** Proxmox has no call that runs a command in a container, or makes a temporary bridge. */
+  /** Proxmox has no call that runs a command in a container, or creates a temporary bridge. */
   @Override
   default boolean needsShell() {
     return true;
@@ -159,7 +159,7 @@ public sealed interface RehearsalOperation extends Work {
     }
   }
 
-  /** Removes a copy that an interrupted rehearsal has left. */
+  /** Removes a copy left by an interrupted rehearsal. */
   record RemoveCopy(GuestType type, int copy) implements RehearsalOperation {
     @Override
     public String subject() {

@@ -5,7 +5,7 @@ import java.util.List;
 import pivm.engine.model.inventory.AccessRights;
 
 /**
- * Privileges of which one is needed on one of the paths.
+ * Privileges of which at least one is required on one of the paths.
  *
  * @param what the purpose
  */

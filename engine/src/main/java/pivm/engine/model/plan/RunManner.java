@@ -1,7 +1,7 @@
 package pivm.engine.model.plan;
 
 /**
- * The extras that a user can request for the changes of guests.
+ * Extra options that a user can request for changes to guests.
  *
  * @param oneByOne true to change one guest at a time, and the next one only if this one is healthy
  * @param growFileSystems true to enlarge the file system in a running VM after its disk

@@ -52,8 +52,8 @@ public record Step(
 
   /**
    * Returns a copy in a later stage of its plan; all steps begin in stage 0. A step doesn't start
-   * while one of an earlier stage runs or can start. Unlike with {@link #after}, it doesn't matter
-   * if those succeed.
+   * while a step of an earlier stage is running or ready to start. Unlike with {@link #after}, it
+   * doesn't matter if those succeed.
    */
   public Step inStage(int stage) {
     var marked = new TreeSet<>(lanes);

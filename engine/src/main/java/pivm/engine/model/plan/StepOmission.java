@@ -1,6 +1,6 @@
 package pivm.engine.model.plan;
 
-/** The causes of steps that were left out although nothing was wrong with them. */
+/** The reasons why steps were skipped although nothing was wrong with them. */
 public enum StepOmission {
   /** It was sent, or left out for a reason of its own. */
   NONE,

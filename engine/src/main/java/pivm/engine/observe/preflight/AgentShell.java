@@ -63,7 +63,7 @@ public final class AgentShell {
   }
 
   /**
-   * True if the agent says that it runs in Windows.
+   * True if the agent reports that it is running on Windows.
    *
    * @throws IOException if it can't be asked; the message is from Proxmox
    */

@@ -203,7 +203,7 @@ final class DestructionAftermath {
     return Reading.of(List.copyOf(all));
   }
 
-  /** Returns the places in backup jobs that {@link #goesToo} has found. */
+  /** Returns the backup job memberships that {@link #goesToo} has found. */
   List<String> jobPlaces() {
     return jobPlaces;
   }

@@ -98,7 +98,7 @@ public record GuestRoles(@Nullable String repository, Surroundings around) {
     return new GuestRole(runsPivm(guest) ? Vital.PIVM : isGit ? Vital.GIT : null, servers);
   }
 
-  /** True if one of the guest's network cards is one of this machine. */
+  /** True if one of the guest's network cards belongs to this machine. */
   public boolean runsPivm(ObservedGuest guest) {
     GuestConfig config = guest.config();
     return config != null

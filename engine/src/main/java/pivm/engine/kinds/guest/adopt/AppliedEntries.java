@@ -22,7 +22,7 @@ import pivm.proxmox.schema.GuestKey;
 import pivm.proxmox.schema.GuestKeys;
 import pivm.proxmox.schema.ValueKind;
 
-/** Computes the record of applied entries after a run. */
+/** Computes which entries count as applied after a run. */
 public final class AppliedEntries {
   private AppliedEntries() {}
 

@@ -24,7 +24,7 @@ import pivm.proxmox.config.PercentEscapes;
 import pivm.proxmox.json.Json;
 
 /**
- * Converts an existing guest into a manifest entry. Planning with that entry finds no difference.
+ * Converts an existing guest into a manifest entry. A plan with that entry shows no differences.
  *
  * <p>If a change is pending until the guest's next stop, the entry declares the new value.
  */

@@ -14,7 +14,7 @@ import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Reads the date by which a user chooses a backup. */
+/** Parses the date that a user gives to select a backup. */
 public final class BackupDate {
 
   private static final Pattern AGO = Pattern.compile("(\\d{1,4}) ?(h|hours?|d|days?)(?: ago)?");
@@ -25,8 +25,8 @@ public final class BackupDate {
   private BackupDate() {}
 
   /**
-   * Returns the last second of the day, minute or second that a text names: {@code 2026-12-24},
-   * {@code 24 Dec 02:00}, {@code yesterday}, {@code 3d}.
+   * Returns the last second of the day, minute or second that the text specifies: {@code
+   * 2026-12-24}, {@code 24 Dec 02:00}, {@code yesterday}, {@code 3d}.
    *
    * @throws IllegalArgumentException if the text is no date
    */

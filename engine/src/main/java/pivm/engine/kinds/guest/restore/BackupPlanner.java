@@ -25,7 +25,7 @@ import pivm.engine.rails.backup.LastBackup;
 import pivm.engine.rails.backup.RequestedBackup;
 
 /**
- * Plans a backup that a user asks for.
+ * Plans a backup requested by a user.
  *
  * @param storage null to let PIVM choose
  */

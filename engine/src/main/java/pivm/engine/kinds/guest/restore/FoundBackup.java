@@ -19,8 +19,9 @@ import pivm.proxmox.GuestType;
 public record FoundBackup(Storage.Volume volume, String node, boolean shared) {
 
   /**
-   * Finds the latest backup that fits the choices. One that was made before a restore must be
-   * named, so that repeating a restore doesn't bring back what it was to replace.
+   * Finds the latest backup that matches the options. A safety backup made before a restore must be
+   * selected explicitly, so that repeating the restore doesn't bring back the state it was meant to
+   * replace.
    *
    * @param type null if it is unknown
    * @param at the node that must be able to read it; null for any
@@ -68,7 +69,7 @@ public record FoundBackup(Storage.Volume volume, String node, boolean shared) {
     return volume.id().substring(0, volume.id().indexOf(':'));
   }
 
-  /** Returns the same backup on another node if that can read it, otherwise this one. */
+  /** Returns the same backup on another node if that node can read it, otherwise this one. */
   public FoundBackup preferring(String other, Inventory inventory) {
     Storage holder = inventory.storage(storage());
     return shared && holder != null && holder.onNode(other) && inventory.online(other)

@@ -22,7 +22,7 @@ import pivm.proxmox.config.PropertyString;
 import pivm.proxmox.schema.GuestKeys;
 
 /**
- * A guest that is restored beside its original, without anything that the two would share.
+ * A guest that is restored alongside its original, without any resources that the two would share.
  *
  * @param saved the configuration in the backup
  * @param storage for all disks; null for their previous storages
@@ -48,7 +48,7 @@ public record GuestCopy(GuestConfig saved, @Nullable String storage) {
         Objects.requireNonNull(GuestKeys.of(type).find(key)), value);
   }
 
-  /** Returns a raw LXC line that reaches into the node; null if there is none. */
+  /** Returns a raw LXC line that accesses the node's resources; null if there is none. */
   public static @Nullable String rawOfHost(GuestConfig config) {
     return Objects.requireNonNullElse(config.value(GuestConfig.RAW), "")
         .lines()
@@ -59,10 +59,10 @@ public record GuestCopy(GuestConfig saved, @Nullable String storage) {
   }
 
   /**
-   * Returns the parameters of the restore. Every card is named whole and {@code unique} is not
-   * used: with it, a container gets the cards of its backup, whatever is given (pve-container,
-   * src/PVE/LXC/Create.pm {@code sanitize_and_merge_config}). If a container's disks are named,
-   * Proxmox doesn't restore its bind mounts.
+   * Returns the parameters of the restore. Every network card is specified in full and {@code
+   * unique} is not used: with it, a container gets the cards of its backup, regardless of the
+   * parameters (pve-container, src/PVE/LXC/Create.pm {@code sanitize_and_merge_config}). If a
+   * container's disks are named, Proxmox doesn't restore its bind mounts.
    *
    * @param card changes each network card
    */
@@ -92,7 +92,7 @@ public record GuestCopy(GuestConfig saved, @Nullable String storage) {
     return RestorePlanner.parameters(saved.type(), backup, parameters);
   }
 
-  /** Returns the keys that reach into the node. They are removed before the first start. */
+  /** Returns the keys that access the node's resources. They are removed before the first start. */
   public static SortedSet<String> hostKeys(GuestConfig config) {
     var keys = new TreeSet<String>();
     config
@@ -126,7 +126,7 @@ public record GuestCopy(GuestConfig saved, @Nullable String storage) {
     return keys;
   }
 
-  /** Returns the disks of a restored copy that are paths of the node or volumes of the original. */
+  /** Returns the disks of a restored copy that are paths on the node or volumes of the original. */
   public SortedSet<String> sharedDisks(GuestConfig restored) {
     List<String> original = GuestDisk.of(saved).stream().map(GuestDisk::volume).toList();
     var keys = new TreeSet<String>();

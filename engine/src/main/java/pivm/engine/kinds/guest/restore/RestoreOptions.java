@@ -4,7 +4,7 @@ import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The choices for a restore.
+ * The options for a restore.
  *
  * @param backup the backup's volume; null for the latest one
  * @param storage for the disks; null for their previous storages
@@ -50,17 +50,17 @@ public record RestoreOptions(
     return live != null;
   }
 
-  /** Returns the VMID that {@code as} names; null if it names none. */
+  /** Returns the VMID given in {@code as}; null if there is none. */
   public @Nullable Integer newVmid() {
     return as != null && as.matches("\\d+") ? Integer.valueOf(as) : null;
   }
 
-  /** Returns the name that {@code as} gives; null if it gives none. */
+  /** Returns the name given in {@code as}; null if there is none. */
   @Nullable String newName() {
     return newVmid() != null || NEXT.equalsIgnoreCase(as) ? null : as;
   }
 
-  /** Returns the same choices for a new guest. */
+  /** Returns the same options for a new guest. */
   public RestoreOptions asCopy() {
     return new RestoreOptions(backup, storage, until, as == null ? NEXT : as, node, live);
   }

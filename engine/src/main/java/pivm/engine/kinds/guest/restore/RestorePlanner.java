@@ -148,7 +148,7 @@ public record RestorePlanner(int vmid, RestoreOptions choices) {
         List.of(change), chain.steps(), List.of(), inventory.unknown(), basis, List.of(backedUp));
   }
 
-  /** Returns notes on what ends when a guest is destroyed with a purge and made again. */
+  /** Returns notes on what is lost when a guest is purged and created again. */
   private static List<String> purged(ObservedGuest old, Inventory inventory) {
     List<String> notes = new ArrayList<>();
     if (inventory.cluster().listedForBackup(old.vmid())) {
@@ -181,7 +181,7 @@ public record RestorePlanner(int vmid, RestoreOptions choices) {
     return old != null ? old.subject() : entry != null ? entry.subject() : "guest " + vmid;
   }
 
-  /** Explains why no backup fits the choices. */
+  /** Explains why no backup matches the options. */
   String missing(@Nullable GuestType type, Inventory inventory) {
     String node = choices.node();
     if (node != null && !inventory.online(node)) {

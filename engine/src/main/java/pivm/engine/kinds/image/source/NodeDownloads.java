@@ -20,7 +20,7 @@ final class NodeDownloads {
     this.uploads = uploads;
   }
 
-  /** The node's view of a URL. */
+  /** How a URL responds when a node requests it. */
   private sealed interface UrlCheck {
     record Image() implements UrlCheck {}
 

@@ -13,7 +13,7 @@ import pivm.proxmox.json.Json;
 import pivm.proxmox.json.JsonText;
 
 /**
- * A change of a guest's entry.
+ * A change to a guest's entry.
  *
  * @param path {@code [memory]} or {@code [options, onboot]}; empty for the whole entry
  * @param value null to remove the field

@@ -78,7 +78,7 @@ public final class EntryFields {
   }
 
   /**
-   * Replaces relative amounts by their sums, so that the fields can be applied more than once.
+   * Resolves relative amounts to absolute values, so that the fields can be applied more than once.
    *
    * @throws IllegalArgumentException if the guest declares nothing to add to
    */

@@ -21,7 +21,7 @@ final class FieldPart {
   }
 
   /**
-   * Returns the whole field with the part changed; other fields unchanged.
+   * Returns the whole field with the part changed; other fields are returned unchanged.
    *
    * @param text of the manifest
    * @throws IllegalArgumentException if the guest doesn't declare the field

@@ -10,7 +10,7 @@ import pivm.engine.model.manifest.row.VmidRange;
 import pivm.engine.text.JsonTree;
 
 /**
- * The part of a manifest that declares a guest: its own entry, or an exception of a range.
+ * The part of a manifest that declares a guest: its own entry, or an exception in a range.
  *
  * @param index of the entry
  */

@@ -25,8 +25,8 @@ import pivm.proxmox.schema.GuestKey;
 import pivm.proxmox.schema.GuestKeys;
 
 /**
- * The fields for a new guest that is like a declared one. Data, passwords, and whatever must be
- * unique or opens the node to the guest are not copied.
+ * The fields for a new guest that is modelled on a declared one. Data, passwords, values that must
+ * be unique, and settings that give access to the node are not copied.
  */
 public final class GuestLikeness {
   private static final String FROM = "ssh_keys=from:";
@@ -140,7 +140,7 @@ public final class GuestLikeness {
   }
 
   /**
-   * Replaces the name or VMID in {@code ssh_keys=from:GUEST} by that guest's keys.
+   * Replaces the name or VMID in {@code ssh_keys=from:GUEST} with that guest's keys.
    *
    * @throws IllegalArgumentException unless exactly one declared guest has that name, and has keys
    */

@@ -9,8 +9,8 @@ import pivm.engine.text.JsonTreeReader;
 import pivm.engine.text.TextEdit;
 
 /**
- * Edits the text of a manifest of images and keeps the rest of it unchanged. All methods throw
- * {@link IllegalArgumentException} if the text or a field is wrong.
+ * Edits the text of an image manifest and preserves the rest. All methods throw {@code
+ * IllegalArgumentException} if the text or a field is invalid.
  */
 public final class ImageEditor {
   private static final String NAME = "os";

@@ -11,7 +11,7 @@ import pivm.proxmox.json.Json;
 
 /**
  * Edits the text of a manifest and preserves the rest exactly: layout, comments, order and trailing
- * commas. A change to a single guest of a range becomes an exception of that range.
+ * commas. A change to a single guest of a range becomes an exception in that range.
  *
  * <p>If a field is removed, so is a comment on its line; comments above it are kept.
  */
@@ -124,7 +124,7 @@ public final class ManifestEditor {
 
   /**
    * Removes a field that is declared only for this guest. The value of its range, its profiles or
-   * the defaults applies then. If there is no such field, the text stays unchanged.
+   * the defaults then applies. If there is no such field, the text stays unchanged.
    *
    * @param path {@code [memory]} or {@code [options, onboot]}
    * @throws IllegalArgumentException if the text isn't a manifest, or doesn't declare the guest

@@ -9,7 +9,7 @@ import pivm.engine.text.JsonTreeReader;
 import pivm.engine.text.TextEdit;
 import pivm.proxmox.json.Json;
 
-/** Edits the text of the manifest of the nodes' networks and keeps the rest of it unchanged. */
+/** Edits the text of the network manifest and preserves the rest. */
 public final class NetworkEditor {
   private static final String NODES = "nodes";
   private static final String NAME = "iface";

@@ -13,7 +13,7 @@ import pivm.engine.text.TextEdit;
 import pivm.proxmox.json.Json;
 
 /**
- * Edits an object in a manifest other than that of guests, and preserves the rest of the text.
+ * Edits an object in any manifest except the guest manifest, and preserves the rest of the text.
  *
  * @param fields the fields that the object can have
  */

@@ -3,7 +3,7 @@ package pivm.engine.model.manifest.edit;
 import java.util.List;
 import pivm.engine.model.manifest.schema.UpdateFields;
 
-/** Edits the text of a manifest of updates and keeps the rest of it unchanged. */
+/** Edits the text of an update manifest and preserves the rest. */
 public final class UpdateEditor {
 
   /**

@@ -37,7 +37,7 @@ public final class Findings implements VmidText.Listener {
   }
 
   /**
-   * Sets the subject of the findings that follow, for one guest of a row.
+   * Sets the subject of the findings that follow, for one guest in a range.
    *
    * @param newGuest the subject of findings that only this guest has
    */

@@ -25,7 +25,7 @@ public final class NeedsCheck {
     return new ReadManifest<>(read.value(), findings, read.doubts());
   }
 
-  /** Finds names of no declared guest, circles, and needed guests that are to be destroyed. */
+  /** Finds undeclared names, cycles, and needed guests that will be destroyed. */
   public static List<Finding> findings(DesiredState desired) {
     StartOrder order = StartOrder.of(desired);
     var findings = new ArrayList<Finding>();

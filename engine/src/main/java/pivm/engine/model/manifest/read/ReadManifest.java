@@ -52,7 +52,7 @@ public record ReadManifest<T>(T value, List<Finding> findings, List<Finding> dou
     return findings.stream().anyMatch(Finding::isError);
   }
 
-  /** Returns all findings, followed by the doubts. */
+  /** Returns all findings, followed by the warnings about unknown values. */
   public List<Finding> all() {
     var all = new ArrayList<>(findings);
     all.addAll(doubts);

@@ -26,7 +26,7 @@ public final class UnknownKeyFindings {
   }
 
   /**
-   * Reports a doubtful setting of a key.
+   * Reports a questionable value for a key.
    *
    * @return true if the setting is kept anyway
    */

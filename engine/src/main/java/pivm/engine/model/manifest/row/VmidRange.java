@@ -10,7 +10,7 @@ import pivm.engine.text.JsonTree;
 public record VmidRange(int first, int last) {
   private static final Pattern ROW = Pattern.compile("(\\d{1,9})\\s*-\\s*(\\d{1,9})");
 
-  /** A larger range is probably a typing error. */
+  /** A larger range is probably a typo. */
   private static final int MOST = 10_000;
 
   /**

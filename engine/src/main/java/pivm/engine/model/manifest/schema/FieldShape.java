@@ -17,7 +17,7 @@ public sealed interface FieldShape {
   /** Different values for individual guests of a range, by VMID. */
   record Exceptions() implements FieldShape {}
 
-  /** True or false, also 1 or 0. */
+  /** True or false; 1 and 0 are accepted too. */
   record Flag() implements FieldShape {}
 
   /**

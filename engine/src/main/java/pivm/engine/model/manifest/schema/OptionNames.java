@@ -38,7 +38,7 @@ public final class OptionNames {
   }
 
   /**
-   * Returns the reason why a key does not belong into options, even if Proxmox knows it; null if it
+   * Returns the reason why a key does not belong in options, even if Proxmox knows it; null if it
    * does.
    */
   public @Nullable String misplaced(String name) {
@@ -77,7 +77,7 @@ public final class OptionNames {
         + NearestName.hint(name, keys.names(type));
   }
 
-  /** Returns the valid numbers of a numbered key; null if the name is no numbered key. */
+  /** Returns the valid numbers of a numbered key; null if the name is not a numbered key. */
   private @Nullable String range(String name) {
     for (GuestKey key : keys.all(type)) {
       if (key.numbered() && SchemaFields.matches(key.pattern(), name)) {
