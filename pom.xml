@@ -185,7 +185,7 @@
         <configuration>
           <!-- Tests that wait for a real timer or process leave the other processor to the rest. -->
           <forkCount>2</forkCount>
-          <argLine>-Xmx1g -XX:+UseSerialGC -Xshare:auto -XX:TieredStopAtLevel=${test.jitLevel}</argLine>
+          <argLine>-Xmx1g -XX:+UseSerialGC -Xshare:auto -XX:TieredStopAtLevel=${test.jitLevel} -Dpivm.simulator.keyBits=1024</argLine>
           <trimStackTrace>true</trimStackTrace>
           <redirectTestOutputToFile>false</redirectTestOutputToFile>
         </configuration>

@@ -12,6 +12,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** A local process, from start to exit. */
@@ -141,9 +142,14 @@ final class RunningCommand {
    */
   private void end() {
     over = true;
-    process.descendants().forEach(ProcessHandle::destroy);
+    children().forEach(ProcessHandle::destroy);
     process.destroy();
-    process.descendants().forEach(ProcessHandle::destroyForcibly);
+    children().forEach(ProcessHandle::destroyForcibly);
     process.destroyForcibly();
+  }
+
+  /** Searching reads all of {@code /proc}, and a process that has exited has no children. */
+  private Stream<ProcessHandle> children() {
+    return process.isAlive() ? process.descendants() : Stream.of();
   }
 }

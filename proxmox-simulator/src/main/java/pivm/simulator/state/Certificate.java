@@ -42,6 +42,9 @@ public final class Certificate {
   private static final DateTimeFormatter TIME =
       DateTimeFormatter.ofPattern("yyyyMMddHHmmss'Z'").withZone(ZoneOffset.UTC);
 
+  /** Tests set a shorter key, because its signatures would take a third of their processor time. */
+  private static final int KEY_BITS = Integer.getInteger("pivm.simulator.keyBits", 2048);
+
   private static @Nullable KeyPair key;
 
   private final X509Certificate certificate;
@@ -90,7 +93,7 @@ public final class Certificate {
     KeyPair known = key;
     if (known == null) {
       var generator = KeyPairGenerator.getInstance("RSA");
-      generator.initialize(2048);
+      generator.initialize(KEY_BITS);
       known = generator.generateKeyPair();
       key = known;
     }
@@ -191,7 +194,8 @@ public final class Certificate {
       throw new GeneralSecurityException("its key isn't here");
     }
     try {
-      var store = KeyStore.getInstance("PKCS12");
+      // PKCS12 would spend 20,000 rounds of hashing on the empty password.
+      var store = KeyStore.getInstance("JKS");
       store.load(null, null);
       var password = new char[0];
       store.setKeyEntry(

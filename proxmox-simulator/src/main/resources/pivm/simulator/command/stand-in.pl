@@ -1,13 +1,11 @@
 #!/usr/bin/perl
-# Stands for a command of a node, whose name it has: hands its words to the simulation over the
-# socket beside it, and prints what comes back.
-use strict;
-use warnings;
-use Socket;
+# Replaces the node command of the same name: sends the arguments to the simulation over the socket
+# in this folder, and prints the response. It loads no module, which would triple its run time.
+my ($unix, $stream) = (1, 1);    # AF_UNIX and SOCK_STREAM on Linux
 
 my ($folder, $command) = $0 =~ m{^(.*)/([^/]+)$};
-socket(my $simulation, PF_UNIX, SOCK_STREAM, 0) or die "$command: no socket: $!\n";
-connect($simulation, pack_sockaddr_un("$folder/.socket"))
+socket(my $simulation, $unix, $stream, 0) or die "$command: no socket: $!\n";
+connect($simulation, pack 'S a108', $unix, "$folder/.socket")
   or die "$command: the simulation has ended: $!\n";
 
 sub put {
