@@ -91,7 +91,7 @@ class GuestPageTest {
     site.later(Duration.ofMinutes(6));
     long seen = site.changed(0);
     assertThat(site.changed(seen)).isGreaterThan(seen);
-    assertThat(root.get("/").body()).doesNotContain("differs from git.</h1>");
+    assertThat(root.get("/").body()).doesNotContain("guest differs from git");
   }
 
   @Test
@@ -207,6 +207,8 @@ class GuestPageTest {
     assertThat(site.root().get("/guests/100").body())
         .containsPattern("<p>" + waits + "; pve-1 waits for disks")
         .containsPattern("aria-label=\"Waits for its disk, last hour\"[^\n]*class=\"r\" d=\"M")
+        .containsPattern("aria-label=\"CPU, last week\"><path[^>]*><path class=\"g\" d=\"M0 ")
+        .contains("of the time; usually 0 %")
         .doesNotContain("style=");
     Site.Person viewer = site.new Person();
     viewer.login("viewer@pve", "viewer");

@@ -76,7 +76,7 @@ class LargeClusterTest {
     site.await(() -> root.get("/run").body().contains("<h2>Done</h2>"));
     read.set(0);
     site.lookAnew();
-    assertThat(current(root, "/")).doesNotContain("differs from git.");
+    assertThat(current(root, "/")).doesNotContain("guest differs from git");
     assertThat(current(root, "/guests?q=ct100")).contains("640 MiB");
     assertThat(read.get()).isLessThan(60);
   }

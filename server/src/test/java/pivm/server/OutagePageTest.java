@@ -40,14 +40,17 @@ class OutagePageTest {
   @Test
   void aNodeThatIsOfflineComesBeforeWhatDiffersAndItsGuestsAreUnknown() throws Exception {
     Site.Person root = site.root();
-    assertThat(title(root.get("/"))).isEqualTo("2 guests differ from git.");
+    assertThat(title(root.get("/"))).isEqualTo("2 guests differ from git: ct100, ct102.");
     boolean ran = site.runs(LOST);
     site.simulation.cluster().change(cluster -> cluster.node("pve-3").online(false));
     site.lookAnew();
     HttpResponse<String> map = root.get("/");
     assertThat(title(map)).matches("pve-3 has been offline since [0-9:]+, with \\d+ guests\\.");
     assertThat(map.body())
-        .contains("<p>1 guest differs from git.</p>", "ct" + LOST + ", 512 MiB, unknown")
+        .contains(
+            "<p>1 guest differs from git: ct100.</p>",
+            "Show the guests of pve-3",
+            "ct" + LOST + ", 512 MiB, unknown")
         .doesNotContain("0 running");
     HttpResponse<String> guest = root.get("/guests/" + LOST);
     assertThat(guest.statusCode()).isEqualTo(200);
@@ -66,7 +69,8 @@ class OutagePageTest {
     site.simulation.cluster().intercept((request, answer) -> SimResponse.lost(false));
     site.later(Duration.ofMinutes(10));
     site.await(() -> title(root.get("/")).contains(" has been unreachable since "));
-    assertThat(root.get("/").body()).contains("may still be running", "2 guests differ from git.");
+    assertThat(root.get("/").body())
+        .contains("may still be running", "2 guests differ from git: ct100, ct102.");
     assertThat(title(root.get("/guests/100"))).startsWith("ct100: unknown since ");
     assertThat(root.get("/plan").body()).contains(" has been unreachable since ");
     HttpResponse<String> networks = root.get("/networks");

@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import pivm.simulator.Simulation;
+import pivm.simulator.config.Kind;
 import pivm.simulator.state.Access;
 
 /** Pages say where a change came from, and undo it. */
@@ -154,6 +155,62 @@ class RunOriginTest {
       assertThat(site.value(300, "memory")).isEqualTo("512");
       root.post("/apply", root.answers(undo));
       site.await(() -> site.value(300, "memory").equals("gone"));
+    }
+  }
+
+  @Test
+  void aNewGuestWithoutRoomCanBeProposedForAnotherNode() throws Exception {
+    Path repository = folder.resolve("work");
+    String entry =
+        """
+        {"type": "lxc", "vmid": 300, "hostname": "large", "memory": 32768, "node": "pve-1",
+         "state": "running", "storage": "local-lvm:4",
+         "template": "local:vztmpl/debian-13-standard_13.1-2_amd64.tar.zst"}
+        """;
+    String commit = merge(repository, entry);
+    Path copy = Files.createDirectories(folder.resolve(commit));
+    try (var site =
+        new Site(
+            copy,
+            entry,
+            Simulation.Options.standard(),
+            false,
+            Map.of("PIVM_GITOPS_URL", repository.toString()))) {
+      site.simulation.cluster().addGuest(Kind.QEMU, 201, "pve-1", "memory: 32768\n", true);
+      site.simulation.cluster().addGuest(Kind.QEMU, 202, "pve-2", "memory: 32768\n", true);
+      site.follow(repository, commit);
+      site.schedule(300);
+      Site.Person root = site.root();
+
+      assertThat(root.get("/plan").body())
+          .containsPattern(
+              "Move it to pve-3</button><small>opens a proposal; 4\\d % of pve-3 stays free");
+      String form = root.form("/") + "&what=place&with=";
+      assertThat(root.post("/propose", form + "pve-9&of=300").body())
+          .contains("There is no such node.");
+      assertThat(root.post("/propose", form + "pve-3&of=100").body())
+          .contains("waiting to be created");
+      assertThat(root.post("/propose", form + "pve-3&of=300").statusCode()).isEqualTo(303);
+      String branch =
+          git(repository, "jonas", "for-each-ref", "--format=%(refname)", "refs/heads/pivm");
+      assertThat(git(repository, "jonas", "show", branch + ":" + MANIFEST))
+          .contains("\"node\": \"pve-3\"");
+    }
+  }
+
+  @Test
+  void aChangeNamesTheCommitThatRequestsItAndNotOnlyTheNewest() throws Exception {
+    String entry = ENTRY.formatted(512, "stopped");
+    merge(folder, entry);
+    git(folder, "mara", "commit", "-q", "--allow-empty", "-m", "Something else");
+    try (var site = new Site(folder, entry)) {
+      site.schedule(100);
+      Site.Person root = site.root();
+      site.await(() -> root.get("/plan").body().contains("More for reports"));
+
+      assertThat(root.get("/plan").body())
+          .containsPattern(
+              "<h3>ct100 .*“More for reports” by priya today \\S+, merged by jonas</p>");
     }
   }
 

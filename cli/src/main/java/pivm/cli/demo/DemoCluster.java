@@ -1,14 +1,20 @@
 package pivm.cli.demo;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import pivm.simulator.Simulation;
 import pivm.simulator.config.Kind;
+import pivm.simulator.state.Cluster;
+import pivm.simulator.state.Guest;
 import pivm.simulator.state.HaResource;
+import pivm.simulator.state.Strain;
 
 /** The simulated cluster of the demos: three nodes, half full with the services of a small team. */
 final class DemoCluster {
+  static final int POSTGRES = 100;
   static final int OLD_WIKI = 107;
+  static final int PAPERLESS = 123;
   static final int JELLYFIN = 112;
   static final List<Integer> WEB = List.of(104, 114, 124);
   static final List<Integer> MONITORING = List.of(113, 115);
@@ -28,7 +34,7 @@ final class DemoCluster {
 
   private static final List<Service> SERVICES =
       List.of(
-          new Service(100, "postgres", Kind.QEMU, 1, 12, "database", Start.HA),
+          new Service(POSTGRES, "postgres", Kind.QEMU, 1, 12, "database", Start.HA),
           new Service(101, "nextcloud", Kind.QEMU, 1, 4, "office", Start.HA),
           new Service(102, "home-assistant", Kind.QEMU, 1, 4, "home", Start.ON_BOOT),
           new Service(103, "vault", Kind.LXC, 1, 1, "infra", Start.HA),
@@ -46,7 +52,7 @@ final class DemoCluster {
           new Service(120, "immich", Kind.QEMU, 3, 8, "media", Start.ON_BOOT),
           new Service(121, "mail", Kind.QEMU, 3, 8, "office", Start.HA),
           new Service(122, "files", Kind.QEMU, 3, 8, "office", Start.ON_BOOT),
-          new Service(123, "paperless", Kind.LXC, 3, 3, "office", Start.ON_BOOT),
+          new Service(PAPERLESS, "paperless", Kind.LXC, 3, 3, "office", Start.ON_BOOT),
           new Service(124, "web-3", Kind.LXC, 3, 2, "web", Start.ON_BOOT),
           new Service(125, "unifi", Kind.LXC, 3, 2, "infra", Start.FORGOTTEN),
           new Service(126, "mqtt", Kind.LXC, 3, 1, "home", Start.ON_BOOT));
@@ -78,8 +84,27 @@ final class DemoCluster {
   static Simulation start() throws IOException {
     Simulation simulation = Simulation.start(Simulation.Options.standard().withGuests(0));
     SERVICES.forEach(service -> add(simulation, service));
-    simulation.cluster().change(state -> state.statistics().tell());
+    simulation.cluster().change(DemoCluster::age);
     return simulation;
+  }
+
+  /** Lets the guests run for some weeks already. */
+  private static void age(Cluster cluster) {
+    for (Guest guest : cluster.guests()) {
+      if (guest.isRunning()) {
+        guest.started(
+            cluster.time().millis() - Duration.ofDays(12 + guest.vmid() % 30).toMillis(),
+            guest.pid());
+      }
+    }
+    cluster.statistics().tell();
+  }
+
+  /** Lets one guest wait for its disk, and fills the disk of another. */
+  static void trouble(Cluster cluster) {
+    long since = cluster.time().millis() - Duration.ofMinutes(25).toMillis();
+    cluster.guest(Kind.QEMU, "pve-1", POSTGRES).strain(new Strain(Strain.Resource.DISK, since));
+    cluster.guest(Kind.LXC, "pve-3", PAPERLESS).full(true);
   }
 
   private static void add(Simulation simulation, Service service) {

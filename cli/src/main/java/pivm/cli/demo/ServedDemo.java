@@ -70,7 +70,10 @@ final class ServedDemo {
     return stage.serve();
   }
 
-  /** Leaves a finished run, a change that needs approval, drift and a proposal. */
+  /**
+   * Leaves a finished run, a change that needs approval, drift, a proposal and two guests in
+   * trouble.
+   */
   void prepare() throws IOException, InterruptedException {
     stage.pace(0.05);
     stage.tell("A simulated cluster that follows a git repository");
@@ -102,6 +105,8 @@ final class ServedDemo {
         "Add a registry",
         text -> ManifestEditor.add(text, JsonText.read(REGISTRY).asObject()));
     git("Jonas", "switch", "-q", "main");
+    stage.show("  postgres is slow, and paperless is running out of disk space.\n");
+    stage.simulation().cluster().change(DemoCluster::trouble);
     stage.pace(1);
   }
 

@@ -97,6 +97,21 @@ public final class LoadReader {
     return found == null ? List.of() : found;
   }
 
+  /** Reads the last week of a guest, in steps of half an hour; null if it can't be read. */
+  public @Nullable LoadSeries week(ObservedGuest guest) {
+    return week(new GuestLocation(guest.type(), guest.vmid(), guest.node()).path());
+  }
+
+  /** The same for a node. */
+  public @Nullable LoadSeries weekOfNode(String name) {
+    return week("/nodes/" + name);
+  }
+
+  private @Nullable LoadSeries week(String path) {
+    List<Json.Obj> rows = rows(path, "week", "load of the week", new ArrayList<>());
+    return rows == null ? null : series(rows);
+  }
+
   /** Reads the last 24 hours of a node, and its running tasks. */
   public NodeLoad node(String name) {
     return node(name, "day");

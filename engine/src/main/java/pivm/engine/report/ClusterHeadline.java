@@ -16,6 +16,8 @@ import pivm.engine.model.plan.CountedNouns;
  * order in which they are added.
  */
 public final class ClusterHeadline {
+  private static final int MOST_NAMES = 3;
+
   private final Map<ClusterConcern, List<String>> said = new EnumMap<>(ClusterConcern.class);
 
   public ClusterHeadline add(ClusterConcern concern, String sentence) {
@@ -26,6 +28,17 @@ public final class ClusterHeadline {
   /** Adds the number of affected changes or guests; does nothing if it is zero. */
   public ClusterHeadline add(ClusterConcern concern, long number) {
     return number == 0 ? this : add(concern, concern.sentence(number));
+  }
+
+  /** Adds the number of affected guests, with their names if they are few. */
+  public ClusterHeadline addNamed(ClusterConcern concern, List<String> guests) {
+    if (guests.isEmpty() || guests.size() > MOST_NAMES) {
+      return add(concern, guests.size());
+    }
+    String counted = concern.sentence(guests.size());
+    return add(
+        concern,
+        counted.substring(0, counted.length() - 1) + ": " + String.join(", ", guests) + ".");
   }
 
   /**

@@ -35,6 +35,26 @@ public final class ForgeDetector {
     return GitHub.answersAt(place) ? new GitHub(place, name, token) : null;
   }
 
+  /**
+   * Returns the address of a commit's page, which GitHub, GitLab, Gitea and Forgejo all understand.
+   * It is empty for a folder, and for an ssh account that doesn't look like that of a forge.
+   *
+   * @param web the forge's web address; null if it is that of the git server
+   */
+  public static String commitPage(RepositoryAddress repository, @Nullable String web, String id) {
+    boolean forge =
+        web != null
+            || repository.https()
+            || repository.text().matches("(ssh://)?(git|gitea|forgejo)@.*");
+    if (repository.host().isEmpty() || !forge) {
+      return "";
+    }
+    String place = Objects.requireNonNullElse(web, web(repository)).replaceFirst("/+$", "");
+    return place.matches("https?://.+")
+        ? place + "/" + name(repository, place) + "/commit/" + id
+        : "";
+  }
+
   /** Guesses the web address of a server: https, usually on the default port. */
   private static String web(RepositoryAddress repository) {
     String port = repository.https() && repository.port() != 0 ? ":" + repository.port() : "";

@@ -17,14 +17,17 @@ import pivm.engine.manager.ManagerCaller;
 import pivm.engine.manager.ManifestTexts;
 import pivm.engine.manager.pipeline.PlanningResult;
 import pivm.engine.model.manifest.edit.ManifestChange;
+import pivm.engine.model.settings.GitKeys;
 import pivm.engine.rails.Actor;
 import pivm.engine.report.PrintableText;
 import pivm.engine.workspace.Workspace;
 import pivm.gitops.agent.MergePreview;
 import pivm.gitops.agent.RepositorySettings;
+import pivm.gitops.forge.ForgeDetector;
 import pivm.gitops.git.Commit;
 import pivm.gitops.git.GitException;
 import pivm.gitops.git.OutgoingCommits;
+import pivm.gitops.git.RepositoryAddress;
 import pivm.gitops.git.RepositoryMirror;
 import pivm.gitops.reason.CommitOrigin;
 import pivm.gitops.reason.GuestReasons;
@@ -81,6 +84,15 @@ public final class GitProposals implements Proposals {
   @Override
   public GuestReasons.@Nullable Origin commit(String id) throws InterruptedException {
     return CommitOrigin.of(RepositorySettings.of(settings), id);
+  }
+
+  @Override
+  public String commitPage(String id) {
+    String url = settings.settings().text(GitKeys.URL);
+    return url == null
+        ? ""
+        : ForgeDetector.commitPage(
+            RepositoryAddress.of(url), settings.settings().text(GitKeys.FORGE), id);
   }
 
   @Override

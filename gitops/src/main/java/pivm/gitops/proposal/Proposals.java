@@ -83,6 +83,9 @@ public interface Proposals {
    */
   GuestReasons.@Nullable Origin commit(String id) throws InterruptedException;
 
+  /** Returns the address of a commit on the forge; empty if the repository seems to have none. */
+  String commitPage(String id);
+
   /** Returns the proposals that wait to be merged, the newest first. */
   List<Open> open() throws InterruptedException;
 

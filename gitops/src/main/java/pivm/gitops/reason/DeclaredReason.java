@@ -9,7 +9,6 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.PivmException;
-import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.DeclaredField;
 import pivm.engine.model.manifest.edit.FieldSource;
 import pivm.engine.model.settings.GitKeys;
@@ -22,12 +21,14 @@ import pivm.gitops.git.GitException;
 import pivm.gitops.git.RepositoryMirror;
 import pivm.gitops.reason.GuestReasons.Declared;
 import pivm.gitops.reason.GuestReasons.Origin;
+import pivm.proxmox.GuestType;
 import pivm.proxmox.config.RedactedValue;
 
 /** Finds the manifest lines and the commits that declare a guest's fields. */
 final class DeclaredReason {
   private final Workspace site;
-  private final ObservedGuest guest;
+  private final int vmid;
+  private final GuestType type;
   private final Set<String> unknown;
 
   // All fields of a guest are in one file, and most come from the same commit.
@@ -38,9 +39,10 @@ final class DeclaredReason {
   /**
    * @param unknown receives what can't be looked up
    */
-  DeclaredReason(Workspace site, ObservedGuest guest, Set<String> unknown) {
+  DeclaredReason(Workspace site, int vmid, GuestType type, Set<String> unknown) {
     this.site = site;
-    this.guest = guest;
+    this.vmid = vmid;
+    this.type = type;
     this.unknown = unknown;
   }
 
@@ -48,16 +50,16 @@ final class DeclaredReason {
   @Nullable Declared of(String field) throws InterruptedException {
     try {
       if (file == null) {
-        file = GuestManifests.of(site).declaring(guest.vmid());
+        file = GuestManifests.of(site).declaring(vmid);
       }
       if (file == null) {
         return null;
       }
       String text = Files.readString(file);
       List<List<String>> paths =
-          field.isEmpty() ? List.of(List.of()) : DeclaredField.paths(guest.type(), field);
+          field.isEmpty() ? List.of(List.of()) : DeclaredField.paths(type, field);
       for (List<String> path : paths) {
-        FieldSource source = FieldSource.of(text, guest.vmid(), path);
+        FieldSource source = FieldSource.of(text, vmid, path);
         if (source != null) {
           return declared(file, source, path, field);
         }
@@ -110,7 +112,7 @@ final class DeclaredReason {
   private FileHistory.@Nullable Origin origin(
       FileHistory history, FieldSource source, List<String> path)
       throws GitException, InterruptedException {
-    return history.origin(source.value(), text -> FieldSource.of(text, guest.vmid(), path));
+    return history.origin(source.value(), text -> FieldSource.of(text, vmid, path));
   }
 
   private Origin requested(FileHistory.Origin found, RepositorySettings followed)

@@ -18,6 +18,7 @@ import pivm.engine.model.inventory.HaResource;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.DeclaredField;
+import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.schema.NearestName;
 import pivm.engine.model.plan.FieldChange;
 import pivm.engine.observe.ObservationRequest;
@@ -28,6 +29,7 @@ import pivm.engine.run.activity.LastChange;
 import pivm.engine.run.activity.OwnChange;
 import pivm.engine.run.history.History;
 import pivm.engine.run.history.JournalRecord;
+import pivm.engine.workspace.Workspace;
 import pivm.gitops.reason.GuestReasons.Declared;
 import pivm.gitops.reason.GuestReasons.Manual;
 import pivm.gitops.reason.GuestReasons.Reason;
@@ -72,6 +74,24 @@ public final class ReasonFinder {
     return read(manager, vmid).find(fields, false);
   }
 
+  /**
+   * Finds the commits that declare some fields of an entry, without reading the cluster.
+   *
+   * @param fields as a plan names them; the empty name stands for the whole entry
+   */
+  public static List<GuestReasons.Origin> commits(
+      Workspace site, DesiredGuest entry, List<String> fields) throws InterruptedException {
+    var manifest = new DeclaredReason(site, entry.vmid(), entry.type(), new LinkedHashSet<>());
+    var commits = new LinkedHashSet<GuestReasons.Origin>();
+    for (String field : fields) {
+      Declared declared = manifest.of(DeclaredField.recorded(entry.type(), field));
+      if (declared != null && declared.commit() != null) {
+        commits.add(declared.commit());
+      }
+    }
+    return List.copyOf(commits);
+  }
+
   private static ReasonFinder read(ClusterManager manager, int vmid) throws InterruptedException {
     Inventory seen =
         manager.connection().observer().observe(ObservationRequest.of(new TreeSet<>(Set.of(vmid))));
@@ -104,7 +124,7 @@ public final class ReasonFinder {
         ClusterActivity.since(
             since, manager.connection().proxmox(), manager.around().shell(), seen);
     var reasons = new ArrayList<Reason>();
-    var manifest = new DeclaredReason(manager.site(), guest, unknown);
+    var manifest = new DeclaredReason(manager.site(), guest.vmid(), guest.type(), unknown);
     for (String one : fields.isEmpty() ? latest(activity.deeds()) : fields) {
       Declared declared = manifest.of(one);
       LastChange last = LastChange.of(guest, one, value(one), own, activity.deeds());

@@ -6,9 +6,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import pivm.gitops.git.GitException;
 import pivm.gitops.git.RepositoryAddress;
 
@@ -233,5 +236,20 @@ class ForgeDetectorTest {
         "",
         "{'message': 'Only admins'}");
     assertThat(gitea.mayWrite("anna")).isTrue();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "git@github.com:lab/infra.git, , https://github.com/lab/infra/commit/9c41e7a",
+    "ssh://git@git.test:2222/lab/infra.git, , https://git.test/lab/infra/commit/9c41e7a",
+    "https://git.test:3000/a/b/infra/, , https://git.test:3000/a/b/infra/commit/9c41e7a",
+    "anna@git.test:lab/infra, https://code.test/git/, https://code.test/git/lab/infra/commit/9c41e7a",
+    "anna@git.test:infra.git, , ''",
+    "git@git.test:lab/infra.git, javascript:alert(1), ''",
+    "/srv/infra, , ''"
+  })
+  void aCommitHasAPageOnlyOnAForge(String address, @Nullable String web, String page) {
+    assertThat(ForgeDetector.commitPage(RepositoryAddress.of(address), web, "9c41e7a"))
+        .isEqualTo(page);
   }
 }

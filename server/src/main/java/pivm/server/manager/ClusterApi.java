@@ -87,7 +87,7 @@ public final class ClusterApi implements ClusterService, AutoCloseable {
     this.neighbours = neighbours;
     this.latest = new ClusterCache(managers, time, changes);
     this.visitors = new UserLookup(nodes, time, neighbours, managers, latest);
-    this.index = new ClusterIndex(latest);
+    this.index = new ClusterIndex(latest, new SideReadings(latest, time, changes));
     this.proposals = new ProposalApi(visitors, latest, index);
     this.starter = new RunStarter(managers, latest, board, proposals);
     this.plans = new PlanApi(managers, visitors, latest, index.commits(), starter, time);
@@ -223,11 +223,22 @@ public final class ClusterApi implements ClusterService, AutoCloseable {
     List<String> untold =
         latest.meanwhile(
             "untold", ClusterCache.SLOWLY, manager -> NoticeSender.refused(manager.site()));
-    return new OverviewBuilder(index.guests(), index.runs(), rights, latest.asOf())
+    GuestOverview fleet = index.guests();
+    RunIndex past = index.runs();
+    var facts =
+        new Overview.Facts(
+            new ClusterRisks(fleet, rights).all(),
+            OutageApi.may(rights),
+            OutageApi.facts(fleet.view(), rights, index.side()),
+            new ManagedKinds(images, networks, updates)
+                .facts(fleet.view(), rights, past.last(rights), index.side()));
+    return new OverviewBuilder(fleet, past, rights, latest.asOf())
         .overview(
             untold == null ? List.of() : untold,
-            proposals.find(rights, _ -> true).size(),
-            index.commits());
+            proposals.open(rights),
+            index.commits(),
+            facts,
+            runs.going(rights));
   }
 
   @Override

@@ -16,6 +16,7 @@ import pivm.engine.manager.DeclaredResources;
 import pivm.engine.manager.Proposal;
 import pivm.engine.manager.Request;
 import pivm.engine.manager.pipeline.PlanningResult;
+import pivm.engine.model.inventory.HealthLimits;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.observe.EarlierObservation;
 import pivm.engine.rails.Actor;
@@ -56,9 +57,8 @@ final class ClusterCache {
    * The number of guests from which only those are read again that seem to have changed, since
    * reading all of them takes seconds.
    */
-  private static final int MANY = 1000;
+  static final int MANY = 1000;
 
-  private static final int REST = 20;
   private static final int MOST = 300;
 
   /**
@@ -98,14 +98,12 @@ final class ClusterCache {
       String commit,
       String place,
       NextChanges next,
-      Whole whole) {
+      WholeObservation whole,
+      HealthLimits limits) {
     PlanningResult planned() {
       return proposal.planned();
     }
   }
-
-  /** An observation that read every guest. */
-  record Whole(Instant began, Duration took) {}
 
   /** Reads something of the cluster. */
   interface Reading<T> {
@@ -145,11 +143,8 @@ final class ClusterCache {
     return look.soon(slow ? most : PATIENCE, this::lookAtAll);
   }
 
-  /** Returns how long an observation is good enough, so that reading takes little of the time. */
   private static Duration rest(View seen) {
-    Duration rest = seen.whole().took().multipliedBy(REST);
-    Duration fresh = rest.compareTo(FRESH_VIEW) < 0 ? FRESH_VIEW : rest;
-    return fresh.compareTo(USABLE) > 0 ? USABLE : fresh;
+    return seen.whole().rest(FRESH_VIEW, USABLE);
   }
 
   /** True if nothing is known to have changed since, and all guests were read within that time. */
@@ -207,14 +202,14 @@ final class ClusterCache {
     if (away != null && !look(key).isFresh(fresh)) {
       throw away.unavailable();
     }
-    return keep(
-        key,
-        fresh,
-        () -> {
-          try (ClusterManager manager = managers.open(new Actor.Timer("page"))) {
-            return reading.read(manager);
-          }
-        });
+    return keep(key, fresh, () -> read(reading));
+  }
+
+  /** Reads now, without the cache. */
+  <T> T read(Reading<T> reading) throws InterruptedException {
+    try (ClusterManager manager = managers.open(new Actor.Timer("page"))) {
+      return reading.read(manager);
+    }
   }
 
   /** Variant for values that need no new observation of the cluster. */
@@ -236,13 +231,7 @@ final class ClusterCache {
   <T> @Nullable T meanwhile(Object key, Duration fresh, Reading<T> reading) {
     CachedReading<T> look = look(key);
     if (!look.isFresh(fresh)) {
-      look.renew(() -> {
-        try (ClusterManager manager = managers.open(new Actor.Timer("page"))) {
-          T read = reading.read(manager);
-          changes.note();
-          return read;
-        }
-      });
+      var _ = look.renew(() -> read(reading)).end().thenRun(changes::note);
     }
     return look.value();
   }
@@ -333,8 +322,9 @@ final class ClusterCache {
           manager.connection().place(),
           next,
           earlier == null || before == null
-              ? new Whole(now, Duration.between(now, time.now()))
-              : before.whole());
+              ? new WholeObservation(now, Duration.between(now, time.now()))
+              : before.whole(),
+          manager.site().settings().healthLimits());
     }
   }
 

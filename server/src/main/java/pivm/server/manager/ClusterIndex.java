@@ -9,12 +9,19 @@ import pivm.server.service.PastMoment;
 final class ClusterIndex {
   private final ClusterCache latest;
   private final Map<Integer, String> names = new ConcurrentHashMap<>();
-  private final CommitIndex commits = new CommitIndex();
+  private final SideReadings side;
+  private final CommitIndex commits;
   private volatile @Nullable GuestOverview guests;
   private volatile RunIndex runs = RunIndex.NONE;
 
-  ClusterIndex(ClusterCache latest) {
+  ClusterIndex(ClusterCache latest, SideReadings side) {
     this.latest = latest;
+    this.side = side;
+    this.commits = new CommitIndex(side);
+  }
+
+  SideReadings side() {
+    return side;
   }
 
   GuestOverview guests() {

@@ -1,11 +1,23 @@
 package pivm.server.manager;
 
+import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.manager.pipeline.PlanningResult;
+import pivm.engine.model.manifest.DesiredGuest;
+import pivm.engine.model.plan.Change;
+import pivm.engine.model.plan.ChangeEffect;
+import pivm.engine.model.plan.FieldChange;
+import pivm.engine.workspace.Workspace;
 import pivm.gitops.proposal.Proposals;
 import pivm.gitops.reason.GuestReasons.Origin;
+import pivm.gitops.reason.ReasonFinder;
 import pivm.server.service.CommitLine;
 
 /** Describes commits for pages. A commit never changes, so each is read once. */
@@ -13,8 +25,21 @@ final class CommitIndex {
   private static final int SHORT = 7;
   private static final int MOST = 200;
 
+  /** Each guest takes several git commands. */
+  private static final int MOST_GUESTS = 20;
+
+  private static final int MOST_FIELDS = 5;
+
   private final Map<String, Origin> known = new ConcurrentHashMap<>();
+  private final SideReadings side;
   private volatile @Nullable Proposals repository;
+
+  /** The commits of some guests' changes, as long as these stay the same. */
+  private record Requests(Object basis, Map<Integer, List<Origin>> byGuest) {}
+
+  CommitIndex(SideReadings side) {
+    this.side = side;
+  }
 
   void use(Proposals followed) {
     repository = followed;
@@ -25,16 +50,77 @@ final class CommitIndex {
    */
   CommitLine line(String id, PlanFilter sight) {
     Origin origin = origin(id);
-    return origin == null ? new CommitLine(shortened(id), "", "", "", null) : line(origin, sight);
+    return origin == null
+        ? new CommitLine(shortened(id), "", "", "", null, page(id))
+        : line(origin, sight);
   }
 
-  static CommitLine line(Origin origin, PlanFilter sight) {
+  CommitLine line(Origin origin, PlanFilter sight) {
     return new CommitLine(
         shortened(origin.id()),
         sight.text(origin.title()),
         origin.requested().isEmpty() ? origin.author() : String.join(", ", origin.requested()),
         Objects.requireNonNullElse(origin.mergedBy(), ""),
-        origin.at());
+        origin.at(),
+        page(origin.id()));
+  }
+
+  private String page(String id) {
+    Proposals followed = repository;
+    return followed == null ? "" : followed.commitPage(id);
+  }
+
+  /**
+   * Returns the commits that request the next changes, by VMID. Guests with a question come first;
+   * those that are not looked up yet, or beyond the limit, are missing.
+   */
+  Map<Integer, List<Origin>> requesting(ClusterCache.View view) {
+    PlanningResult planned = view.next().planned();
+    Set<Integer> asked =
+        planned.reviewed().choices().stream().map(PlanSheet::vmid).collect(Collectors.toSet());
+    Map<Integer, List<String>> fields = new TreeMap<>();
+    planned.request().plan().changes().stream()
+        .filter(change -> change.vmid() != null && !change.isLeft())
+        .sorted(Comparator.comparing(change -> !asked.contains(change.vmid())))
+        .limit(MOST_GUESTS)
+        .forEach(change -> fields.put(Objects.requireNonNull(change.vmid()), fields(change)));
+    if (view.commit().isEmpty() || fields.isEmpty()) {
+      return Map.of();
+    }
+    Object basis = List.of(view.commit(), fields);
+    Requests found =
+        side.last(
+            view,
+            Requests.class,
+            basis,
+            manager -> new Requests(basis, find(manager.site(), planned, fields)));
+    return found != null && found.basis().equals(basis) ? found.byGuest() : Map.of();
+  }
+
+  private static List<String> fields(Change change) {
+    return switch (change.action()) {
+      case CREATE -> List.of("");
+      case DESTROY -> List.of("state");
+      default ->
+          change.fields().stream()
+              .filter(field -> field.effect() != ChangeEffect.REPORTED)
+              .map(FieldChange::path)
+              .limit(MOST_FIELDS)
+              .toList();
+    };
+  }
+
+  private static Map<Integer, List<Origin>> find(
+      Workspace site, PlanningResult planned, Map<Integer, List<String>> fields)
+      throws InterruptedException {
+    Map<Integer, List<Origin>> found = new TreeMap<>();
+    for (var guest : fields.entrySet()) {
+      DesiredGuest entry = planned.desired().guest(guest.getKey());
+      if (entry != null) {
+        found.put(entry.vmid(), ReasonFinder.commits(site, entry, guest.getValue()));
+      }
+    }
+    return found;
   }
 
   private static String shortened(String id) {

@@ -24,6 +24,7 @@ final class FieldReasons {
 
   static ReasonsView of(
       ClusterCache latest,
+      CommitIndex commits,
       ClusterCache.View view,
       GuestLine guest,
       List<Field> fields,
@@ -43,7 +44,7 @@ final class FieldReasons {
     var sight = new PlanFilter(view.planned(), rights);
     List<ReasonsView.Why> all = new ArrayList<>();
     for (int i = 0; i < found.fields().size(); i++) {
-      all.add(why(names.get(i), found.fields().get(i), sight));
+      all.add(why(names.get(i), found.fields().get(i), commits, sight));
     }
     return new ReasonsView(all, found.unknown().stream().map(sight::text).toList(), false);
   }
@@ -58,7 +59,8 @@ final class FieldReasons {
     }
   }
 
-  private static ReasonsView.Why why(String name, Reason reason, PlanFilter sight) {
+  private static ReasonsView.Why why(
+      String name, Reason reason, CommitIndex commits, PlanFilter sight) {
     Declared declared = reason.declared();
     SetByRun run = reason.run();
     Manual manual = reason.manual();
@@ -69,7 +71,7 @@ final class FieldReasons {
             : declared.file() + ", line " + declared.line() + " (" + declared.part() + ")",
         declared == null || declared.commit() == null
             ? null
-            : CommitIndex.line(declared.commit(), sight),
+            : commits.line(declared.commit(), sight),
         run == null
             ? null
             : new ReasonsView.Setter(run.run(), run.at(), run.by(), run.approvedBy()),

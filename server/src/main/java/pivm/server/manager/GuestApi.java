@@ -25,6 +25,7 @@ import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.Snapshot;
 import pivm.engine.model.inventory.Storage;
 import pivm.engine.model.load.GuestLoad;
+import pivm.engine.model.load.LoadSeries;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.plan.PlanningNeeds;
 import pivm.engine.observe.AddressReader;
@@ -72,7 +73,11 @@ final class GuestApi implements GuestService {
 
   /** Details that are only needed on a guest's own page. */
   private record Details(
-      ObservedGuest guest, List<String> addresses, List<Saved> saved, @Nullable GuestLoad load) {}
+      ObservedGuest guest,
+      List<String> addresses,
+      List<Saved> saved,
+      @Nullable GuestLoad load,
+      @Nullable LoadSeries week) {}
 
   GuestApi(
       ManagerFactory managers,
@@ -106,7 +111,7 @@ final class GuestApi implements GuestService {
         details.guest().uptime(),
         details.addresses(),
         fields,
-        FieldReasons.of(latest, view, line, fields, rights),
+        FieldReasons.of(latest, index.commits(), view, line, fields, rights),
         GuestFields.left(details.guest(), entry),
         declared(entry),
         // The differences of a commit that is still being applied are not manual changes.
@@ -131,7 +136,7 @@ final class GuestApi implements GuestService {
         fleet.seenBy(rights).stream().filter(one -> one.node().equals(line.node())).toList(),
         ProposalApi.may(rights, vmid),
         proposals.followed(),
-        load(details, rights, view));
+        load(details, entry, rights, view));
   }
 
   /** If the guest can't be read now, the last observation of the cluster is used. */
@@ -150,16 +155,22 @@ final class GuestApi implements GuestService {
         }
       }
     }
-    return new Details(known, List.of(), saved(known, seen), null);
+    return new Details(known, List.of(), saved(known, seen), null, null);
   }
 
   private static @Nullable LoadView load(
-      Details details, AccessRights rights, ClusterCache.View view) {
-    GuestLoad load = details.load();
-    return load == null
-        ? null
-        : LoadCharts.of(
-            LoadCharts.visible(load, details.guest(), rights), details.guest(), view.dates());
+      Details details, @Nullable DesiredGuest entry, AccessRights rights, ClusterCache.View view) {
+    if (details.load() == null) {
+      return null;
+    }
+    ObservedGuest guest = details.guest();
+    GuestLoad load = LoadCharts.visible(details.load(), guest, rights);
+    return LoadCharts.of(
+        load,
+        details.week(),
+        guest,
+        LoadCharts.growths(load, guest, entry, ProposalApi.may(rights, guest.vmid())),
+        view.dates());
   }
 
   static GuestLine line(GuestOverview fleet, AccessRights rights, int vmid) {
@@ -217,13 +228,15 @@ final class GuestApi implements GuestService {
     Inventory detailed =
         observer.details(seen, new PlanningNeeds(one, one, backups(known, seen), none()));
     ObservedGuest guest = Objects.requireNonNullElse(detailed.guest(vmid), known);
+    var loads = new LoadReader(manager.connection().proxmox());
     return new Details(
         guest.withConfig(fresh.config()),
         new AddressReader(manager.connection().proxmox())
             .read(List.of(fresh))
             .getOrDefault(vmid, List.of()),
         saved(guest, detailed),
-        new LoadReader(manager.connection().proxmox()).guest(fresh));
+        loads.guest(fresh),
+        fresh.running() ? loads.week(fresh) : null);
   }
 
   private static SortedSet<String> none() {

@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.ObservedGuest;
-import pivm.engine.model.settings.RailPolicy.RamBasis;
+import pivm.engine.model.settings.RailPolicy;
 import pivm.engine.rails.NodeMemory;
 import pivm.engine.report.GuestState;
 import pivm.engine.report.GuestStates;
@@ -273,12 +273,14 @@ record GuestOverview(
 
   private NodeView node(String name, AccessRights rights, List<Pile> piles) {
     NodeMemory known = rights.has("/nodes/" + name, "Sys.Audit") ? memory.get(name) : null;
+    RailPolicy policy = view.planned().request().policy();
     return new NodeView(
         name,
         view.planned().inventory().online(name),
         view.planned().inventory().cluster().isOutOfService(name),
         known instanceof NodeMemory.Known is ? is.total() : 0,
-        known instanceof NodeMemory.Known is ? is.promised(RamBasis.COMMITTED) : 0,
+        known instanceof NodeMemory.Known is ? is.promised(policy.ramBasis()) : 0,
+        policy.ramHeadroomPercent(),
         piles);
   }
 }

@@ -5,9 +5,13 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.DoubleFunction;
 import java.util.function.ToDoubleFunction;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.AccessRights;
+import pivm.engine.model.inventory.FileSystemUse;
+import pivm.engine.model.inventory.NodeConditions.RunningTask;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.load.GuestLoad;
 import pivm.engine.model.load.LoadFigure;
@@ -15,6 +19,7 @@ import pivm.engine.model.load.LoadSeries;
 import pivm.engine.model.load.LoadSeries.Point;
 import pivm.engine.model.load.NodeLoad;
 import pivm.engine.model.load.Shortage;
+import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.rails.SpelledNumbers;
 import pivm.engine.report.DateText;
 import pivm.engine.report.DiskGrowth;
@@ -30,12 +35,15 @@ final class LoadCharts {
   private static final int MINUTE = 60;
   private static final int QUARTER = 900;
   private static final int DAY = 24 * HOUR;
+  private static final int WEEK = 7 * DAY;
 
   private final LoadSeries series;
+  private final LoadSeries week;
   private final long end;
 
-  private LoadCharts(LoadSeries series) {
+  private LoadCharts(LoadSeries series, @Nullable LoadSeries week) {
     this.series = series;
+    this.week = week == null ? new LoadSeries(List.of()) : week;
     this.end = series.points().getLast().time();
   }
 
@@ -58,19 +66,29 @@ final class LoadCharts {
         load.unread());
   }
 
-  /** Returns null for a guest that doesn't run. */
-  static @Nullable LoadView of(GuestLoad load, ObservedGuest guest, DateText dates) {
+  /**
+   * Returns null for a guest that doesn't run.
+   *
+   * @param week null if it could not be read
+   */
+  static @Nullable LoadView of(
+      GuestLoad load,
+      @Nullable LoadSeries week,
+      ObservedGuest guest,
+      List<LoadView.Growth> growths,
+      DateText dates) {
     if (!guest.running()) {
       return null;
     }
     LoadSeries series = load.series();
     return new LoadView(
-        new LoadText(dates).shortage(load),
+        load.full().isEmpty() ? new LoadText(dates).shortage(load) : "is running out of disk space",
         new LoadText(dates).summary(load),
-        String.join(" ", DiskGrowth.all(guest, load, "pivm guest set " + guest.vmid())),
+        growths,
+        mark(series, load.node(), dates),
         series == null || series.start(LoadFigure.CPU) == null
             ? List.of()
-            : new LoadCharts(series).ofGuest(load.maxMemory()));
+            : new LoadCharts(series, week).ofGuest(load.maxMemory()));
   }
 
   /**
@@ -78,15 +96,67 @@ final class LoadCharts {
    *
    * @param memory its size in bytes
    */
-  static LoadView of(NodeLoad load, long memory, DateText dates) {
+  static LoadView of(NodeLoad load, @Nullable LoadSeries week, long memory, DateText dates) {
     LoadSeries series = load.series();
     return new LoadView(
         new LoadText(dates).shortage(load),
         new LoadText(dates).summary(load),
-        "",
+        List.of(),
+        mark(series, load, dates),
         series == null || series.start(LoadFigure.CPU) == null
             ? List.of()
-            : new LoadCharts(series).ofNode(memory));
+            : new LoadCharts(series, week).ofNode(memory));
+  }
+
+  /**
+   * Returns the ways to grow the full disks of a guest.
+   *
+   * @param entry null if the guest isn't in any manifest
+   * @param edits true if the user may propose changes of it
+   */
+  static List<LoadView.Growth> growths(
+      GuestLoad load, ObservedGuest guest, @Nullable DesiredGuest entry, boolean edits) {
+    List<LoadView.Growth> growths = new ArrayList<>();
+    for (FileSystemUse full : load.full()) {
+      DiskGrowth growth = DiskGrowth.of(guest, full);
+      String[] field = growth.field().split("=", 2);
+      boolean offered =
+          edits
+              && entry != null
+              && DeclaredFields.of(entry).stream().anyMatch(one -> one.name().equals(field[0]));
+      growths.add(
+          offered
+              ? new LoadView.Growth(
+                  growth.disks().getFirst().key(), field[0], field[1], growth.inside())
+              : new LoadView.Growth(
+                  "",
+                  "",
+                  "",
+                  growth.text(
+                      "pivm guest set " + (entry == null ? "--direct " : "") + guest.vmid())));
+    }
+    return growths.stream().distinct().toList();
+  }
+
+  /** Marks the task that the summary names, if it started within the last hour. */
+  private static LoadView.@Nullable Mark mark(
+      @Nullable LoadSeries series, @Nullable NodeLoad node, DateText dates) {
+    if (series == null
+        || node == null
+        || node.tasks().isEmpty()
+        || series.shortages().stream()
+            .noneMatch(one -> one.until() == null && one.figure() == LoadFigure.DISK_WAIT)) {
+      return null;
+    }
+    RunningTask task = node.tasks().getFirst();
+    long ago = series.points().getLast().time() - task.since().getEpochSecond();
+    String what =
+        (task.type().equals("vzdump") ? "backup" : task.type())
+            + (task.id().isEmpty() ? "" : " of " + task.id());
+    return ago > HOUR
+        ? null
+        : new LoadView.Mark(
+            dates.since(task.since()) + " " + what, (int) (1000 - 1000 * Math.max(0, ago) / HOUR));
   }
 
   private List<Chart> ofGuest(long memory) {
@@ -154,24 +224,47 @@ final class LoadCharts {
     return chart(
         title,
         now == null ? "?" : Math.round(now * 100) + " %",
-        note,
+        note + usually(point -> value(point, figure), share -> Math.round(share * 100) + " %"),
         since,
         1,
         point -> value(point, figure));
   }
 
-  /** The scale ends at the highest value of the day. */
+  /** Returns the median of the week, if at least a day of it was recorded. */
+  private String usually(ToDoubleFunction<Point> value, DoubleFunction<String> text) {
+    List<Point> known =
+        week.points().stream()
+            .filter(point -> Double.isFinite(value.applyAsDouble(point)))
+            .toList();
+    if (known.isEmpty() || known.getLast().time() - known.getFirst().time() < DAY) {
+      return "";
+    }
+    return "; usually "
+        + text.apply(known.stream().mapToDouble(value).sorted().toArray()[known.size() / 2]);
+  }
+
+  /** The scale ends at the highest value of the week. */
   private Chart rate(String title, String note, LoadFigure one, LoadFigure other) {
     ToDoubleFunction<Point> sum = point -> value(point, one) + value(point, other);
     double most =
-        series.points().stream().mapToDouble(sum).filter(Double::isFinite).max().orElse(1);
+        Stream.concat(series.points().stream(), week.points().stream())
+            .mapToDouble(sum)
+            .filter(Double::isFinite)
+            .max()
+            .orElse(1);
     Double first = series.now(one);
     Double second = series.now(other);
     String now =
         first == null || second == null
             ? "?"
             : SpelledNumbers.roughly((long) (first + second)) + "/s";
-    return chart(title, now, note, null, Math.max(1, most), sum);
+    return chart(
+        title,
+        now,
+        note + usually(sum, bytes -> SpelledNumbers.roughly((long) bytes) + "/s"),
+        null,
+        Math.max(1, most),
+        sum);
   }
 
   private static double value(Point point, LoadFigure figure) {
@@ -190,18 +283,24 @@ final class LoadCharts {
         title,
         now,
         note,
-        span(HOUR, MINUTE, since, full, value),
-        span(DAY, QUARTER, since, full, value));
+        span(series, HOUR, MINUTE, since, full, value),
+        span(series, DAY, QUARTER, since, full, value),
+        span(week, WEEK, HOUR, since, full, value));
   }
 
   /** Averages the values of each step. */
   private Span span(
-      int length, int step, @Nullable Instant since, double full, ToDoubleFunction<Point> value) {
+      LoadSeries recorded,
+      int length,
+      int step,
+      @Nullable Instant since,
+      double full,
+      ToDoubleFunction<Point> value) {
     int count = length / step;
     long start = end - length;
     double[] sums = new double[count];
     int[] known = new int[count];
-    for (Point point : series.points()) {
+    for (Point point : recorded.points()) {
       int index = (int) Math.floorDiv(point.time() - start - 1, (long) step);
       double one = value.applyAsDouble(point);
       if (index >= 0 && index < count && Double.isFinite(one)) {

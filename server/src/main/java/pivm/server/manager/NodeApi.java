@@ -4,6 +4,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.NodeConditions.RunningTask;
+import pivm.engine.model.load.LoadSeries;
 import pivm.engine.model.load.NodeLoad;
 import pivm.engine.observe.LoadReader;
 import pivm.engine.report.DateText;
@@ -21,6 +22,8 @@ import pivm.server.service.ServiceUnavailable;
 record NodeApi(UserLookup visitors, ClusterCache latest, ClusterIndex index)
     implements NodeService {
 
+  private record Loads(NodeLoad day, @Nullable LoadSeries week) {}
+
   @Override
   public NodeSheet node(LoggedInUser visitor, String name) {
     AccessRights rights = visitors.rights(visitor);
@@ -31,12 +34,13 @@ record NodeApi(UserLookup visitors, ClusterCache latest, ClusterIndex index)
     }
     List<GuestLine> guests =
         all.seenBy(rights).stream().filter(one -> one.node().equals(name)).toList();
-    NodeLoad load = node.online() && rights.has("/nodes/" + name, "Sys.Audit") ? load(name) : null;
+    Loads loads = node.online() && rights.has("/nodes/" + name, "Sys.Audit") ? load(name) : null;
     boolean maintains =
         PageRequests.may(new PageRequest(PageRequest.Verb.EMPTY_NODE, name, ""), rights);
-    if (load == null) {
+    if (loads == null) {
       return new NodeSheet(node, guests, null, maintains);
     }
+    NodeLoad load = loads.day();
     DateText dates = all.view().dates();
     // Tasks name their guests.
     List<RunningTask> tasks =
@@ -46,16 +50,23 @@ record NodeApi(UserLookup visitors, ClusterCache latest, ClusterIndex index)
     return new NodeSheet(
         node,
         guests,
-        LoadCharts.of(new NodeLoad(name, load.series(), tasks, load.unread()), node.total(), dates),
+        LoadCharts.of(
+            new NodeLoad(name, load.series(), tasks, load.unread()),
+            loads.week(),
+            node.total(),
+            dates),
         maintains);
   }
 
-  private @Nullable NodeLoad load(String name) {
+  private @Nullable Loads load(String name) {
     try {
       return latest.look(
           "load of " + name,
           ClusterCache.FRESH,
-          manager -> new LoadReader(manager.connection().proxmox()).node(name));
+          manager -> {
+            var reader = new LoadReader(manager.connection().proxmox());
+            return new Loads(reader.node(name), reader.weekOfNode(name));
+          });
     } catch (ServiceUnavailable
         | ProxmoxException.Unreachable
         | ProxmoxException.NodeUnreachable away) {

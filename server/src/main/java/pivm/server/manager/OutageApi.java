@@ -2,11 +2,14 @@ package pivm.server.manager;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.model.inventory.AccessRights;
+import pivm.engine.model.outage.GuestOutcome;
 import pivm.engine.model.outage.Outage;
 import pivm.engine.model.outage.OutageForecast;
 import pivm.engine.observe.OutageReader;
@@ -16,6 +19,7 @@ import pivm.server.service.OutagesView;
 import pivm.server.service.OutagesView.NamedGuest;
 import pivm.server.service.OutagesView.OutcomeRow;
 import pivm.server.service.OutagesView.Prediction;
+import pivm.server.service.Overview.Fact;
 
 /** Predicts outages from the observation that the other pages show. */
 record OutageApi(ClusterCache latest) {
@@ -57,6 +61,43 @@ record OutageApi(ClusterCache latest) {
     OutageForecast forecast =
         latest.shortly(KEY, ClusterCache.SLOWLY, manager -> read(manager, view));
     return forecast == null ? null : visible(forecast, rights);
+  }
+
+  /**
+   * Returns the worst failure of a node and the power cut, in a sentence each.
+   *
+   * @return empty before the first forecast, or if the user may not see it
+   */
+  static List<Fact> facts(ClusterCache.View view, AccessRights rights, SideReadings side) {
+    if (!may(rights)) {
+      return List.of();
+    }
+    List<Fact> facts =
+        side.last(
+            view,
+            List.of(KEY, rights),
+            view.dates().now(),
+            manager -> facts(visible(read(manager, view), rights)));
+    return facts == null ? List.of() : facts;
+  }
+
+  private static List<Fact> facts(OutageForecast forecast) {
+    Stream<Outage> worst =
+        forecast.all().stream()
+            .filter(outage -> outage.node() != null)
+            .max(
+                Comparator.comparing((Outage outage) -> Boolean.FALSE.equals(outage.quorate()))
+                    .thenComparingInt(outage -> outage.letDown().size())
+                    .thenComparingInt(outage ->
+                        outage.guests().size() - outage.with(GuestOutcome.Fate.STARTS).size()))
+            .stream();
+    return Stream.concat(worst, Stream.of(forecast.powerCut()))
+        .map(outage ->
+            new Fact(
+                OutageText.event(outage),
+                OutageText.result(outage),
+                "/outages#" + Objects.requireNonNullElse(outage.node(), "power-cut")))
+        .toList();
   }
 
   private static OutageForecast read(ClusterManager manager, ClusterCache.View view) {

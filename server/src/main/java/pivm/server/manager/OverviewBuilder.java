@@ -23,6 +23,7 @@ import pivm.engine.report.ClusterHeadline;
 import pivm.engine.report.GuestState;
 import pivm.gitops.agent.AgentState;
 import pivm.gitops.agent.SyncStatus;
+import pivm.gitops.proposal.Proposals;
 import pivm.server.service.CommitLine;
 import pivm.server.service.GuestLine;
 import pivm.server.service.GuestView.Field;
@@ -31,6 +32,7 @@ import pivm.server.service.Overview;
 import pivm.server.service.Overview.Drift;
 import pivm.server.service.Overview.First;
 import pivm.server.service.PastMoment;
+import pivm.server.service.RunView;
 
 /**
  * The overview of a cluster for one person.
@@ -58,9 +60,14 @@ record OverviewBuilder(
 
   /**
    * @param untold notifications that a channel rejected
-   * @param proposals the number of open proposals
+   * @param running the run in progress; null if there is none
    */
-  Overview overview(List<String> untold, int proposals, CommitIndex commits) {
+  Overview overview(
+      List<String> untold,
+      List<Proposals.Open> proposals,
+      CommitIndex commits,
+      Overview.Facts facts,
+      @Nullable RunView running) {
     ClusterCache.View view = fleet.view();
     Inventory seen = view.planned().inventory();
     List<GuestLine> here = fleet.listed(rights);
@@ -90,17 +97,20 @@ record OverviewBuilder(
         ClusterSearch.states(here),
         fleet.nodes(rights, many ? here : List.of()),
         many ? List.of() : here,
-        new WaitingChanges(view, rights).all(proposals),
+        new WaitingChanges(fleet, rights).all(proposals),
         drifts(here),
         ClusterSearch.tags(here, MOST_TAGS),
+        view.dates().now(),
+        running,
         past.last(rights),
+        facts,
         unseen(seen),
         // These messages contain recipients' addresses.
         rights.has("/", "Sys.Audit") ? untold : List.of(),
         window(view),
         rights.has("/nodes", GuestApi.ALL),
         held(view),
-        first(view, here.size(), proposals),
+        first(view, here.size(), proposals.size()),
         Assistants.of(view.store(), rights));
   }
 
@@ -140,10 +150,12 @@ record OverviewBuilder(
     if (asked > 0) {
       headline.add(
           ClusterConcern.APPROVAL,
-          PlanViews.asks(PlanApi.changes(PlanApi.answerable(view, rights)), asked) + ".");
+          PlanViews.asks(PlanApi.changes(PlanApi.answerable(view, rights)), asked)
+              + PlanViews.names(new WaitingChanges(fleet, rights).asked())
+              + ".");
     }
-    headline.add(ClusterConcern.BLOCKED, count(guests, GuestState.BLOCKED));
-    headline.add(ClusterConcern.DIFFERS, count(guests, GuestState.DIFFERS));
+    headline.addNamed(ClusterConcern.BLOCKED, names(guests, GuestState.BLOCKED));
+    headline.addNamed(ClusterConcern.DIFFERS, names(guests, GuestState.DIFFERS));
     headline.add(
         ClusterConcern.UNCHECKED,
         guests.stream()
@@ -175,8 +187,8 @@ record OverviewBuilder(
         : headline;
   }
 
-  private static long count(List<GuestLine> guests, GuestState state) {
-    return guests.stream().filter(guest -> guest.state() == state).count();
+  private static List<String> names(List<GuestLine> guests, GuestState state) {
+    return guests.stream().filter(guest -> guest.state() == state).map(GuestLine::name).toList();
   }
 
   /**

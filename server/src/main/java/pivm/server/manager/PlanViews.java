@@ -14,6 +14,7 @@ import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.rails.Rail;
 import pivm.engine.rails.review.RailCheck;
 import pivm.engine.rails.review.RailChecks;
+import pivm.engine.report.PlanGroup;
 import pivm.engine.report.PlanReport;
 import pivm.engine.report.PlanReport.Standing;
 import pivm.server.service.PageRequest;
@@ -38,6 +39,8 @@ record PlanViews(
             ? commits.line(seen.commit(), sheet.sight())
             : null,
         sheet.parts(),
+        request.isAll() ? requested(commits) : List.of(),
+        new OtherNodes(sheet, rights).moves(!seen.commit().isEmpty()),
         sheet.rooms(),
         asides(),
         rails(),
@@ -49,6 +52,16 @@ record PlanViews(
             && !Trials.of(sheet.planned().plan(), sheet.planned().inventory(), Set.of())
                 .byGuest()
                 .isEmpty());
+  }
+
+  private List<PlanView.Requested> requested(CommitIndex commits) {
+    return commits.requesting(seen).entrySet().stream()
+        .filter(guest -> sheet.sight().sees(guest.getKey()))
+        .map(guest ->
+            new PlanView.Requested(
+                guest.getKey(),
+                guest.getValue().stream().map(one -> commits.line(one, sheet.sight())).toList()))
+        .toList();
   }
 
   /** Returns what an undo can't restore, and what it does to manifests. */
@@ -150,7 +163,7 @@ record PlanViews(
             .sum();
     String answer =
         !asked.isEmpty()
-            ? asks(may, sheet.open()) + names(asked)
+            ? asks(may, sheet.open()) + names(asked.stream().map(PlanView.Row::line).toList())
             : runs
                 ? "Nothing needs your approval"
                 : sheet.report().summary().blocked() > 0
@@ -164,13 +177,15 @@ record PlanViews(
   }
 
   /** {@code : jenkins-old is destroyed, db-01 restarts}. */
-  private static String names(List<PlanView.Row> asked) {
-    if (asked.size() > MOST_NAMES || asked.stream().anyMatch(row -> row.line().word().isEmpty())) {
+  static String names(List<PlanGroup.Line> asked) {
+    if (asked.isEmpty()
+        || asked.size() > MOST_NAMES
+        || asked.stream().anyMatch(line -> line.word().isEmpty())) {
       return "";
     }
     return ": "
         + asked.stream()
-            .map(row -> row.line().names() + " " + row.line().predicate())
+            .map(line -> line.names() + " " + line.predicate())
             .collect(Collectors.joining(", "));
   }
 

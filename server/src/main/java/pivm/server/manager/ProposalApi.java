@@ -76,6 +76,10 @@ final class ProposalApi implements ProposalService {
             && rights.on("/vms/" + vmid).stream().anyMatch(one -> one.startsWith("VM.Config.")));
   }
 
+  static boolean mayCreate(AccessRights rights, int vmid) {
+    return rights.has("/vms/" + vmid, "VM.Allocate");
+  }
+
   @Override
   public NewGuestView newGuest(LoggedInUser visitor) {
     AccessRights rights = visitors.rights(visitor);
@@ -188,6 +192,7 @@ final class ProposalApi implements ProposalService {
     String name =
         switch (request.kind()) {
           case ADD -> "guest " + request.vmid();
+          case PLACE -> planned(fleet, rights, request.vmid()).name();
           case IMPORT -> "guests";
           case SET, AS_IT_RUNS, IGNORE -> name(fleet, rights, request);
         };
@@ -220,8 +225,9 @@ final class ProposalApi implements ProposalService {
     var one = new TreeSet<>(List.of(request.vmid()));
     return switch (request.kind()) {
       case SET -> new ManifestChange.SetFields(one, known(request.fields(), false));
+      case PLACE -> new ManifestChange.SetFields(one, placed(fleet, request.fields()));
       case ADD -> {
-        if (!rights.has("/vms/" + request.vmid(), "VM.Allocate")) {
+        if (!mayCreate(rights, request.vmid())) {
           throw new AccessRefused(
               false,
               "You don't have permission to propose guest "
@@ -238,6 +244,27 @@ final class ProposalApi implements ProposalService {
       case IGNORE -> new ManifestChange.Ignore(one, differing(fleet, request.vmid()));
       case IMPORT -> new ManifestChange.AsItRuns(undeclared(fleet, rights));
     };
+  }
+
+  private static GuestLine planned(GuestOverview fleet, AccessRights rights, int vmid) {
+    return fleet.planned().stream()
+        .filter(one ->
+            one.vmid() == vmid && GuestOverview.sees(rights, vmid) && mayCreate(rights, vmid))
+        .findFirst()
+        .orElseThrow(() ->
+            new AccessRefused(
+                false,
+                "Guest "
+                    + vmid
+                    + " isn't waiting to be created, or you lack VM.Allocate for it. Nothing was proposed."));
+  }
+
+  private static List<String> placed(GuestOverview fleet, List<String> fields) {
+    if (fleet.memory().keySet().stream()
+        .noneMatch(node -> fields.equals(List.of("node=" + node)))) {
+      throw new AccessRefused(false, "There is no such node. Nothing was proposed.");
+    }
+    return fields;
   }
 
   /** Returns the undeclared guests that the user may add to git, except incomplete ones. */
@@ -294,20 +321,23 @@ final class ProposalApi implements ProposalService {
     };
   }
 
-  /** Finds open proposals by words in their titles. An old list is renewed in the background. */
-  List<Other> find(AccessRights rights, Predicate<String> fits) {
+  /** Returns the open proposals as last read. An old list is renewed in the background. */
+  List<Proposals.Open> open(AccessRights rights) {
     Proposals found = proposals;
     List<Proposals.Open> open =
         found == null || !rights.hasBelow("/vms", "VM.Audit")
             ? null
             : latest.meanwhile(OPEN, FRESH, _ -> found.open());
-    return open == null
-        ? List.of()
-        : open.stream()
-            .map(Proposals.Open::title)
-            .filter(fits)
-            .map(title -> new Other("Proposal", title, "/proposals"))
-            .toList();
+    return open == null ? List.of() : open;
+  }
+
+  /** Finds open proposals by words in their titles. */
+  List<Other> find(AccessRights rights, Predicate<String> fits) {
+    return open(rights).stream()
+        .map(Proposals.Open::title)
+        .filter(fits)
+        .map(title -> new Other("Proposal", title, "/proposals"))
+        .toList();
   }
 
   private String plan(String merging) {

@@ -1,6 +1,7 @@
 package pivm.server.manager;
 
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import pivm.engine.manager.PlanRecords;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.rails.Actor;
@@ -53,6 +54,13 @@ record RunApi(
           false, "There is no run " + id + ", or you don't have permission to see it.");
     }
     return theirs;
+  }
+
+  /** Returns the run in progress; null if there is none, or the user may see none of its steps. */
+  @Nullable RunView going(AccessRights rights) {
+    RunView now = board.view(index::name);
+    RunView theirs = now.only(vmid -> GuestOverview.sees(rights, vmid));
+    return now.going() && !theirs.steps().isEmpty() ? theirs : null;
   }
 
   private RunView.Start start(Run run, AccessRights rights) {

@@ -5,11 +5,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.stream.Collectors;
 import pivm.engine.model.inventory.AccessRights;
-import pivm.engine.model.inventory.ClusterHealth;
-import pivm.engine.model.inventory.HealthLimits;
-import pivm.engine.model.inventory.Inventory;
-import pivm.engine.model.inventory.NodeConditions;
-import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.outage.OutageForecast;
 import pivm.engine.report.ClusterConcern;
 import pivm.engine.report.ClusterHeadline;
@@ -41,7 +36,11 @@ record StandingApi(ClusterCache latest) {
     String path = group == Group.APPROVAL ? "/plan" : "/";
     if (group != Group.UNREACHABLE && OutageApi.may(rights)) {
       OutageForecast forecast = new OutageApi(latest).last(view, rights);
-      List<Danger> dangers = dangers(view, rights);
+      List<Danger> dangers = new ArrayList<>();
+      new ClusterRisks(guests, rights)
+          .all()
+          .forEach(
+              one -> dangers.add(new Danger(one.subject() + ": " + one.sentence(), one.path())));
       String outage = forecast == null ? null : OutageText.risk(forecast);
       if (outage != null) {
         dangers.add(new Danger(outage, "/outages"));
@@ -82,36 +81,6 @@ record StandingApi(ClusterCache latest) {
       case UNCHECKED -> Group.NOT_KNOWN;
       case SCHEDULED, WELL -> Group.WELL;
     };
-  }
-
-  /** Returns the risks of {@code pivm status} that the headline doesn't contain. */
-  private List<Danger> dangers(ClusterCache.View view, AccessRights rights) {
-    Inventory seen = view.planned().inventory();
-    HealthLimits limits =
-        latest.lasting("limits", manager -> manager.site().settings().healthLimits());
-    List<Danger> dangers = new ArrayList<>();
-    for (ClusterHealth.Risk risk :
-        ClusterHealth.of(seen, limits, NodeConditions.none(), view.dates().now()).risks()) {
-      String path =
-          switch (risk.cause()) {
-            case OFFLINE, NO_QUORUM -> null;
-            case DISK_FULL ->
-                seen.guests().values().stream()
-                    .filter(guest -> guest.diskFull() && guest.subject().equals(risk.subject()))
-                    .map(ObservedGuest::vmid)
-                    .filter(vmid -> GuestOverview.sees(rights, vmid))
-                    .map(vmid -> "/guests/" + vmid)
-                    .findFirst()
-                    .orElse(null);
-            case STORAGE_FULL -> rights.hasBelow("/storage", "Datastore.Audit") ? "/" : null;
-            case CPU, MEMORY_USED, MEMORY_PROMISED, SERVICE_FAILED, TASK_STUCK, REBOOT_PENDING ->
-                rights.has("/nodes/" + risk.node(), "Sys.Audit") ? "/nodes/" + risk.node() : null;
-          };
-      if (path != null) {
-        dangers.add(new Danger(risk.subject() + ": " + risk.message() + ".", path));
-      }
-    }
-    return dangers;
   }
 
   private static String some(List<Danger> dangers) {

@@ -1,20 +1,27 @@
 package pivm.server.manager;
 
+import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.Inventory;
-import pivm.engine.model.plan.CountedNouns;
+import pivm.engine.rails.Actor;
 import pivm.engine.rails.Question;
 import pivm.engine.report.PlanGroup;
 import pivm.engine.report.PlanGroup.Category;
+import pivm.gitops.agent.AgentState;
+import pivm.gitops.proposal.Proposals;
 import pivm.server.service.Overview.Wait;
 
 /** Lists what waits for a person or for a later time, for the start page. */
-record WaitingChanges(ClusterCache.View view, AccessRights rights) {
+record WaitingChanges(GuestOverview fleet, AccessRights rights) {
+  private static final int MOST_PROPOSALS = 3;
   private static final int MOST_WAITS = 8;
   private static final int MOST_NAMED = 4;
 
@@ -22,15 +29,24 @@ record WaitingChanges(ClusterCache.View view, AccessRights rights) {
   private static final Set<Category> GOES_ON =
       EnumSet.of(Category.FREE, Category.APPROVED, Category.LEFT);
 
-  /**
-   * @param proposals the number of open proposals
-   */
-  List<Wait> all(int proposals) {
-    var next = ScheduledChanges.of(view);
-    List<PlanGroup> groups =
-        next.apart(
+  /** Returns the changes that the user can approve, or else those that others have to. */
+  List<PlanGroup.Line> asked() {
+    List<Question> mine = PlanApi.answerable(fleet.view(), rights);
+    return lines(groups(), mine.isEmpty() ? PlanApi.questions(fleet.view(), rights) : mine);
+  }
+
+  private List<PlanGroup> groups() {
+    ClusterCache.View view = fleet.view();
+    return ScheduledChanges.of(view)
+        .apart(
             new PlanFilter(view.planned(), rights)
                 .of(PlanGroup.of(view.next().report(), view.dates())));
+  }
+
+  List<Wait> all(List<Proposals.Open> proposals) {
+    ClusterCache.View view = fleet.view();
+    var next = ScheduledChanges.of(view);
+    List<PlanGroup> groups = groups();
     List<Question> mine = PlanApi.answerable(view, rights);
     List<Question> others = new ArrayList<>(PlanApi.questions(view, rights));
     others.removeAll(new HashSet<>(mine));
@@ -41,16 +57,19 @@ record WaitingChanges(ClusterCache.View view, AccessRights rights) {
     if (!others.isEmpty()) {
       waits.add(approval(groups, others, false));
     }
-    if (proposals > 0) {
+    if (proposals.size() > MOST_PROPOSALS) {
       waits.add(
           new Wait(
               "a merge",
               false,
-              CountedNouns.of(proposals, "proposal"),
-              proposals == 1 ? "is open" : "are open",
+              proposals.size() + " proposals",
+              "are open",
               "",
+              null,
               "/proposals",
               "Open"));
+    } else {
+      proposals.forEach(one -> waits.add(proposal(one)));
     }
     for (PlanGroup group : groups) {
       Category category = group.category();
@@ -65,17 +84,49 @@ record WaitingChanges(ClusterCache.View view, AccessRights rights) {
     return waits;
   }
 
-  /** All questions are answered on one page, so they share a line. */
-  private Wait approval(List<PlanGroup> groups, List<Question> questions, boolean mine) {
+  private static Wait proposal(Proposals.Open one) {
+    String by = one.by().isEmpty() ? "" : "by " + Actor.parse(one.by()).displayName();
+    return new Wait(
+        "a merge",
+        false,
+        "Proposal",
+        "“" + one.title() + "”",
+        by + (by.isEmpty() || one.plan().isEmpty() ? "" : ": ") + one.plan(),
+        one.at(),
+        "/proposals",
+        "Open");
+  }
+
+  private static List<PlanGroup.Line> lines(List<PlanGroup> groups, List<Question> questions) {
     Set<String> steps = new HashSet<>();
     questions.forEach(one -> steps.addAll(one.steps()));
-    List<String> said =
-        groups.stream()
-            .filter(group -> group.category().asks())
-            .flatMap(group -> group.lines().stream())
-            .filter(line -> line.steps().stream().anyMatch(steps::contains))
-            .map(line -> line.names() + " " + line.predicate())
-            .toList();
+    return groups.stream()
+        .filter(group -> group.category().asks())
+        .flatMap(group -> group.lines().stream())
+        .filter(line -> line.steps().stream().anyMatch(steps::contains))
+        .toList();
+  }
+
+  /** Returns the first time at which the page or the agent saw one of the changes wait. */
+  private @Nullable Instant since(List<PlanGroup.Line> lines) {
+    AgentState agent = AgentState.of(fleet.view().store());
+    Instant told = agent.outcome().since();
+    return lines.stream()
+        .flatMap(line -> line.vmids().stream())
+        .flatMap(vmid ->
+            Stream.concat(
+                Stream.ofNullable(fleet.since().get(vmid)),
+                Stream.of(told)
+                    .filter(
+                        at -> at.isAfter(Instant.EPOCH) && agent.left().guests().contains(vmid))))
+        .min(Comparator.naturalOrder())
+        .orElse(null);
+  }
+
+  /** All questions are answered on one page, so they share a line. */
+  private Wait approval(List<PlanGroup> groups, List<Question> questions, boolean mine) {
+    List<PlanGroup.Line> lines = lines(groups, questions);
+    List<String> said = lines.stream().map(line -> line.names() + " " + line.predicate()).toList();
     int number = PlanApi.changes(questions);
     return new Wait(
         "somebody else",
@@ -84,6 +135,7 @@ record WaitingChanges(ClusterCache.View view, AccessRights rights) {
         "",
         String.join(", ", said.subList(0, Math.min(MOST_NAMED, said.size())))
             + (said.size() > MOST_NAMED ? " and more" : ""),
+        since(lines),
         "/plan",
         mine ? "Review" : "See plan");
   }
@@ -93,13 +145,14 @@ record WaitingChanges(ClusterCache.View view, AccessRights rights) {
     boolean own =
         !later
             && line.vmids().size() == 1
-            && view.planned().inventory().guest(line.vmids().getFirst()) != null;
+            && fleet.view().planned().inventory().guest(line.vmids().getFirst()) != null;
     return new Wait(
         later ? next.opens() : category.title(),
         false,
         line.names(),
         line.predicate() + (line.what().isEmpty() ? "" : ": " + line.what()),
         line.notes().isEmpty() ? "" : line.notes().getFirst(),
+        since(List.of(line)),
         own ? "/guests/" + line.vmids().getFirst() : "/plan",
         later ? "See plan" : "See why");
   }

@@ -19,11 +19,29 @@ final class CommitText {
 
   /** {@code priya, merged by jonas}. */
   static String people(CommitLine commit) {
-    return commit.by() + (commit.mergedBy().isEmpty() ? "" : ", merged by " + commit.mergedBy());
+    return commit.by() + merger(commit);
   }
 
   static Html id(CommitLine commit) {
-    return Html.of("<code>{}</code>", commit.id());
+    Html id = Html.of("<code>{}</code>", commit.id());
+    return commit.page().isEmpty()
+        ? id
+        : Html.of("<a href=\"{}\" rel=\"noopener\">{}</a>", commit.page(), id);
+  }
+
+  /** Variant for a commit whose time is that of writing it, not of its merge. */
+  static Html written(CommitLine commit) {
+    return Html.of(
+        "{} “{}” by {}{}{}",
+        id(commit),
+        commit.title(),
+        commit.by(),
+        commit.at() == null ? "" : " " + MomentText.past(commit.at()),
+        merger(commit));
+  }
+
+  private static String merger(CommitLine commit) {
+    return commit.mergedBy().isEmpty() ? "" : ", merged by " + commit.mergedBy();
   }
 
   private CommitText() {}

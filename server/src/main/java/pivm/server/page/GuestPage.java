@@ -11,6 +11,7 @@ import pivm.engine.report.GuestState;
 import pivm.server.service.GuestLine;
 import pivm.server.service.GuestView;
 import pivm.server.service.GuestView.Field;
+import pivm.server.service.LoadView;
 import pivm.server.service.PageRequest.Verb;
 
 /**
@@ -54,7 +55,11 @@ public final class GuestPage {
         standing(),
         top(),
         answer(),
-        LoadTable.of(seen.load()),
+        LoadTable.of(
+            seen.load(),
+            seen.load() == null
+                ? Html.NONE
+                : Html.all(seen.load().growths().stream().map(this::growth).toList())),
         GuestConfiguration.of(forms),
         plan(),
         Pages.past(seen.history()),
@@ -210,6 +215,25 @@ public final class GuestPage {
         """,
         guest.name(),
         String.join(", ", seen.differences().stream().map(Field::name).toList()));
+  }
+
+  /** Leads to the preview of the change, with its plan. */
+  private Html growth(LoadView.Growth growth) {
+    return growth.field().isEmpty()
+        ? Html.of("<p class=\"soft\">{}</p>", growth.note())
+        : Html.of(
+            """
+            <form class="with-note after" method="post" action="/guests/{}/edit">{}<input type="hidden" name="what" value="set"><input type="hidden" name="of" value="{}"><button class="main" name="{}{}" value="{}">Grow {} to {} GiB</button><small>Shows its plan first. {}</small></form>
+            """,
+            guest.vmid(),
+            frame.field(),
+            guest.vmid(),
+            EditPage.NEW,
+            growth.field(),
+            growth.value(),
+            growth.disk(),
+            growth.value().substring(growth.value().lastIndexOf(':') + 1),
+            growth.note());
   }
 
   private Html plan() {

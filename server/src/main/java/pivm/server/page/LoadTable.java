@@ -4,61 +4,62 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import pivm.server.service.LoadView;
 import pivm.server.service.LoadView.Chart;
+import pivm.server.service.LoadView.Mark;
 import pivm.server.service.LoadView.Span;
 
-/**
- * The load of a guest or node: a row for each figure, with a chart of the last hour and the last
- * day.
- */
+/** The load of a guest or node: a row for each figure, with charts of an hour, a day and a week. */
 final class LoadTable {
   private static final int WIDTH = 300;
   private static final int HEIGHT = 46;
 
   private LoadTable() {}
 
-  static Html of(@Nullable LoadView load) {
+  /**
+   * @param remedy follows the summary
+   */
+  static Html of(@Nullable LoadView load, Html remedy) {
     if (load == null) {
       return Html.NONE;
     }
+    Mark mark = load.mark();
     return Html.of(
         "<section><h2>Load</h2><p>{}</p>{}{}</section>",
         load.summary(),
-        load.growth().isEmpty() ? Html.NONE : Html.of("<p class=\"soft\">{}</p>", load.growth()),
-        load.charts().isEmpty()
-            ? Html.NONE
-            : Html.of(
+        remedy,
+        Html.when(
+            !load.charts().isEmpty(),
+            Html.of(
                 """
-                <table class="loads"><thead><tr><td></td><th scope="col">Last hour</th><th scope="col">Last 24 hours</th></tr></thead><tbody>{}</tbody></table>
+                <table class="loads"><thead><tr><td></td><th scope="col">Last hour{}</th><th scope="col">Day</th><th scope="col">Week</th></tr></thead><tbody>{}</tbody></table>
                 """,
-                Html.all(load.charts().stream().map(LoadTable::row).toList())));
+                mark == null ? Html.NONE : Html.of(" <span>{}</span>", mark.label()),
+                Html.all(load.charts().stream().map(chart -> row(chart, mark)).toList()))));
   }
 
-  private static Html row(Chart chart) {
+  private static Html row(Chart chart, @Nullable Mark mark) {
     return Html.of(
-        "<tr{}><th"
-            + " scope=\"row\">{}<strong>{}</strong><small>{}</small></th><td>{}</td><td>{}</td></tr>",
-        chart.unusual() ? new Html(" class=\"hurts\"") : Html.NONE,
+        "<tr{}><th scope=\"row\">{}<strong>{}</strong><small>{}</small></th><td>{}</td><td>{}</td><td>{}</td></tr>",
+        Html.when(chart.unusual(), new Html(" class=\"hurts\"")),
         chart.title(),
         chart.now(),
         chart.note(),
-        drawn(chart.title() + ", last hour", chart.hour()),
-        drawn(chart.title() + ", last 24 hours", chart.day()));
+        drawn(chart.title() + ", last hour", chart.hour(), mark),
+        drawn(chart.title() + ", last 24 hours", chart.day(), null),
+        drawn(chart.title() + ", last week", chart.week(), null));
   }
 
-  private static Html drawn(String label, Span span) {
+  private static Html drawn(String label, Span span, @Nullable Mark mark) {
     int since = span.since() < 0 ? span.values().size() : span.since();
     return Html.of(
-        "<svg class=\"load\" viewBox=\"0 0 {} {}\" preserveAspectRatio=\"none\" role=\"img\""
-            + " aria-label=\"{}\"><path class=\"wall\" d=\"M0 .5H{}\"/><path class=\"g\""
-            + " d=\"{}\"/><path class=\"r\" d=\"{}\"/><path class=\"floor\" d=\"M0 {}H{}\"/></svg>",
-        WIDTH,
-        HEIGHT,
+        """
+        <svg class="load" viewBox="0 0 300 46" preserveAspectRatio="none" role="img" aria-label="{}"><path class="wall" d="M0 .5H300"/><path class="g" d="{}"/><path class="r" d="{}"/><path class="floor" d="M0 46H300"/>{}</svg>\
+        """,
         label,
-        WIDTH,
         area(span.values(), 0, since),
         area(span.values(), since, span.values().size()),
-        HEIGHT,
-        WIDTH);
+        mark == null
+            ? Html.NONE
+            : Html.of("<path class=\"began\" d=\"M{} -6V46\"/>", mark.at() * WIDTH / 1000));
   }
 
   /** Draws a column for each value, joined where values follow each other. */

@@ -2,6 +2,7 @@ package pivm.server.page;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.report.GuestState;
 import pivm.server.service.Count;
@@ -12,16 +13,20 @@ import pivm.server.service.Overview;
 import pivm.server.service.Overview.Asked;
 import pivm.server.service.Overview.Assistants;
 import pivm.server.service.Overview.Drift;
-import pivm.server.service.Overview.NodeView;
+import pivm.server.service.Overview.Fact;
 import pivm.server.service.Overview.Wait;
 import pivm.server.service.PageRequest.Verb;
 import pivm.server.service.PastMoment;
 import pivm.server.service.RunLine;
+import pivm.server.service.RunView;
 import pivm.server.service.StateCount;
 
 /** The start page of a cluster: the map, pending tasks, and differences from git. */
 public final class MapPage {
-  private static final double FREE = .2;
+  private static final int MOST_RISKS = 5;
+
+  /** Up to this many nodes leave space next to the map. */
+  private static final int FEW_NODES = 3;
 
   private static final Html PROPOSED =
       new Html(
@@ -36,22 +41,21 @@ public final class MapPage {
     Html map = Html.of("{}{}", NodeMap.of(seen.nodes(), seen.guests()), tags(seen.tags()));
     List<Html> facts =
         List.of(
-            risks(seen.nodes()),
+            risks(seen.facts().dangers()),
             Html.of("<section><h2>Last run</h2><p>{}</p></section>", last(seen.last())),
             seen.window().isEmpty()
                 ? Html.NONE
                 : Html.of(
                     "<section><h2>Next maintenance window</h2><p>{}</p></section>", seen.window()),
-            new Html(
-                "<section><h2>Outages</h2><p><a href=\"/outages\">What if a node or the"
-                    + " power fails?</a></p></section>"),
+            Html.when(seen.facts().forecasts(), outages(seen.facts().outages())),
+            facts("Also managed", seen.facts().managed(), Html.NONE),
             seen.git() == null ? Html.NONE : hold(seen, frame),
             seen.assistants() == null ? Html.NONE : assistants(seen.assistants(), frame),
             told("Not seen", seen.risks()),
             told("Notices not sent", seen.untold()));
     return Html.of(
         """
-        <header class="lead"><h1>{}</h1>{}{}{}{}</header>
+        <header class="lead"><h1>{}</h1>{}{}{}{}{}</header>
         {}
         {}
         """,
@@ -59,13 +63,72 @@ public final class MapPage {
         away(frame.banner().asOf()),
         Html.all(seen.details().stream().map(one -> Html.of("<p>{}</p>", one)).toList()),
         paragraph(seen.besides()),
-        seen.commit() != null
-            ? Html.of("<p>Newest commit: {}</p>", CommitText.of(seen.commit()))
-            : seen.git() == null ? Html.NONE : paragraph(seen.git()),
+        source(seen),
+        offline(seen),
         GuestBalance.of(seen.states(), "", null),
-        seen.nodes().size() == 1
-            ? beside(map, drifts(seen, frame), waits(seen), Html.all(facts))
-            : below(map, waits(seen), drifts(seen, frame), Html.all(facts)));
+        body(seen, map, Html.all(facts), frame));
+  }
+
+  private static Html body(Overview seen, Html map, Html facts, PageFrame frame) {
+    Html run = running(seen.running());
+    Html waits = waits(seen);
+    Html drifts = drifts(seen, frame);
+    if (seen.nodes().size() == 1) {
+      return Html.of(
+          "<div class=\"split home\"><div>{}</div><div class=\"stack\">{}{}{}<div class=\"four three-of facts\">{}</div></div></div>",
+          map,
+          run,
+          drifts,
+          waits,
+          facts);
+    }
+    return seen.nodes().size() <= FEW_NODES
+        ? Html.of(
+            "<div class=\"split few\"><div class=\"stack\"><div>{}</div>{}{}</div><aside class=\"stack\">{}<div class=\"stack facts\">{}</div></aside></div>",
+            map,
+            run,
+            drifts,
+            waits,
+            facts)
+        : Html.of(
+            "{}<div class=\"split\"><div class=\"stack\">{}{}{}</div><aside class=\"stack facts\">{}</aside></div>",
+            map,
+            run,
+            waits,
+            drifts,
+            facts);
+  }
+
+  private static Html source(Overview seen) {
+    String checked = "Checked " + MomentText.past(seen.checked()) + ".";
+    return seen.commit() != null
+        ? Html.of("<p>Newest commit: {}. {}</p>", CommitText.of(seen.commit()), checked)
+        : paragraph((Objects.requireNonNullElse(seen.git(), "") + " " + checked).strip());
+  }
+
+  /** Leads from the headline about a failed node to its guests. */
+  private static Html offline(Overview seen) {
+    List<Html> buttons =
+        seen.nodes().stream()
+            .filter(node -> !node.online() && !node.outOfService())
+            .limit(FEW_NODES)
+            .map(node ->
+                Html.of(
+                    "<a class=\"button main\" href=\"/guests?q=node:{}\">Show the guests of {}</a>",
+                    node.name(),
+                    node.name()))
+            .toList();
+    return Html.when(
+        !buttons.isEmpty(), Html.of("<div class=\"row after\">{}</div>", Html.all(buttons)));
+  }
+
+  private static Html running(@Nullable RunView run) {
+    return run == null
+        ? Html.NONE
+        : Html.of(
+            "<section><h2><a href=\"/run\">Running now</a>: {}</h2>{}</section>",
+            run.title(),
+            StepTimeline.narrow(run));
   }
 
   private static Html paragraph(String text) {
@@ -81,27 +144,6 @@ public final class MapPage {
                 + " of {}. PIVM changes nothing and keeps trying to connect. Last attempt: {}</p>",
             MomentText.past(past.seen()),
             past.why().replaceFirst("\\.?$", "."));
-  }
-
-  /** With a single node, there is space next to the map. */
-  private static Html beside(Html map, Html first, Html second, Html facts) {
-    return Html.of(
-        "<div class=\"split home\"><div>{}</div><div class=\"stack\">{}{}<div class=\"four"
-            + " three-of facts\">{}</div></div></div>",
-        map,
-        first,
-        second,
-        facts);
-  }
-
-  private static Html below(Html map, Html first, Html second, Html facts) {
-    return Html.of(
-        "{}<div class=\"split\"><div class=\"stack\">{}{}</div><aside class=\"stack"
-            + " facts\">{}</aside></div>",
-        map,
-        first,
-        second,
-        facts);
   }
 
   private static Html tags(List<Count> tags) {
@@ -153,12 +195,13 @@ public final class MapPage {
 
   private static Html wait(Wait one) {
     return Html.of(
-        "<li class=\"wait\">{}<div><a href=\"{}\">{}</a> {}<small class=\"soft\">{}</small></div><span></span><a class=\"button{}\" href=\"{}\" aria-label=\"{}: {}\">{}</a></li>",
+        "<li class=\"wait\">{}<div><a href=\"{}\">{}</a> {}<small class=\"soft\">{}</small></div><span class=\"small soft\">{}</span><a class=\"button{}\" href=\"{}\" aria-label=\"{}: {}\">{}</a></li>",
         one.mine() ? new Html("<strong>you</strong>") : Html.of("<span>{}</span>", one.reason()),
         one.path(),
         one.names(),
         one.what(),
         one.note(),
+        one.since() == null ? "" : "since " + MomentText.since(one.since()),
         one.mine() ? " main" : "",
         one.path(),
         one.action(),
@@ -237,24 +280,37 @@ public final class MapPage {
     return fields.size() == 1 ? "to " + fields.getFirst().git() + ", " + word : word;
   }
 
-  private static Html risks(List<NodeView> nodes) {
-    List<Html> risks = new ArrayList<>();
-    for (NodeView node : nodes) {
-      if (!node.online()) {
-        // The headline already mentions it.
-        continue;
-      }
-      if (node.total() > 0 && node.allocated() > (1 - FREE) * node.total()) {
-        risks.add(
-            Html.of(
-                "<p><strong class=\"stir\">{}</strong>: {} % of its memory is allocated. No more"
-                    + " guests can be started there.</p>",
-                node.name(), Math.round(100.0 * node.allocated() / node.total())));
-      }
-    }
-    return risks.isEmpty()
-        ? Html.NONE
-        : Html.of("<section><h2>At risk</h2>{}</section>", Html.all(risks));
+  private static Html risks(List<Fact> risks) {
+    int more = risks.size() - MOST_RISKS;
+    return facts(
+        "At risk",
+        risks.stream().limit(MOST_RISKS).toList(),
+        Html.when(
+            more > 0, Html.of("<p class=\"soft\">{} more: <code>pivm health</code></p>", more)));
+  }
+
+  private static Html outages(List<Fact> outages) {
+    return outages.isEmpty()
+        ? new Html(
+            "<section><h2>Outages</h2><p><a href=\"/outages\">What if a node or the power fails?</a></p></section>")
+        : facts("Outages", outages, Html.NONE);
+  }
+
+  private static Html facts(String title, List<Fact> facts, Html rest) {
+    List<Html> lines =
+        facts.stream()
+            .map(one ->
+                one.path().equals("/")
+                    ? Html.of("<p>{}: {}</p>", one.subject(), one.sentence())
+                    : Html.of(
+                        "<p><a href=\"{}\">{}</a>: {}</p>",
+                        one.path(),
+                        one.subject(),
+                        one.sentence()))
+            .toList();
+    return Html.when(
+        !facts.isEmpty(),
+        Html.of("<section><h2>{}</h2>{}{}</section>", title, Html.all(lines), rest));
   }
 
   private static Html last(@Nullable RunLine last) {

@@ -24,7 +24,7 @@ final class NodeMap {
   private static final double GAP = 2;
   private static final double ROOM = 10;
   private static final double LETTER = 5.6;
-  static final double FREE = .2;
+
   private static final double USUAL = 64;
   private static final int MOST_IN_ROW = 6;
 
@@ -56,7 +56,11 @@ final class NodeMap {
 
   /** Draws each guest in the colour of its state. */
   static Html of(List<NodeView> nodes, List<GuestLine> guests) {
-    return of(nodes, guests, STATES, LEGEND);
+    return of(
+        nodes,
+        guests,
+        STATES,
+        Html.of(LEGEND, nodes.stream().mapToInt(NodeView::reserve).max().orElse(0)));
   }
 
   static Html of(List<NodeView> nodes, List<GuestLine> guests, Paint paint, Html legend) {
@@ -121,14 +125,13 @@ final class NodeMap {
     return MemoryText.gib(Math.max(node.total(), Math.min(node.allocated(), 2 * node.total())));
   }
 
-  private static final Html LEGEND =
-      new Html(
-          """
-          <p class="legend"><span><svg viewBox="0 0 30 12" width="30" height="12" aria-hidden="true"><rect class="g" width="30" height="12" rx="1"/></svg>VM</span>
-          <span><svg viewBox="0 0 18 12" width="18" height="12" aria-hidden="true"><rect class="g" width="16" height="12" rx="5"/></svg>container; the area is its memory</span>
-          <span><svg viewBox="0 0 24 12" width="24" height="12" aria-hidden="true"><rect class="off" x="1" y="1.5" width="9" height="9" rx="1"/><rect class="off" x="14" y="1.5" width="9" height="9" rx="4.5"/></svg>stopped</span>
-          <span><svg viewBox="0 0 24 12" width="24" height="12" aria-hidden="true"><rect class="keep" width="24" height="12"/></svg>20 % must stay free</span></p>
-          """);
+  private static final String LEGEND =
+      """
+      <p class="legend"><span><svg viewBox="0 0 30 12" width="30" height="12" aria-hidden="true"><rect class="g" width="30" height="12" rx="1"/></svg>VM</span>
+      <span><svg viewBox="0 0 18 12" width="18" height="12" aria-hidden="true"><rect class="g" width="16" height="12" rx="5"/></svg>container; the area is its memory</span>
+      <span><svg viewBox="0 0 24 12" width="24" height="12" aria-hidden="true"><rect class="off" x="1" y="1.5" width="9" height="9" rx="1"/><rect class="off" x="14" y="1.5" width="9" height="9" rx="4.5"/></svg>stopped</span>
+      <span><svg viewBox="0 0 24 12" width="24" height="12" aria-hidden="true"><rect class="keep" width="24" height="12"/></svg>{} % must stay free</span></p>
+      """;
 
   /** The node of a guest, with its other guests in the background. */
   static Html around(NodeView node, List<GuestLine> guests, int vmid) {
@@ -191,11 +194,11 @@ final class NodeMap {
         """,
         f(floor + 18),
         f(ceiling),
-        f(own * FREE),
+        f(own * node.reserve() / 100),
         f(floor),
         f(ceiling + .5),
         f(floor),
-        f(ceiling + own * FREE),
+        f(ceiling + own * node.reserve() / 100),
         Html.all(marks),
         f(floor + 1),
         pins.drawn(),
@@ -282,7 +285,7 @@ final class NodeMap {
         "<a href=\"/nodes/{}\">{}</a><span class=\"{}\">{} → <strong>{} % free</strong></span><small>after all changes</small>",
         node.name(),
         node.name(),
-        room.after() < 100 * FREE ? "risk" : "",
+        room.after() < node.reserve() ? "risk" : "",
         room.before(),
         room.after());
   }
@@ -324,7 +327,7 @@ final class NodeMap {
     double share = 1 - (double) node.allocated() / node.total();
     return Html.of(
         "<span class=\"{}\">{} % {}</span>",
-        share < FREE ? "risk" : "",
+        node.isFull() ? "risk" : "",
         Math.abs(Math.floorDiv(100 * (node.total() - node.allocated()), node.total())),
         share < 0 ? "too much" : "free");
   }
@@ -336,7 +339,7 @@ final class NodeMap {
     if (node.total() == 0) {
       return "memory not known";
     }
-    long room = Math.round(node.total() * (1 - FREE)) - node.allocated();
+    long room = node.room();
     return room >= 0 ? "room for " + MemoryText.of(room) : MemoryText.of(-room) + " over the limit";
   }
 

@@ -18,7 +18,7 @@ public final class NodePage {
         """,
         title(seen),
         count(seen),
-        LoadTable.of(seen.load()),
+        LoadTable.of(seen.load(), Html.NONE),
         guests(seen),
         NodeMap.alone(node, seen.guests()),
         Html.when(seen.maintains(), MaintenancePage.button(node)),

@@ -85,7 +85,7 @@ final class NodeTexture {
         NodeMap.f(-tall - 1),
         NodeMap.f(tall + 4),
         NodeMap.f(-own),
-        NodeMap.f(-own * (1 - NodeMap.FREE)),
+        NodeMap.f(-own * (100 - node.reserve()) / 100),
         Html.all(
             strokes.entrySet().stream()
                 .filter(one -> !one.getValue().isEmpty())

@@ -29,7 +29,7 @@ final class PlanForm {
     for (Row row : part.rows()) {
       Question question = row.question();
       Html reply = question == null ? Html.NONE : reply(plan, question, filled, each);
-      rows.add(PlanPage.item(row, numbers.getAndIncrement(), reply));
+      rows.add(PlanPage.item(plan, row, numbers.getAndIncrement(), reply));
     }
     return Html.of(
         """

@@ -73,7 +73,8 @@ public final class PlanPage {
     int first = numbers.get();
     List<Html> rows =
         part.rows().stream()
-            .map(row -> item(row, numbers.getAndIncrement(), reply(part.kind(), row, frame)))
+            .map(row ->
+                item(plan, row, numbers.getAndIncrement(), reply(plan, part.kind(), row, frame)))
             .toList();
     boolean runs = part.kind() == Kind.FREE && plan.request().isAll() && !plan.id().isEmpty();
     return Html.of(
@@ -104,14 +105,21 @@ public final class PlanPage {
         : category.title();
   }
 
-  private static Html reply(Kind kind, Row row, PageFrame frame) {
+  private static Html reply(PlanView plan, Kind kind, Row row, PageFrame frame) {
     Said said = row.said();
     if (said == null) {
       boolean held = row.line().cause() == BlockCause.HOLD && row.line().vmids().size() == 1;
-      return Html.of(
-          "<p>{}</p>{}",
-          row.line().word(),
-          held ? release(row.line().vmids().getFirst(), frame) : Html.NONE);
+      List<Html> moves =
+          plan.moves().stream()
+              .filter(move -> row.line().vmids().contains(move.vmid()))
+              .map(move -> move(move, row.size() == 1 ? "it" : "guest " + move.vmid(), frame))
+              .toList();
+      return !moves.isEmpty()
+          ? Html.all(moves)
+          : Html.of(
+              "<p>{}</p>{}",
+              row.line().word(),
+              held ? release(row.line().vmids().getFirst(), frame) : Html.NONE);
     }
     boolean declined = kind == Kind.DECLINED;
     return Html.of(
@@ -127,6 +135,36 @@ public final class PlanPage {
         declined ? "Ask again" : "Withdraw");
   }
 
+  private static Html move(PlanView.Move move, String guest, PageFrame frame) {
+    return move.proposes()
+        ? Html.of(
+            """
+            <form class="with-note slim" method="post" action="/propose">{}<input type="hidden" name="what" value="place"><input type="hidden" name="of" value="{}"><button name="with" value="{}">Move {} to {}</button><small>opens a proposal; {} % of {} stays free</small></form>
+            """,
+            frame.field(), move.vmid(), move.node(), guest, move.node(), move.free(), move.node())
+        : Html.of(
+            "<p>{} has room for {}: <code>pivm guest set {} node={}</code></p>",
+            move.node(),
+            guest,
+            move.vmid(),
+            move.node());
+  }
+
+  /** Shows nothing unless the commits of all guests in the line are known. */
+  private static Html commits(PlanView plan, PlanGroup.Line line) {
+    List<PlanView.Requested> known =
+        plan.commits().stream().filter(one -> line.vmids().contains(one.vmid())).toList();
+    return Html.when(
+        known.size() == line.vmids().size(),
+        Html.all(
+            known.stream()
+                .flatMap(one -> one.commits().stream())
+                .distinct()
+                .map(
+                    commit -> Html.of("<p class=\"small soft\">{}</p>", CommitText.written(commit)))
+                .toList()));
+  }
+
   private static Html release(int vmid, PageFrame frame) {
     return Html.of(
         "<form class=\"with-note slim\" method=\"post\" action=\"/release\">{}<button name=\"of\""
@@ -136,12 +174,12 @@ public final class PlanPage {
   }
 
   /** A numbered change with its details. */
-  static Html item(Row row, int number, Html reply) {
+  static Html item(PlanView plan, Row row, int number, Html reply) {
     PlanGroup.Line line = row.line();
     String tone = tone(line.sign());
     return Html.of(
         "<li class=\"item\">{}<div><h3>{} <span class=\"{}\">{}</span> <span"
-            + " class=\"soft\">{}</span></h3>{}{}{}</div><div class=\"reply\">{}</div></li>",
+            + " class=\"soft\">{}</span></h3>{}{}{}{}</div><div class=\"reply\">{}</div></li>",
         Icons.pin(number, tone),
         line.names(),
         tone.equals("loses") ? "loss" : tone.equals("stirs") ? "stir" : "",
@@ -151,6 +189,7 @@ public final class PlanPage {
         Html.all(row.rooms().stream().map(PlanPage::room).toList()),
         Html.all(
             line.notes().stream().map(note -> Html.of("<p class=\"soft\">{}</p>", note)).toList()),
+        commits(plan, line),
         reply);
   }
 

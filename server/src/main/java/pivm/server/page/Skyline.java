@@ -8,8 +8,6 @@ import pivm.server.service.Overview.NodeView;
  * Draws a cluster as a row of its nodes, each as high as its memory and filled as far as allocated.
  */
 final class Skyline {
-  /** The share above which a node counts as full, like the hatching on the map. */
-  private static final double LIMIT = 0.8;
 
   private static final double WIDEST = 25;
 
@@ -41,7 +39,7 @@ final class Skyline {
               NodeMap.f(wall),
               NodeMap.f(width),
               NodeMap.f(wall),
-              !seen ? "hollow" : share > LIMIT ? "r" : "g",
+              !seen ? "hollow" : node.isFull() ? "r" : "g",
               NodeMap.f(x + width * 0.07),
               NodeMap.f(floor - 1 - fill),
               NodeMap.f(width * 0.86),

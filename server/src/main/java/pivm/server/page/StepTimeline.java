@@ -16,7 +16,8 @@ import pivm.server.service.RunView.StepView;
  */
 final class StepTimeline {
   private static final double LEFT = 76;
-  private static final double WIDTH = 1444;
+  private static final double WIDE = 1444;
+  private static final double NARROW = 900;
   private static final int TOP = 24;
   private static final int LANE = 18;
   private static final int GAP = 14;
@@ -28,22 +29,35 @@ final class StepTimeline {
 
   private final long from;
   private final long to;
+  private final double width;
   private final double scale;
 
-  private StepTimeline(RunView run, List<StepView> steps) {
+  private StepTimeline(RunView run, List<StepView> steps, double width) {
+    this.width = width;
     from = steps.stream().mapToLong(StepView::begin).min().orElse(0);
     long last = steps.stream().mapToLong(StepView::end).max().orElse(0);
     to = Math.max(run.going() ? Math.max(run.millis(), last) : last, from + 1000);
-    scale = WIDTH * (run.going() ? .94 : 1) / (to - from);
+    scale = width * (run.going() ? .94 : 1) / (to - from);
   }
 
   static Html of(RunView run) {
+    return of(run, WIDE);
+  }
+
+  /** Variant for a column of a page. */
+  static Html narrow(RunView run) {
+    return of(run, NARROW);
+  }
+
+  private static Html of(RunView run, double width) {
     List<StepView> begun =
         run.steps().stream()
             .filter(step -> !step.node().isEmpty())
             .sorted(Comparator.comparing(StepView::node).thenComparingLong(StepView::begin))
             .toList();
-    return begun.isEmpty() ? Html.NONE : new StepTimeline(run, begun).drawn(begun, run.going());
+    return begun.isEmpty()
+        ? Html.NONE
+        : new StepTimeline(run, begun, width).drawn(begun, run.going());
   }
 
   private long x(long millis) {
@@ -62,7 +76,7 @@ final class StepTimeline {
                   + " y=\"{}\">{}</text>",
               Math.round(LEFT),
               top - 7,
-              Math.round(LEFT + WIDTH),
+              Math.round(LEFT + width),
               top + 12,
               node.getKey()));
       List<Long> ends = new ArrayList<>();
@@ -83,7 +97,7 @@ final class StepTimeline {
     return Html.of(
         "<section class=\"slide\" tabindex=\"0\" aria-label=\"Steps over time\"><svg class=\"time\""
             + " viewBox=\"0 0 {} {}\">{}</svg></section>",
-        Math.round(LEFT + WIDTH),
+        Math.round(LEFT + width),
         top,
         Html.all(drawn));
   }
@@ -96,7 +110,7 @@ final class StepTimeline {
     }
     List<Html> ticks = new ArrayList<>();
     for (long at = 0; at <= seconds; at += step) {
-      if (x(from + at * 1000) < Math.min((double) x(to), LEFT + WIDTH) - 40) {
+      if (x(from + at * 1000) < Math.min((double) x(to), LEFT + width) - 40) {
         ticks.add(
             Html.of(
                 "<text class=\"tick\" x=\"{}\" y=\"10\">{}</text>",

@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
  * @param by its authors, or those who had PIVM propose it
  * @param mergedBy empty if it wasn't merged, or git doesn't show it
  * @param at null if the commit can't be read
+ * @param page its address on the forge; empty if none is known
  */
 public record CommitLine(
-    String id, String title, String by, String mergedBy, @Nullable Instant at) {}
+    String id, String title, String by, String mergedBy, @Nullable Instant at, String page) {}

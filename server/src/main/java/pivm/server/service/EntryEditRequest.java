@@ -6,7 +6,7 @@ import java.util.List;
  * A change of a manifest entry. It is proposed, and takes effect after the merge.
  *
  * @param fields as typed: {@code memory=2048}; {@code memory=} removes the field. Only for {@link
- *     Kind#SET} and {@link Kind#ADD}
+ *     Kind#SET}, {@link Kind#ADD} and {@link Kind#PLACE}
  * @param title the title of the proposal; empty for a generated one
  */
 public record EntryEditRequest(Kind kind, int vmid, List<String> fields, String title) {
@@ -17,6 +17,8 @@ public record EntryEditRequest(Kind kind, int vmid, List<String> fields, String 
     SET,
     /** Adds a new guest. */
     ADD,
+    /** Declares another node for a guest that is still to be created. */
+    PLACE,
     /** Declares the current configuration. */
     AS_IT_RUNS,
     /** Excludes the differing fields from the comparison. */

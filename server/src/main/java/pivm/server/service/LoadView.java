@@ -9,11 +9,30 @@ import org.jspecify.annotations.Nullable;
  * @param shortage its worst shortage now: {@code waits for disks 45 % of the time since 09:10};
  *     null if there is none
  * @param summary the cause if the guest is slow
- * @param growth the way to grow a full disk; empty if none is known to be full
+ * @param growths the ways to grow full disks
+ * @param mark the start of a task that may cause the shortage; null if there is none
  * @param charts empty if nothing was recorded
  */
 public record LoadView(
-    @Nullable String shortage, String summary, String growth, List<Chart> charts) {
+    @Nullable String shortage,
+    String summary,
+    List<Growth> growths,
+    @Nullable Mark mark,
+    List<Chart> charts) {
+  /**
+   * A larger disk for a full file system.
+   *
+   * @param field of the guest's entry; empty if the user can't change it on the page
+   * @param note the effect on the file system; without a field, the command too
+   */
+  public record Growth(String disk, String field, String value, String note) {}
+
+  /**
+   * A moment of the last hour.
+   *
+   * @param at from 0, an hour ago, to 1000
+   */
+  public record Mark(String label, int at) {}
 
   /**
    * A recorded figure.
@@ -22,8 +41,9 @@ public record LoadView(
    * @param note what the value refers to
    * @param hour the last hour
    * @param day the last 24 hours
+   * @param week without values if it could not be read
    */
-  public record Chart(String title, String now, String note, Span hour, Span day) {
+  public record Chart(String title, String now, String note, Span hour, Span day, Span week) {
     /** True if the figure shows a shortage that continues. */
     public boolean unusual() {
       return day.since() >= 0;

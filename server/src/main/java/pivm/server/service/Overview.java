@@ -22,6 +22,8 @@ import pivm.engine.report.GuestState;
  * @param waits changes that need an action or a later time, those that need a person first
  * @param drifts guests that differ from git, latest difference first
  * @param tags most frequent tags first
+ * @param checked the time of the observation
+ * @param running the run in progress; null if there is none
  * @param last the last run; null before the first
  * @param untold notifications that could not be sent
  * @param window the next maintenance window as text; empty if there is none
@@ -43,7 +45,10 @@ public record Overview(
     List<Wait> waits,
     List<Drift> drifts,
     List<Count> tags,
+    Instant checked,
+    @Nullable RunView running,
     @Nullable RunLine last,
+    Facts facts,
     List<String> risks,
     List<String> untold,
     String window,
@@ -56,7 +61,8 @@ public record Overview(
    * A node.
    *
    * @param total its memory in bytes; 0 if unknown
-   * @param allocated memory allocated to its running guests, or the memory in use if that is more
+   * @param allocated the memory that the safety rails count as taken
+   * @param reserve the share of its memory that must stay free, in percent
    * @param piles its running guests, largest first; only used for large clusters
    */
   public record NodeView(
@@ -65,15 +71,42 @@ public record Overview(
       boolean outOfService,
       long total,
       long allocated,
+      int reserve,
       List<Pile> piles) {
+    /** Returns the memory that guests can still get; negative if the reserve is used. */
+    public long room() {
+      return total * (100 - reserve) / 100 - allocated;
+    }
+
+    /** True if less than the reserve is free. */
+    public boolean isFull() {
+      return total > 0 && room() < 0;
+    }
 
     /** Returns the node with one more pile. */
     public NodeView with(Pile more) {
       List<Pile> all = new ArrayList<>(piles);
       all.add(more);
-      return new NodeView(name, online, outOfService, total, allocated, all);
+      return new NodeView(name, online, outOfService, total, allocated, reserve, all);
     }
   }
+
+  /**
+   * Short answers from other pages.
+   *
+   * @param forecasts true if the user may see outages
+   * @param outages empty until they are predicted
+   * @param managed the state of images, networks and updates
+   */
+  public record Facts(
+      List<Fact> dangers, boolean forecasts, List<Fact> outages, List<Fact> managed) {}
+
+  /**
+   * A sentence about a subject.
+   *
+   * @param path the page that explains it
+   */
+  public record Fact(String subject, String sentence, String path) {}
 
   /**
    * The progress of a first setup.
@@ -90,6 +123,7 @@ public record Overview(
    *
    * @param reason whom or what they wait for, unless it is the user
    * @param mine true if the user has to act
+   * @param since null if it isn't known
    * @param path the page with the details
    * @param action the label of the button that leads there
    */
@@ -99,6 +133,7 @@ public record Overview(
       String names,
       String what,
       String note,
+      @Nullable Instant since,
       String path,
       String action) {}
 

@@ -15,6 +15,8 @@ import pivm.engine.report.PlanGroup.Category;
  * @param request the request that is planned
  * @param id empty if there is nothing to do
  * @param commit that requests the changes; null if there is none
+ * @param commits that request the changes of guests, as far as they are known
+ * @param moves for new guests that only fit on another node
  * @param rooms the free memory of nodes before and after all changes that can be made
  * @param asides what else belongs to the request, such as the parts that an undo leaves
  * @param rails the result of each safety rail; empty if there is nothing to do
@@ -28,6 +30,8 @@ public record PlanView(
     String title,
     @Nullable CommitLine commit,
     List<Part> parts,
+    List<Requested> commits,
+    List<Move> moves,
     List<Room> rooms,
     List<Aside> asides,
     List<RailCheck> rails,
@@ -38,6 +42,17 @@ public record PlanView(
 
   /** Sentences with a heading. */
   public record Aside(String title, List<String> lines) {}
+
+  /** The commits that request the change of a guest. */
+  public record Requested(int vmid, List<CommitLine> commits) {}
+
+  /**
+   * Another node for a new guest.
+   *
+   * @param free the share of that node's memory that stays free, in percent
+   * @param proposes true if the user can propose it
+   */
+  public record Move(int vmid, String node, int free, boolean proposes) {}
 
   /** The status of the changes in a part. */
   public enum Kind {

@@ -55,6 +55,8 @@ record DeclarationForms(ClusterService service) {
     return switch (form.text("what")) {
       case "set" -> new EntryEditRequest(Kind.SET, vmid, changed(form), title);
       case "add" -> new EntryEditRequest(Kind.ADD, vmid, added(form), title);
+      case "place" ->
+          new EntryEditRequest(Kind.PLACE, vmid, List.of("node=" + form.text("with")), title);
       case "as-it-runs" -> new EntryEditRequest(Kind.AS_IT_RUNS, vmid, List.of(), title);
       case "import" -> new EntryEditRequest(Kind.IMPORT, 0, List.of(), title);
       case "ignore" -> new EntryEditRequest(Kind.IGNORE, vmid, List.of(), title);

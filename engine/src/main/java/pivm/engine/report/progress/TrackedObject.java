@@ -131,7 +131,11 @@ final class TrackedObject {
   }
 
   boolean done() {
-    return open.isEmpty() && begun && results.stream().allMatch(StepResult::done);
+    // Without a plan, the steps are only known once they have started.
+    return open.isEmpty()
+        && running.isEmpty()
+        && begun
+        && results.stream().allMatch(StepResult::done);
   }
 
   boolean failed() {

@@ -55,6 +55,11 @@ final class NodeChoice {
     if (guest.node() != null) {
       return only(guest.node(), memory);
     }
+    return best(settings, volume, memory);
+  }
+
+  /** Chooses as if the entry named no node. */
+  NodeChoice best(Map<String, Setting> settings, @Nullable String volume, long memory) {
     var volumes = new TreeSet<String>();
     if (volume != null) {
       volumes.add(volume);

@@ -1,0 +1,48 @@
+package pivm.engine.kinds.guest.create;
+
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.manifest.DesiredGuest;
+import pivm.engine.model.manifest.Origin;
+import pivm.engine.model.plan.Operation;
+import pivm.engine.model.settings.RailPolicy;
+import pivm.engine.rails.move.NodePlacement;
+
+/** Suggests a node for a new guest that doesn't fit on its declared one. */
+public final class OtherNode {
+  /**
+   * Returns the node that PIVM would choose among the others; null if none fits.
+   *
+   * @param memory that the guest takes, in bytes
+   * @param promised memory that other changes take, in bytes by node
+   */
+  public static @Nullable String of(
+      DesiredGuest guest,
+      Operation.Create create,
+      long memory,
+      Inventory inventory,
+      RailPolicy policy,
+      Map<String, Long> promised) {
+    String volume =
+        switch (guest.origin()) {
+          case Origin.ContainerTemplate(String file) -> file;
+          case Origin.Iso(String file) -> file;
+          case Origin.DiskImage(String file) -> file;
+          case Origin.Clone _, Origin.Existing _, Origin.Blank _ -> null;
+        };
+    var others = new TreeMap<>(inventory.nodes());
+    others.keySet().removeIf(name -> name.equals(guest.node()));
+    NodeChoice choice =
+        new NodeChoice(
+                guest,
+                inventory.withNodes(others),
+                policy,
+                new NodePlacement.Planned(promised, Map.of()))
+            .best(create.parameters(), volume, memory);
+    return choice.problem() == null ? choice.node() : null;
+  }
+
+  private OtherNode() {}
+}

@@ -1,0 +1,63 @@
+package pivm.server.manager;
+
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.model.inventory.AccessRights;
+import pivm.engine.model.inventory.ClusterHealth;
+import pivm.engine.model.inventory.NodeConditions;
+import pivm.engine.model.inventory.ObservedGuest;
+import pivm.server.service.Overview.Fact;
+import pivm.server.service.Overview.NodeView;
+
+/** Lists the risks of {@code pivm status} that the headline doesn't contain, for one user. */
+record ClusterRisks(GuestOverview fleet, AccessRights rights) {
+  List<Fact> all() {
+    ClusterCache.View view = fleet.view();
+    List<Fact> risks = new ArrayList<>();
+    List<String> full = new ArrayList<>();
+    for (NodeView node : fleet.nodes(rights, List.of())) {
+      if (node.online() && node.isFull()) {
+        full.add(node.name());
+        risks.add(
+            new Fact(
+                node.name(),
+                Math.round(100.0 * node.allocated() / node.total())
+                    + " % of its memory is allocated. No more guests can be started there.",
+                "/nodes/" + node.name()));
+      }
+    }
+    for (ClusterHealth.Risk risk :
+        ClusterHealth.of(
+                view.planned().inventory(),
+                view.limits(),
+                NodeConditions.none(),
+                view.dates().now())
+            .risks()) {
+      String path = path(risk);
+      if (path != null
+          && !(risk.cause() == ClusterHealth.Cause.MEMORY_PROMISED && full.contains(risk.node()))) {
+        risks.add(new Fact(risk.subject(), risk.message() + ".", path));
+      }
+    }
+    return risks;
+  }
+
+  /** Returns the page that explains a risk; null if the user may not see it. */
+  private @Nullable String path(ClusterHealth.Risk risk) {
+    return switch (risk.cause()) {
+      case OFFLINE, NO_QUORUM -> null;
+      case DISK_FULL ->
+          fleet.view().planned().inventory().guests().values().stream()
+              .filter(guest -> guest.diskFull() && guest.subject().equals(risk.subject()))
+              .map(ObservedGuest::vmid)
+              .filter(vmid -> GuestOverview.sees(rights, vmid))
+              .map(vmid -> "/guests/" + vmid)
+              .findFirst()
+              .orElse(null);
+      case STORAGE_FULL -> rights.hasBelow("/storage", "Datastore.Audit") ? "/" : null;
+      case CPU, MEMORY_USED, MEMORY_PROMISED, SERVICE_FAILED, TASK_STUCK, REBOOT_PENDING ->
+          rights.has("/nodes/" + risk.node(), "Sys.Audit") ? "/nodes/" + risk.node() : null;
+    };
+  }
+}

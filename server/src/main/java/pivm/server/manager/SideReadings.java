@@ -1,0 +1,84 @@
+package pivm.server.manager;
+
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+import pivm.proxmox.ProxmoxException;
+import pivm.proxmox.TimeSource;
+import pivm.server.service.AccessRefused;
+import pivm.server.service.ChangeCounter;
+import pivm.server.service.ServiceUnavailable;
+
+/**
+ * Reads what pages show beside their main content, in the background. The last value stays until
+ * the next one is there, so that parts of an open page don't vanish after each change.
+ */
+final class SideReadings {
+  /** Enough for a small cluster, so that a page without JavaScript is complete at once. */
+  private static final Duration FIRST = Duration.ofMillis(600);
+
+  private static final int MOST = 200;
+
+  private final ClusterCache latest;
+  private final TimeSource time;
+  private final ChangeCounter changes;
+  private final Map<Object, CachedReading<?>> readings = new ConcurrentHashMap<>();
+
+  private record Based<T>(Object basis, T value) {}
+
+  SideReadings(ClusterCache latest, TimeSource time, ChangeCounter changes) {
+
+    this.latest = latest;
+    this.time = time;
+    this.changes = changes;
+  }
+
+  /**
+   * Returns the last value; null if there is none yet.
+   *
+   * @param basis of the value, which is read again if this has changed, or after ten minutes
+   */
+  <T> @Nullable T last(
+      ClusterCache.View view, Object key, Object basis, ClusterCache.Reading<T> source) {
+    CachedReading<Based<T>> reading = reading(key);
+    Based<T> known = reading.value();
+    boolean due =
+        known == null || !known.basis().equals(basis) || !reading.isFresh(ClusterCache.SLOWLY);
+    // The cluster's new state is read first.
+    if (due && latest.asOf() == null) {
+      var _ =
+          reading
+              .renew(() -> new Based<>(basis, latest.read(source)))
+              .end()
+              .thenAccept(read -> {
+                if (known == null || !known.value().equals(read.value())) {
+                  changes.note();
+                }
+              });
+      if (known == null && view.planned().inventory().guests().size() < ClusterCache.MANY) {
+        return first(reading);
+      }
+    }
+    return known == null ? null : known.value();
+  }
+
+  private static <T> @Nullable T first(CachedReading<Based<T>> reading) {
+    try {
+      Based<T> read = reading.awaited(FIRST);
+      return read == null ? null : read.value();
+    } catch (AccessRefused | ServiceUnavailable | ProxmoxException unread) {
+      // The page that this part leads to shows the reason.
+      return null;
+    }
+  }
+
+  @SuppressWarnings("unchecked") // each key always has the same type of reading
+  private <T> CachedReading<Based<T>> reading(Object key) {
+    if (readings.size() > MOST) {
+      readings.clear();
+    }
+    return (CachedReading<Based<T>>)
+        readings.computeIfAbsent(key, _ -> new CachedReading<Based<T>>(time));
+  }
+}

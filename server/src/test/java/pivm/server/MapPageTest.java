@@ -1,0 +1,82 @@
+package pivm.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Path;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import pivm.simulator.Simulation;
+import pivm.simulator.config.Kind;
+import pivm.simulator.state.Access;
+
+/** The start page answers what waits, what is at risk, and what an outage would do. */
+class MapPageTest {
+  private static final String STOPPED =
+      "{\"type\": \"lxc\", \"vmid\": 100, \"template\": \"EXISTING\", \"state\": \"stopped\"}";
+
+  @TempDir Path folder;
+
+  @Test
+  void theReserveIsThatOfTheSettings() throws Exception {
+    try (var site =
+        new Site(
+            folder,
+            STOPPED,
+            Simulation.Options.standard(),
+            false,
+            Map.of("PIVM_RAILS_RAM_HEADROOM_PERCENT", "90"))) {
+      site.simulation.cluster().addGuest(Kind.QEMU, 200, "pve-2", "memory: 16384\n", true);
+      site.simulation.cluster().change(cluster -> cluster.statistics().tell());
+
+      assertThat(site.root().get("/").body())
+          .contains("90 % must stay free", "GiB over the limit")
+          .containsPattern("At risk</h2>.*>pve-2</a>: 2\\d % of its memory is allocated");
+    }
+  }
+
+  @Test
+  void itNamesWhatWaitsAndShowsEachUserTheirRisks() throws Exception {
+    try (var site = new Site(folder, STOPPED)) {
+      site.simulation
+          .cluster()
+          .change(cluster -> {
+            cluster.guest(Kind.LXC, "pve-1", 100).full(true);
+            cluster.access().addUser("viewer@pve").password("viewer");
+            cluster
+                .access()
+                .grant(new Access.Entry("/vms/101", "user", "viewer@pve", "PVEAuditor", true));
+          });
+      Site.Person root = site.root();
+      site.await(() -> root.get("/").body().contains("After a power cut"));
+      site.await(() -> root.get("/").body().contains("Also managed"));
+
+      assertThat(root.get("/").body())
+          .contains("<h1>1 change needs your approval: ct100 stops.</h1>")
+          .containsPattern("ct100 stops</small></div><span[^>]*>since ")
+          .containsPattern("href=\"/guests/100\">lxc 100 ct100</a>: its disk is 100 % full")
+          .containsPattern(
+              "href=\"/outages#pve-\\d\">If pve-\\d fails</a>: \\d guests? stays? down")
+          .contains("Updates</a>: pending on 0 of 3 nodes")
+          .doesNotContain("Images</a>:", "Networks</a>:");
+      Site.Person viewer = site.new Person();
+      viewer.login("viewer@pve", "viewer");
+      assertThat(viewer.get("/").body()).doesNotContain("ct100", "Outages", "Also managed");
+    }
+  }
+
+  @Test
+  void aFullDiskLeadsToThePreviewOfALargerOne() throws Exception {
+    try (var site = new Site(folder, STOPPED.replace("stopped", "running"))) {
+      site.simulation.cluster().change(cluster -> cluster.guest(Kind.LXC, "pve-1", 100).full(true));
+      Site.Person root = site.root();
+
+      assertThat(root.get("/guests/100").body())
+          .contains("<h1>ct100 is running out of disk space</h1>", "The file system grows")
+          .contains("name=\"f.storage\" value=\"local-lvm:10\">Grow rootfs to 10 GiB");
+      String form = root.form("/") + "&what=set&of=100&f.storage=local-lvm:10";
+      assertThat(root.post("/guests/100/edit", form).body())
+          .contains("pivm guest set 100 storage=local-lvm:10");
+    }
+  }
+}
