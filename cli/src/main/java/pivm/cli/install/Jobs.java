@@ -5,6 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import pivm.cli.CommandCatalogue;
 import pivm.cli.terminal.CommandCall;
@@ -14,6 +15,8 @@ import pivm.engine.install.InstallLayout;
 import pivm.engine.install.JobSchedules;
 import pivm.engine.install.ScheduledJob;
 import pivm.engine.install.ScheduledJob.Confinement;
+import pivm.engine.kinds.ResourceKind;
+import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.model.settings.RehearsalKeys;
 import pivm.engine.model.settings.SettingKey;
 import pivm.engine.model.settings.SettingKeys;
@@ -64,8 +67,10 @@ public final class Jobs {
     jobs.add(
         job(
             UnitKeys.IAC,
-            "applies declared guests",
-            "apply guests --yes --quiet",
+            "applies declared guests, storages, pools and jobs",
+            ResourceKinds.COLLECTIONS.stream()
+                .map(ResourceKind::word)
+                .collect(Collectors.joining(" ", "apply guests ", " --yes --quiet")),
             set(SettingKeys.SCHEDULE),
             "30s",
             Confinement.GUESTS));

@@ -189,7 +189,7 @@ public final class ApplyFlow implements ApplyClient {
     UndoPrinter.show(call, manager.site(), proposal);
     ReviewedPlan reviewed = planned.reviewed();
     if (PlanPrinter.report(planned).isEmpty()) {
-      return proposal.edits().isEmpty() || new Prompt(call).agreed("Change the manifest?")
+      return !proposal.editsManifests() || new Prompt(call).agreed("Change the manifest?")
           ? nothingToDo(planned)
           : leave(ExitCode.UNCONFIRMED);
     }

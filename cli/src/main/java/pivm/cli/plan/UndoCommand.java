@@ -2,6 +2,7 @@ package pivm.cli.plan;
 
 import java.util.List;
 import java.util.TreeSet;
+import pivm.cli.terminal.Actors;
 import pivm.cli.terminal.Command;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
@@ -57,6 +58,14 @@ public final class UndoCommand implements Command {
                 "undone",
                 guests,
                 List.of(new ManifestChange.EditEntries(edits)));
+      }
+      if (git != null && exit == ExitCode.DONE) {
+        List<ManifestChange.SetObject> objects =
+            flow.outcome().proposal().objectEdits(flow.outcome().run());
+        if (!objects.isEmpty()) {
+          new ProposalPrinter(call)
+              .send(git, git.draft(objects, "Undo run " + request.run(), Actors.of(call.shell())));
+        }
       }
       return exit;
     }

@@ -29,7 +29,7 @@ final class UndoPrinter {
         }
       }
     }
-    if (!proposal.edits().isEmpty()) {
+    if (proposal.editsManifests()) {
       boolean merged = site.settings().text(GitKeys.URL) != null;
       tell(call, merged ? "\nProposed in git afterwards" : "\nThe manifest is reverted too");
       SequencedMap<String, TreeSet<Integer>> alike = new LinkedHashMap<>();
@@ -38,6 +38,7 @@ final class UndoPrinter {
       }
       alike.forEach(
           (words, vmids) -> tell(call, "  " + String.join(", ", texts(vmids)) + ": " + words));
+      proposal.objectEdits().forEach(edit -> tell(call, "  " + Proposal.words(edit)));
     }
   }
 

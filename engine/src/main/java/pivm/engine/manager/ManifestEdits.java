@@ -1,6 +1,7 @@
 package pivm.engine.manager;
 
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -40,8 +41,12 @@ final class ManifestEdits {
     boolean ofCommit = site.settings().text(GitKeys.URL) != null;
     List<EntryEdit> edits =
         applied.edits().stream().filter(edit -> !ofCommit && !left.contains(edit.vmid())).toList();
+    List<ManifestChange> changes = new ArrayList<>(List.of(new ManifestChange.EditEntries(edits)));
+    if (!ofCommit) {
+      changes.addAll(applied.objectEdits(result));
+    }
     try {
-      ManifestTexts.write(site, List.of(new ManifestChange.EditEntries(edits)))
+      ManifestTexts.write(site, changes)
           .files()
           .forEach(file ->
               site.remark(

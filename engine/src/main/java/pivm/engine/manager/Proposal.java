@@ -9,12 +9,17 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.kinds.collection.ClusterCollections;
 import pivm.engine.manager.pipeline.PlanRenewal;
 import pivm.engine.manager.pipeline.PlanningResult;
 import pivm.engine.model.manifest.edit.EntryEdit;
+import pivm.engine.model.manifest.edit.ManifestChange;
+import pivm.engine.model.plan.ObjectOperation;
 import pivm.engine.model.plan.Step;
 import pivm.engine.model.plan.UndoRemainder;
 import pivm.engine.report.TextTable;
+import pivm.engine.run.progress.RunResult;
+import pivm.engine.run.progress.StepResult;
 
 /**
  * A reviewed plan with its request.
@@ -24,6 +29,7 @@ import pivm.engine.report.TextTable;
  * @param packages the packages that nodes would get; null if that wasn't requested
  * @param remains the parts that an undo leaves as they are
  * @param edits the entries of guests after the run
+ * @param objectEdits the entries of storages, pools and the like after the run
  * @param renewal updates the plan once its run has the cluster's lock
  */
 public record Proposal(
@@ -34,11 +40,13 @@ public record Proposal(
     @Nullable TextTable packages,
     List<UndoRemainder> remains,
     List<EntryEdit> edits,
+    List<ManifestChange.SetObject> objectEdits,
     PlanRenewal renewal) {
   public Proposal {
     settled = List.copyOf(settled);
     remains = List.copyOf(remains);
     edits = List.copyOf(edits);
+    objectEdits = List.copyOf(objectEdits);
     leftOut = Collections.unmodifiableSortedMap(new TreeMap<>(leftOut));
   }
 
@@ -50,7 +58,7 @@ public record Proposal(
       SortedMap<Integer, String> leftOut,
       @Nullable TextTable packages,
       PlanRenewal renewal) {
-    this(request, planned, settled, leftOut, packages, List.of(), List.of(), renewal);
+    this(request, planned, settled, leftOut, packages, List.of(), List.of(), List.of(), renewal);
   }
 
   static Proposal of(Request request, PlanningResult planned) {
@@ -61,7 +69,8 @@ public record Proposal(
   Proposal remarking(List<String> more) {
     List<String> all = new ArrayList<>(more);
     all.addAll(settled);
-    return new Proposal(request, planned, all, leftOut, packages, remains, edits, renewal);
+    return new Proposal(
+        request, planned, all, leftOut, packages, remains, edits, objectEdits, renewal);
   }
 
   /** Removes some steps, and everything else that concerns their guests. */
@@ -77,7 +86,45 @@ public record Proposal(
         packages,
         remains,
         edits.stream().filter(edit -> !gone.contains(edit.vmid())).toList(),
+        objectEditsWithout(steps),
         renewal);
+  }
+
+  /** True if manifests change too. */
+  public boolean editsManifests() {
+    return !edits.isEmpty() || !objectEdits.isEmpty();
+  }
+
+  /**
+   * Returns the edits of the objects that are as planned now.
+   *
+   * @param result null if nothing had to be run
+   */
+  public List<ManifestChange.SetObject> objectEdits(@Nullable RunResult result) {
+    return objectEditsWithout(
+        result == null
+            ? List.of()
+            : result.steps().stream().filter(step -> !step.done()).map(StepResult::step).toList());
+  }
+
+  private List<ManifestChange.SetObject> objectEditsWithout(Collection<String> steps) {
+    var left = new TreeSet<String>();
+    planned.plan().obstacles().forEach(one -> left.add(one.subject()));
+    for (Step step : planned.plan().steps()) {
+      if (steps.contains(step.id()) && step.operation() instanceof ObjectOperation write) {
+        left.add(write.subject());
+      }
+    }
+    return objectEdits.stream().filter(edit -> !left.contains(subject(edit))).toList();
+  }
+
+  /** {@code storage nas: content=backup}. */
+  public static String words(ManifestChange.SetObject edit) {
+    return subject(edit) + ": " + String.join(", ", edit.fields());
+  }
+
+  private static String subject(ManifestChange.SetObject edit) {
+    return ClusterCollections.get(edit.collection()).subject(edit.id());
   }
 
   /** Returns the guests that the plan changes. */
@@ -89,6 +136,7 @@ public record Proposal(
 
   /** Replaces the judged plan. */
   Proposal with(PlanningResult judged) {
-    return new Proposal(request, judged, settled, leftOut, packages, remains, edits, renewal);
+    return new Proposal(
+        request, judged, settled, leftOut, packages, remains, edits, objectEdits, renewal);
   }
 }

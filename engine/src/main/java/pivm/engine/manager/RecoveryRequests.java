@@ -9,6 +9,9 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiFunction;
+import java.util.function.Function;
+import pivm.engine.kinds.ResourceKinds;
+import pivm.engine.kinds.collection.live.CollectionsUndo;
 import pivm.engine.kinds.guest.restore.BackupPlanner;
 import pivm.engine.kinds.guest.restore.CopyPlanner;
 import pivm.engine.kinds.guest.restore.RecreationPlanner;
@@ -134,23 +137,37 @@ record RecoveryRequests(
   Proposal undo(Request.Undo request, PlanApprovals answers) throws InterruptedException {
     RunChanges changes = new UndoTarget(parts.around().store()).changes(request);
     var undone = new AtomicReference<UndoPlanner.Back>();
+    var objects = new AtomicReference<CollectionsUndo>();
     PlanningResult planned =
         directly(
             new TreeSet<>(changes.guests().keySet()),
             answers,
             (inventory, all) -> {
-              var back =
-                  UndoPlanner.plan(
-                      changes.guests().values(),
+              Function<Inventory, Plan> guests =
+                  then -> {
+                    undone.set(
+                        UndoPlanner.plan(
+                            changes.guests().values(),
+                            then,
+                            all,
+                            pipeline.options(),
+                            NewerKeys.of(site)));
+                    return undone.get().plan();
+                  };
+              var whole =
+                  CollectionsUndo.of(
+                      changes.objects(),
+                      guests,
                       inventory,
-                      all,
-                      pipeline.options(),
-                      NewerKeys.of(site));
-              undone.set(back);
-              return back.plan();
+                      parts.around().proxmox(),
+                      row -> declared.of(ResourceKinds.of(row)),
+                      all);
+              objects.set(whole);
+              return whole.plan();
             });
     UndoPlanner.Back back = undone.get();
     List<UndoRemainder> remains = new ArrayList<>(back.remains());
+    remains.addAll(objects.get().remains());
     remains.addAll(UndoTarget.remains(changes));
     return new Proposal(
         request,
@@ -160,6 +177,7 @@ record RecoveryRequests(
         null,
         remains,
         plainest(back.edits()),
+        objects.get().edits(),
         PlanRenewal.none());
   }
 

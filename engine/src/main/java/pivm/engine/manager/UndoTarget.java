@@ -143,7 +143,7 @@ final class UndoTarget {
     }
     var some = new TreeMap<>(all.guests());
     some.keySet().retainAll(request.guests());
-    return new RunChanges(some, List.of());
+    return new RunChanges(some, List.of(), List.of());
   }
 
   /** Changes to nodes, images and the content of containers are not undone here. */

@@ -241,7 +241,7 @@ public final class PlanDraft implements AutoCloseable {
   public boolean isEmpty() {
     Proposal planned = proposal;
     return changed().isEmpty()
-        && (planned == null || (planned.planned().plan().isEmpty() && planned.edits().isEmpty()));
+        && (planned == null || (planned.planned().plan().isEmpty() && !planned.editsManifests()));
   }
 
   /** Returns the manifests that differ, by their paths. */

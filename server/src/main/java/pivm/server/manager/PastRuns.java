@@ -49,6 +49,10 @@ final class PastRuns {
     RunChanges changes = RunChanges.of(run);
     return run.ended() != null
         && changes.canBeUndone()
+        && changes.objects().stream()
+            .allMatch(one ->
+                one.row().toSee(one.id()).holds(rights)
+                    && one.row().toChange(one.id()).holds(rights))
         && run.steps().stream().allMatch(step -> GuestOverview.sees(rights, step.vmid()))
         && changes.guests().keySet().stream().allMatch(vmid -> ProposalApi.may(rights, vmid));
   }

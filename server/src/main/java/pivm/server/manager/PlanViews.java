@@ -8,6 +8,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import pivm.engine.kinds.rehearsal.Trials;
+import pivm.engine.manager.Proposal;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.plan.CountedNouns;
@@ -79,9 +80,11 @@ record PlanViews(
                             + (one.way().isEmpty() ? "" : " " + one.way())))
             .toList();
     List<String> edits =
-        seen.proposal().edits().stream()
-            .filter(edit -> sheet.sight().sees(edit.vmid()))
-            .map(edit -> name(edit.vmid()) + ": " + edit.words())
+        Stream.concat(
+                seen.proposal().edits().stream()
+                    .filter(edit -> sheet.sight().sees(edit.vmid()))
+                    .map(edit -> name(edit.vmid()) + ": " + edit.words()),
+                seen.proposal().objectEdits().stream().map(Proposal::words))
             .toList();
     return Stream.of(
             new PlanView.Aside("Can’t be undone", remains),

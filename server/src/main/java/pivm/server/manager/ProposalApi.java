@@ -172,9 +172,10 @@ final class ProposalApi implements ProposalService {
   }
 
   /** Opens a proposal for a change that was made on the cluster already. */
-  void propose(ManifestChange change, String title, Actor by) throws InterruptedException {
+  void propose(List<? extends ManifestChange> changes, String title, Actor by)
+      throws InterruptedException {
     Proposals service = service();
-    service.send(service.draft(List.of(change), title, by));
+    service.send(service.draft(changes, title, by));
   }
 
   private Proposals service() {

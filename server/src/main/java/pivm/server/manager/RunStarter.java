@@ -1,5 +1,6 @@
 package pivm.server.manager;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -104,18 +105,26 @@ final class RunStarter {
     SortedSet<Integer> guests =
         outcome.wellDone(new TreeSet<>(edits.stream().map(EntryEdit::vmid).toList()));
     var held = HeldUntilMerged.hold(manager, person, Hold.Cause.CHANGED, "undone", guests);
-    if (held.entries().isEmpty()) {
+    List<ManifestChange> changes =
+        new ArrayList<>(
+            outcome.run() == null ? List.of() : outcome.proposal().objectEdits(outcome.run()));
+    boolean holds = !held.entries().isEmpty();
+    if (holds) {
+      changes.add(
+          new ManifestChange.EditEntries(
+              edits.stream().filter(edit -> guests.contains(edit.vmid())).toList()));
+    } else if (changes.isEmpty()) {
       return;
     }
-    var change =
-        new ManifestChange.EditEntries(
-            edits.stream().filter(edit -> guests.contains(edit.vmid())).toList());
     try {
-      proposals.propose(change, held.title(), person);
-      board.remark("The old values are proposed in git. The guests are held until that is merged.");
+      proposals.propose(changes, holds ? held.title() : "Undo a run", person);
+      board.remark(
+          "The old values are proposed in git."
+              + (holds ? " The guests are held until that is merged." : ""));
     } catch (PivmException refused) {
       board.remark(
-          "The guests are held, but the old values could not be proposed in git: "
+          (holds ? "The guests are held, but the" : "The")
+              + " old values could not be proposed in git: "
               + String.join(" ", refused.lines()));
     }
   }

@@ -25,6 +25,11 @@ final class BackupJobRules implements CollectionRules {
   private static final List<String> FOR_ALL_GUESTS = List.of("all", "exclude");
 
   @Override
+  public boolean isNamed(String id, DesiredState guests) {
+    return BackupJobMembers.named(guests).containsKey(id);
+  }
+
+  @Override
   public List<String> faults(DesiredObject entry) {
     boolean all = "1".equals(entry.value("all")) || entry.value("exclude") != null;
     long ways =

@@ -201,7 +201,7 @@ public record CollectionField(
     };
   }
 
-  private boolean isVmids() {
+  boolean isVmids() {
     return "pve-vmid-list".equals(constraint.format());
   }
 

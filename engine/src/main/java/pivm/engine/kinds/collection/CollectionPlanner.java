@@ -150,7 +150,8 @@ public record CollectionPlanner(
     return row.rules().isNeededBy(write.id(), other.operation());
   }
 
-  private Fragment among(Inventory inventory, List<Step> others) {
+  /** Plans with the steps of other kinds known. */
+  public Fragment among(Inventory inventory, List<Step> others) {
     var now = new ObjectFacts(inventory, seen.objects(), seen.answers(), seen.refusals(), others);
     List<Change> changes = new ArrayList<>();
     List<Step> steps = new ArrayList<>();

@@ -68,4 +68,9 @@ public interface CollectionRules {
   default boolean isNeededBy(String id, Operation operation) {
     return false;
   }
+
+  /** True if the entries of guests name the object. */
+  default boolean isNamed(String id, DesiredState guests) {
+    return false;
+  }
 }

@@ -3,30 +3,39 @@ package pivm.engine.run.history;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.kinds.collection.ClusterCollections;
+import pivm.engine.kinds.collection.DoneToObject;
 import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.plan.DoneToGuest;
 import pivm.engine.model.plan.FieldChange;
+import pivm.engine.model.plan.ObjectOperation;
 import pivm.engine.model.plan.Operation;
+import pivm.engine.model.plan.RehearsalOperation;
 import pivm.engine.model.plan.Work;
 import pivm.proxmox.GuestType;
 
 /**
- * The changes made by a run. Snapshots and backups don't change guests and are left out.
+ * The changes made by a run. Snapshots, backups and rehearsals don't change guests and are left
+ * out.
  *
  * @param guests by VMID
+ * @param objects the changes of storages, pools and the like whose old values are on record
  * @param works on nodes and images, and inside containers
  */
-public record RunChanges(SortedMap<Integer, DoneToGuest> guests, List<Work> works) {
+public record RunChanges(
+    SortedMap<Integer, DoneToGuest> guests, List<DoneToObject> objects, List<Work> works) {
   /** Results after which a step may have had an effect. */
   private static final Set<String> MAYBE = Set.of("done", "failed", "unsettled");
 
   public RunChanges {
     guests = Collections.unmodifiableSortedMap(new TreeMap<>(guests));
+    objects = List.copyOf(objects);
     works = List.copyOf(works);
   }
 
@@ -38,17 +47,22 @@ public record RunChanges(SortedMap<Integer, DoneToGuest> guests, List<Work> work
   public static RunChanges of(List<Run> runs) {
     var guests = new TreeMap<Integer, Told>();
     List<Work> works = new ArrayList<>();
-    runs.forEach(run -> add(run, guests, works));
+    var objects = new TreeMap<String, DoneToObject>();
+    runs.forEach(run -> add(run, guests, objects, works));
     var told = new TreeMap<Integer, DoneToGuest>();
     guests.forEach((vmid, one) -> {
       if (one.any) {
         told.put(vmid, one.done());
       }
     });
-    return new RunChanges(told, works);
+    return new RunChanges(told, List.copyOf(objects.values()), works);
   }
 
-  private static void add(Run run, SortedMap<Integer, Told> guests, List<Work> works) {
+  private static void add(
+      Run run,
+      SortedMap<Integer, Told> guests,
+      SortedMap<String, DoneToObject> objects,
+      List<Work> works) {
     var fields = new TreeMap<String, List<FieldChange>>();
     for (JournalRecord one : run.records()) {
       if (one instanceof JournalRecord.Changing changing) {
@@ -62,6 +76,14 @@ public record RunChanges(SortedMap<Integer, DoneToGuest> guests, List<Work> work
         continue;
       }
       switch (step.intents().getLast().operation()) {
+        case RehearsalOperation _ -> {}
+        case ObjectOperation write when fields.containsKey(step.step()) ->
+            objects.putIfAbsent(
+                write.subject(),
+                new DoneToObject(
+                    ClusterCollections.get(write.kind().word()),
+                    write.id(),
+                    Objects.requireNonNull(fields.get(step.step()))));
         case Work work -> works.add(work);
         case Operation.Call call ->
             guests
@@ -72,12 +94,12 @@ public record RunChanges(SortedMap<Integer, DoneToGuest> guests, List<Work> work
   }
 
   public boolean isEmpty() {
-    return guests.isEmpty() && works.isEmpty();
+    return guests.isEmpty() && objects.isEmpty() && works.isEmpty();
   }
 
   /** True if an undo would restore anything. */
   public boolean canBeUndone() {
-    return guests.values().stream().anyMatch(DoneToGuest::canBeUndone);
+    return !objects.isEmpty() || guests.values().stream().anyMatch(DoneToGuest::canBeUndone);
   }
 
   /** Combines the changes of a guest's steps. */

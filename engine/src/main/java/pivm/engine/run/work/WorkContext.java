@@ -6,6 +6,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.function.Consumer;
+import pivm.engine.model.plan.FieldChange;
 import pivm.engine.observe.Observer;
 import pivm.engine.run.follow.RunWaits;
 import pivm.engine.run.follow.TaskEnd;
@@ -126,6 +127,11 @@ public final class WorkContext {
   /** Records a checkpoint in the journal before returning. */
   public void mark(String text) {
     recorder.write(new JournalRecord.Mark(now(), step, text));
+  }
+
+  /** Records the fields that the step is about to change, so that it can be undone. */
+  public void changing(List<FieldChange> fields) {
+    recorder.write(new JournalRecord.Changing(now(), step, fields));
   }
 
   /** Records a remark for the user. */

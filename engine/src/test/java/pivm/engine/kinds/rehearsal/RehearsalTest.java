@@ -28,6 +28,8 @@ import pivm.engine.observe.BackupReader;
 import pivm.engine.observe.ObservationRequest;
 import pivm.engine.observe.Observer;
 import pivm.engine.report.RehearsalText;
+import pivm.engine.run.history.History;
+import pivm.engine.run.history.RunChanges;
 import pivm.engine.run.progress.RunResult;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.Proxmox;
@@ -241,7 +243,7 @@ class RehearsalTest {
     world.backups(201, backup -> backup.damaged(true));
     world.rehearse();
     assertThat(world.result(203).cameBack()).isTrue();
-    assertThat(world.result(202).reason()).isEqualTo("it needs db, which didn't come back");
+    assertThat(world.result(202).reason()).isEqualTo("it depends on db, which didn't come back up");
   }
 
   @Test
@@ -258,6 +260,14 @@ class RehearsalTest {
     world.rehearse();
     assertThat(RehearsalText.summary(world.records.last().values()))
         .startsWith("3 of " + (3 + damaged) + " came back");
+  }
+
+  @Test
+  void aRehearsalIsNotTheRunThatAnUndoReverts() throws InterruptedException {
+    world.rehearse(203);
+    assertThat(new History(world.records.store()).latestFirst())
+        .singleElement()
+        .matches(run -> RunChanges.of(run).isEmpty());
   }
 
   @Test

@@ -41,6 +41,10 @@ public record CollectionKind(
       }
       return new UnseenKind(kind(), String.valueOf(refused.getMessage()).strip());
     }
+    return planner(inventory, objects);
+  }
+
+  CollectionPlanner planner(Inventory inventory, SortedMap<String, Json.Obj> objects) {
     List<ObjectDifference> differences =
         planner(reading.facts(inventory, objects, List.of())).differences();
     return planner(reading.facts(inventory, objects, differences));

@@ -6,6 +6,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.collection.ClusterCollection;
+import pivm.engine.kinds.collection.DoneToObject;
 import pivm.engine.kinds.collection.ObjectDifference;
 import pivm.engine.kinds.collection.ObjectReview;
 import pivm.engine.model.inventory.Inventory;
@@ -59,7 +60,9 @@ public record ObjectWorker(ClusterCollection row, SecretReader secrets) implemen
               + " showed; plan again");
     }
     try {
-      context.proxmox().call(call(write, seen));
+      ApiCall call = call(write, seen);
+      context.changing(DoneToObject.fields(change));
+      context.proxmox().call(call);
       return WorkEnd.done(write.subject() + " " + write.description().done());
     } catch (SecretUnavailable missing) {
       return WorkEnd.refused(write.subject() + " was left unchanged: " + missing.getMessage());

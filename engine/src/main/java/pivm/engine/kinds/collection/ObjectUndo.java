@@ -1,0 +1,162 @@
+package pivm.engine.kinds.collection;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.model.manifest.DesiredGuest;
+import pivm.engine.model.manifest.DesiredState;
+import pivm.engine.model.manifest.Place;
+import pivm.engine.model.manifest.Setting;
+import pivm.engine.model.manifest.edit.ManifestChange;
+import pivm.engine.model.plan.FieldChange;
+import pivm.engine.model.plan.UndoRemainder;
+import pivm.proxmox.json.Json;
+
+/**
+ * Determines how an object and its entry return to their state before a run. What has changed since
+ * is left alone. Pure.
+ */
+public final class ObjectUndo {
+  private final DoneToObject done;
+  private final ClusterCollection row;
+  private final @Nullable DesiredObject entry;
+  private final List<UndoRemainder> remains = new ArrayList<>();
+  private final List<String> edits = new ArrayList<>();
+  private final SortedMap<String, Setting> settings = new TreeMap<>();
+  private boolean absent;
+  private boolean planned;
+
+  /**
+   * @param now the object as Proxmox returns it; null if it doesn't exist
+   * @param guests whose entries may name it
+   */
+  public ObjectUndo(
+      DoneToObject done, Json.@Nullable Obj now, DesiredObjects declared, DesiredState guests) {
+    this.done = done;
+    this.row = done.row();
+    this.entry = declared.objects().get(done.id());
+    boolean named = row.rules().isNamed(done.id(), guests);
+    if (done.made()) {
+      remove(now, named);
+    } else if (done.removed()) {
+      create(now, declared.others());
+    } else if (now == null) {
+      remain("it has been removed since", "");
+    } else {
+      change(row.values(now), named);
+    }
+  }
+
+  private void remove(Json.@Nullable Obj now, boolean named) {
+    if (named) {
+      remain(
+          "it stays, since the entries of guests name it",
+          "take it out of their entries, then undo again");
+      return;
+    }
+    if (now != null
+        && !done.values().stream().allMatch(one -> has(row.values(now), one.path(), one.to()))) {
+      remain(
+          "it stays, since it has been changed after the run",
+          "declare it with \"state\": \"absent\"");
+      return;
+    }
+    planned = true;
+    absent = true;
+    if (entry != null && !entry.absent()) {
+      edits.add("state=absent");
+    }
+  }
+
+  private void create(Json.@Nullable Obj now, DesiredGuest.Others others) {
+    Json.Builder former = Json.object();
+    done.values().forEach(one -> former.put(one.path(), Objects.requireNonNull(one.from())));
+    Json.Obj fields = former.build();
+    if (now == null
+        && row.secrets.values().stream().anyMatch(secret -> secret.used().test(fields))) {
+      remain(
+          "it stays removed, since its secret isn't kept in the history",
+          "declare it again, then run: pivm apply " + row.word());
+      return;
+    }
+    if (now != null
+        && !done.values().stream().allMatch(one -> has(row.values(now), one.path(), one.from()))) {
+      remain("another one with this id has been created since", "");
+      return;
+    }
+    planned = true;
+    SortedMap<String, String> values = row.values(fields);
+    row.rules().dropDerived(done.id(), values, new DesiredState(List.of()));
+    values.forEach((name, value) -> settings.put(name, Setting.of(value)));
+    if (entry == null ? others == DesiredGuest.Others.REMOVE : entry.absent()) {
+      edits.add("state=present");
+      if (entry == null || entry.settings().isEmpty()) {
+        values.forEach((name, value) -> edits.add(name + "=" + value));
+      }
+    }
+  }
+
+  private void change(SortedMap<String, String> now, boolean named) {
+    // A declared field can displace others, as all does with a job's vmid.
+    List<String> displaced = new ArrayList<>();
+    for (FieldChange one : done.values()) {
+      String name = one.path();
+      if (!has(now, name, one.to()) && !has(now, name, one.from())) {
+        remain(name + " has been changed since", "");
+        continue;
+      }
+      planned = true;
+      settings.put(name, setting(one.from()));
+      Setting declared = entry == null ? null : entry.settings().get(name);
+      if (declared != null
+          && ObjectDifference.isMet(row.field(name), declared, value(name, one.to()))) {
+        edits.add(name + "=" + Objects.requireNonNullElse(one.from(), ""));
+      } else if (named && row.field(name).isVmids()) {
+        remain(
+            name + " is reverted, but the entries of guests still name it",
+            "change those entries, or the next apply adds the guests again");
+      } else if (declared == null && one.to() == null) {
+        displaced.add(name + "=" + one.from());
+      }
+    }
+    if (!edits.isEmpty()) {
+      edits.addAll(displaced);
+    }
+  }
+
+  private boolean has(Map<String, String> values, String name, @Nullable String value) {
+    return ObjectDifference.isMet(row.field(name), setting(value), values);
+  }
+
+  private static Map<String, String> value(String name, @Nullable String value) {
+    return value == null ? Map.of() : Map.of(name, value);
+  }
+
+  private static Setting setting(@Nullable String value) {
+    return value == null ? new Setting.Unset() : Setting.of(value);
+  }
+
+  private void remain(String what, String way) {
+    remains.add(new UndoRemainder(done.subject(), what, way));
+  }
+
+  /** Returns the state to plan for; null if the object is left alone. */
+  public @Nullable DesiredObject wanted() {
+    return planned
+        ? new DesiredObject(new Place(row.manifest(), 1, 1), done.id(), absent, settings)
+        : null;
+  }
+
+  public List<UndoRemainder> remains() {
+    return List.copyOf(remains);
+  }
+
+  /** Returns the change of its entry; null if there is none. */
+  public ManifestChange.@Nullable SetObject edit() {
+    return edits.isEmpty() ? null : new ManifestChange.SetObject(row.word(), done.id(), edits);
+  }
+}
