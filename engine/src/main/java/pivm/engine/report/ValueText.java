@@ -11,6 +11,7 @@ import pivm.engine.model.plan.Change;
 import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.FieldChange;
+import pivm.engine.model.plan.HostOperation;
 import pivm.engine.model.plan.ObjectKind;
 import pivm.engine.rails.Preflight;
 
@@ -70,6 +71,9 @@ final class ValueText {
       return field.path()
           + (from == null ? "" : " " + field.counted(from))
           + (to == null ? "" : ", declared " + to);
+    }
+    if (change.kind().equals(HostOperation.KIND) && to != null) {
+      return to;
     }
     Matcher old = SIZE.matcher(from == null ? "" : from);
     Matcher wanted = SIZE.matcher(to == null ? "" : to);

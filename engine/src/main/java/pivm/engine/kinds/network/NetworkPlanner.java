@@ -125,10 +125,19 @@ public final class NetworkPlanner implements KindPlanner {
         "the node reverts automatically unless you confirm within "
             + options.seconds()
             + " seconds");
-    notes.addAll(network.preflight());
+    notes.addAll(network.preflightLines());
     List<Change> changes = new ArrayList<>(plan.changes());
     changes.add(
-        new Change(KIND, "network", null, node, ChangeAction.CHANGE, "asked", List.of(), notes));
+        new Change(
+            KIND,
+            "network",
+            null,
+            node,
+            ChangeAction.CHANGE,
+            "asked",
+            List.of(),
+            notes,
+            network.momentaryLines()));
     return Planner.assemble(
         changes,
         steps,
@@ -234,8 +243,7 @@ public final class NetworkPlanner implements KindPlanner {
       Stream.concat(
               plan.changes().stream(),
               apply.stageOnly() ? Stream.of() : plan.otherChanges().stream())
-          .forEach(change ->
-              changes.add(withNotes(change, !plan.interfaces().isEmpty(), network.preflight())));
+          .forEach(change -> changes.add(withNotes(change, !plan.interfaces().isEmpty(), network)));
       obstacles.addAll(plan.obstacles());
       if (network.foreign() != null && plan.interfaces().isEmpty() && plan.obstacles().isEmpty()) {
         unknown.add(
@@ -260,7 +268,7 @@ public final class NetworkPlanner implements KindPlanner {
     }
 
     /** Adds the notes about the automatic rollback and the risks to the node's first interface. */
-    private Change withNotes(Change change, boolean applied, List<String> preflight) {
+    private Change withNotes(Change change, boolean applied, ObservedNetwork network) {
       boolean first =
           changes.stream()
               .noneMatch(one -> change.node() != null && change.node().equals(one.node()));
@@ -273,7 +281,7 @@ public final class NetworkPlanner implements KindPlanner {
               + apply.seconds()
               + " seconds"
               + (apply.seconds() < options.seconds() ? " (HA services are active)" : ""));
-      notes.addAll(preflight);
+      notes.addAll(network.preflightLines());
       return new Change(
           change.kind(),
           change.subject(),
@@ -282,7 +290,8 @@ public final class NetworkPlanner implements KindPlanner {
           change.action(),
           change.reason(),
           change.fields(),
-          notes);
+          notes,
+          network.momentaryLines());
     }
 
     private void apply(String node, List<ApiCall> calls, ObservedNetwork network) {

@@ -2,6 +2,7 @@ package pivm.engine.kinds.network;
 
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.rails.review.HostPreflight;
 
 /**
  * The observed network of one node.
@@ -11,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param ours Proxmox's diff of pending changes made earlier by PIVM; null if nothing is pending
  * @param dns null if not read
  * @param hosts null if not read
- * @param preflight facts that the user should know before the node's interfaces are changed; empty
+ * @param preflight facts that the user should know before the node's interfaces are changed; null
  *     if they don't change
  */
 public record ObservedNetwork(
@@ -21,10 +22,7 @@ public record ObservedNetwork(
     NodeNetwork.@Nullable Dns dns,
     @Nullable HostsFile hosts,
     NodeFacts facts,
-    List<String> preflight) {
-  public ObservedNetwork {
-    preflight = List.copyOf(preflight);
-  }
+    @Nullable HostPreflight preflight) {
 
   public ObservedNetwork(
       NodeNetwork network,
@@ -33,10 +31,20 @@ public record ObservedNetwork(
       NodeNetwork.@Nullable Dns dns,
       @Nullable HostsFile hosts,
       NodeFacts facts) {
-    this(network, foreign, ours, dns, hosts, facts, List.of());
+    this(network, foreign, ours, dns, hosts, facts, null);
   }
 
-  public ObservedNetwork withPreflight(List<String> lines) {
-    return new ObservedNetwork(network, foreign, ours, dns, hosts, facts, lines);
+  public ObservedNetwork withPreflight(HostPreflight read) {
+    return new ObservedNetwork(network, foreign, ours, dns, hosts, facts, read);
+  }
+
+  /** Returns the facts of the preflight, one per line. */
+  List<String> preflightLines() {
+    return preflight == null ? List.of() : preflight.lines();
+  }
+
+  /** Returns those of the lines that change by themselves. */
+  List<String> momentaryLines() {
+    return preflight == null ? List.of() : preflight.momentary();
   }
 }

@@ -100,6 +100,7 @@ final class HostPlan {
       returnGuests(node);
       return;
     }
+    int known = obstacles.size();
     HostReader.Told said = seen.told().get(node);
     HostFacts facts = said == null ? null : said.facts();
     if (said == null || facts == null) {
@@ -113,8 +114,10 @@ final class HostPlan {
       sources(node, said, facts);
       hindrances(node, facts);
     }
-    change(node, said);
-    chain(node);
+    if (obstacles.size() == known) {
+      change(node, said);
+      chain(node);
+    }
   }
 
   /** The node has already restarted, so only its guests are moved back. */
@@ -378,6 +381,7 @@ final class HostPlan {
             ChangeAction.CHANGE,
             "asked",
             fields,
-            notes));
+            notes,
+            preflight == null ? List.of() : preflight.momentary()));
   }
 }

@@ -14,6 +14,8 @@ import org.jspecify.annotations.Nullable;
  * @param reason a fixed word: {@code declared}, {@code drift}, {@code absent}, {@code power},
  *     {@code pinned}, {@code pending}, {@code undeclared}
  * @param notes information for the user, such as the reason for choosing a node, or how to log in
+ * @param momentary those of the notes that change by themselves, such as an uptime. An approval
+ *     doesn't depend on them
  */
 public record Change(
     ObjectKind kind,
@@ -23,16 +25,37 @@ public record Change(
     ChangeAction action,
     String reason,
     List<FieldChange> fields,
-    List<String> notes) {
+    List<String> notes,
+    List<String> momentary) {
+
   public Change {
     fields = List.copyOf(fields);
     notes = List.copyOf(notes);
+    momentary = List.copyOf(momentary);
+  }
+
+  /** Variant without momentary notes. */
+  public Change(
+      ObjectKind kind,
+      String subject,
+      @Nullable Integer vmid,
+      @Nullable String node,
+      ChangeAction action,
+      String reason,
+      List<FieldChange> fields,
+      List<String> notes) {
+    this(kind, subject, vmid, node, action, reason, fields, notes, List.of());
+  }
+
+  /** Returns the notes that an approval depends on. */
+  public List<String> lastingNotes() {
+    return notes.stream().filter(note -> !momentary.contains(note)).toList();
   }
 
   /** Returns a copy with another field. */
   public Change with(FieldChange field) {
     List<FieldChange> all = Stream.concat(fields.stream(), Stream.of(field)).toList();
-    return new Change(kind, subject, vmid, node, action, reason, all, notes);
+    return new Change(kind, subject, vmid, node, action, reason, all, notes, momentary);
   }
 
   /**

@@ -44,9 +44,7 @@ public record HostPreflight(
 
   /** Returns the facts for users, one per line. */
   public List<String> lines() {
-    List<String> lines = new ArrayList<>();
-    lines.add("up for " + said(uptime, HostPreflight::days));
-    lines.add("services: " + said(services, HostPreflight::list));
+    List<String> lines = new ArrayList<>(momentary());
     lines.add("guests that run: " + list(guests));
     lines.add("HA brings elsewhere: " + list(failover));
     lines.add("quorum: " + quorum);
@@ -56,9 +54,11 @@ public record HostPreflight(
     return lines;
   }
 
-  /** True if the line changes constantly. */
-  static boolean isPassing(String line) {
-    return line.startsWith("up for ") || line.startsWith("services: ");
+  /** Returns those of the lines that change by themselves. */
+  public List<String> momentary() {
+    return List.of(
+        "up for " + said(uptime, HostPreflight::days),
+        "services: " + said(services, HostPreflight::list));
   }
 
   private static String days(Duration time) {

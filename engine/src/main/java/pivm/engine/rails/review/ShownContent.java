@@ -38,9 +38,7 @@ final class ShownContent {
     for (Change change : plan.changes()) {
       if (about.stream().anyMatch(step -> isAbout(change, step))) {
         content.add(change.subject()).add(change.action().name()).add(change.fields().toString());
-        change.notes().stream()
-            .filter(note -> !HostPreflight.isPassing(note))
-            .forEach(content::add);
+        change.lastingNotes().forEach(content::add);
       }
     }
     return content.hex(8);

@@ -149,7 +149,7 @@ public final class NetworkKind implements KindObserver {
     var observed =
         new ObservedNetwork(inUse, ours ? null : pending, ours ? pending : null, dns, hosts, facts);
     return NetworkPlanner.applies(node, declared, observed)
-        ? observed.withPreflight(preflights.of(node, inventory).lines())
+        ? observed.withPreflight(preflights.of(node, inventory))
         : observed;
   }
 
@@ -164,7 +164,7 @@ public final class NetworkKind implements KindObserver {
     GuestBridges bridges = GuestBridges.of(node, inventory, networks.proxmox());
     NodeFacts facts = facts(node, cluster, bridges);
     return new ObservedNetwork(now, now.pending(), null, null, null, facts)
-        .withPreflight(preflights.of(node, inventory).lines());
+        .withPreflight(preflights.of(node, inventory));
   }
 
   private static NodeFacts facts(String node, Addresses cluster, GuestBridges bridges) {
