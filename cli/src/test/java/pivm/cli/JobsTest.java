@@ -22,6 +22,17 @@ class JobsTest {
   @TempDir Path folder;
 
   @Test
+  void vmsArePatchedOnTheScheduleOfContainersByATimerOfTheirOwn() throws IOException {
+    assertThat(
+            new Jobs(Settings.resolve(Map.of(), Map.of(), VariablesFile.none()), folder, folder)
+                .all())
+        .filteredOn(job -> job.unit().equals("pivm-vms"))
+        .singleElement()
+        .matches(job -> job.changes() && job.calendar().equals("Sun 01:00"))
+        .matches(job -> job.command().subList(0, 2).equals(List.of("update", "vms")));
+  }
+
+  @Test
   void theTimerOfContainersDoesWhatNoRailBlocksAndConfinesNoPackage() throws IOException {
     Path manifest = folder.resolve(ResourceKinds.CONTAINER_UPDATES.path());
     Files.createDirectories(manifest.getParent());

@@ -4,9 +4,25 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.LocalTime;
+import java.time.ZoneId;
+import java.time.format.DateTimeFormatter;
+import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import pivm.engine.kinds.network.live.NetworkConfirmation;
+import pivm.engine.manager.ClusterManager;
+import pivm.engine.manager.MaintenanceSchedule;
+import pivm.engine.manager.ManagerCaller;
+import pivm.engine.manager.Request;
+import pivm.engine.manager.ScheduledMaintenance;
+import pivm.engine.rails.Actor;
+import pivm.engine.rails.move.StayingGuests;
+import pivm.simulator.Simulation;
 import pivm.simulator.state.Access;
 
 /** Empties a node from the page, and brings it back. */
@@ -71,6 +87,86 @@ class MaintenancePageTest {
       site.await(() -> root.get(BACK).body().contains("pve-1 is in service."));
       assertThat(site.runs(103)).isTrue();
       assertThat(node(site, 100)).isNotEqualTo("pve-1");
+    }
+  }
+
+  /** Returns a site whose daily window of two hours opens in some hours, or has opened. */
+  private Site withWindow(int hours) throws Exception {
+    String opens =
+        LocalTime.now(ZoneId.systemDefault())
+            .plusHours(hours)
+            .format(DateTimeFormatter.ofPattern("HH:mm"));
+    return new Site(
+        folder,
+        "",
+        Simulation.Options.standard().withSpeed(100),
+        false,
+        Map.of(
+            "PIVM_RAILS_MAINTENANCE_WINDOW",
+            opens,
+            "PIVM_RAILS_MAINTENANCE_WINDOW_DURATION",
+            "2h"));
+  }
+
+  private static void awaitProblem(Site site, MaintenanceSchedule schedule, String problem)
+      throws Exception {
+    site.await(() -> {
+      site.checkSchedule();
+      return schedule.all().getFirst().problem().contains(problem);
+    });
+  }
+
+  private static ClusterManager manager(Site site) {
+    return ClusterManager.open(
+        site.workspace(Map.of()),
+        new ManagerCaller(new Actor.Human("mara"), "test", NetworkConfirmation.NOBODY));
+  }
+
+  @Test
+  void aMaintenanceWaitsForTheWindowThroughARestartAndCanBeCancelled() throws Exception {
+    try (var site = withWindow(6);
+        ClusterManager manager = manager(site)) {
+      Site.Person root = site.root();
+      assertThat(root.get(EMPTY).body()).contains("in the maintenance window");
+
+      HttpResponse<String> later = root.post(EMPTY, root.form(EMPTY) + "&moving=100,103&do=window");
+      assertThat(later.statusCode()).as(later.body()).isEqualTo(303);
+      site.restart();
+      site.checkSchedule();
+
+      root = site.root();
+      assertThat(root.get(EMPTY).body())
+          .contains("pve-1 will be emptied", "as scheduled by root@pam");
+      assertThat(manager.unfinished()).singleElement().asString().contains("pve-1 --cancel");
+      assertThat(manager.consents().approvals()).hasSize(1);
+      assertThat(root.post(EMPTY, root.form(EMPTY) + "&do=cancel").statusCode()).isEqualTo(303);
+      assertThat(manager.unfinished()).isEmpty();
+      assertThat(manager.consents().approvals()).isEmpty();
+      assertThat(node(site, 100)).isEqualTo("pve-1");
+    }
+  }
+
+  @Test
+  void aScheduledMaintenanceOnlyBeginsInItsOwnWindowAndAsApproved() throws Exception {
+    try (var site = withWindow(-1);
+        ClusterManager manager = manager(site)) {
+      var request = new Request.Maintenance("pve-1", false, "", StayingGuests.NONE, true);
+      MaintenanceSchedule schedule = manager.maintenance().schedule();
+      Instant opened = Instant.now().minus(Duration.ofHours(1));
+
+      schedule.put(new ScheduledMaintenance(request, "mara", opened, ""));
+      awaitProblem(site, schedule, "since it was approved");
+      manager.approvals().approve(manager.plan(request), List.of());
+      schedule.put(new ScheduledMaintenance(request, "mara", opened.minus(Duration.ofDays(1)), ""));
+      awaitProblem(site, schedule, "its window has passed");
+      assertThat(node(site, 100)).isEqualTo("pve-1");
+
+      schedule.put(new ScheduledMaintenance(request, "mara", opened, ""));
+      site.await(() -> {
+        site.checkSchedule();
+        return !node(site, 100).equals("pve-1");
+      });
+      assertThat(schedule.all()).isEmpty();
     }
   }
 }

@@ -126,6 +126,10 @@ final class Site implements AutoCloseable {
             SocketCaller.of(path, ClusterService.class));
   }
 
+  void checkSchedule() {
+    desk.checkSchedule();
+  }
+
   /** Both processes end and begin again. */
   void restart() throws Exception {
     end();

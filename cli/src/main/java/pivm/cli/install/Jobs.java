@@ -98,6 +98,13 @@ public final class Jobs {
         Confinement.PACKAGES);
     add(
         jobs,
+        UnitKeys.VM_UP,
+        "patches VMs",
+        "update vms --skip-blocked",
+        in("compute/guest/proxmox_lxc_autoupdate.json", "Sun 01:00"),
+        Confinement.PACKAGES);
+    add(
+        jobs,
         UnitKeys.REHEARSE,
         "rehearses backups",
         "rehearse --share " + settings.whole(RehearsalKeys.SHARE),

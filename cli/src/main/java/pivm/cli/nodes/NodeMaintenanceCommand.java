@@ -3,6 +3,7 @@ package pivm.cli.nodes;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import pivm.cli.gitops.FollowedRepository;
 import pivm.cli.plan.ApplyFlow;
@@ -14,14 +15,15 @@ import pivm.cli.terminal.Prompt;
 import pivm.engine.ExitCode;
 import pivm.engine.kinds.nodeupdate.MaintenanceForecast;
 import pivm.engine.manager.ClusterManager;
+import pivm.engine.manager.MaintenanceSchedule;
 import pivm.engine.manager.Proposal;
 import pivm.engine.manager.Request;
+import pivm.engine.manager.ScheduledMaintenance;
 import pivm.engine.rails.Actor;
 import pivm.engine.rails.Answer;
 import pivm.engine.rails.move.Evacuation;
 import pivm.engine.rails.move.StayingGuests;
 import pivm.engine.report.PrintableText;
-import pivm.proxmox.TimeSource;
 import pivm.proxmox.json.Json;
 
 /** {@code pivm node maintenance}: takes a node out of service, or brings it back. */
@@ -33,6 +35,7 @@ public final class NodeMaintenanceCommand implements Command {
         .flag("--end", "bring the node back, with its guests")
         .value("--reason", "TEXT", "the reason, shown by pivm status and the web page")
         .flag("--window", "ask for approval now, then wait for the maintenance window")
+        .flag("--cancel", "cancel a maintenance that waits for its window")
         .flag("--dry-run", "only show where each guest goes, and how long it takes");
     ApplyFlow.declare(StayingOptions.declare(options)).manifest();
   }
@@ -41,6 +44,9 @@ public final class NodeMaintenanceCommand implements Command {
   public ExitCode run(CommandCall call) throws InterruptedException {
     try (ClusterManager manager = new FollowedRepository().acting(call)) {
       Request.Maintenance request = request(call, manager);
+      if (call.parsed().has("--cancel")) {
+        return cancel(call, manager.maintenance().schedule(), request.node());
+      }
       if (!request.end() && StayingOptions.asks(call)) {
         List<Evacuation.Fate> undecided =
             manager.maintenance().forecast(request).guests().of(Evacuation.Way.UNDECIDED);
@@ -52,7 +58,7 @@ public final class NodeMaintenanceCommand implements Command {
         return flow.shown();
       }
       if (request.window() && !manager.around().window().open()) {
-        ExitCode refused = awaitWindow(call, manager, flow);
+        ExitCode refused = awaitWindow(call, manager, flow, request);
         if (refused != null) {
           return refused;
         }
@@ -108,7 +114,8 @@ public final class NodeMaintenanceCommand implements Command {
    * @return the exit code if there is nothing to wait for; else null
    */
   private static @Nullable ExitCode awaitWindow(
-      CommandCall call, ClusterManager manager, ApplyFlow flow) throws InterruptedException {
+      CommandCall call, ClusterManager manager, ApplyFlow flow, Request.Maintenance request)
+      throws InterruptedException {
     if (call.parsed().has("--confirm")) {
       throw call.parsed()
           .usage(
@@ -140,10 +147,50 @@ public final class NodeMaintenanceCommand implements Command {
         "Waiting for the maintenance window, "
             + call.output().dates().next(opens)
             + ". Keep this running; Ctrl-C cancels.");
-    TimeSource time = manager.around().time();
-    while (!manager.around().window().open()) {
-      time.sleep(Duration.ofSeconds(5));
+    MaintenanceSchedule schedule = manager.maintenance().schedule();
+    // The web page takes over after a kill, in the name of the person.
+    ScheduledMaintenance own =
+        actor instanceof Actor.Human person
+            ? new ScheduledMaintenance(request, person.user(), opens, "")
+            : null;
+    if (own != null) {
+      schedule.put(own);
     }
-    return null;
+    BooleanSupplier stands = () -> own == null || own.equals(schedule.of(request.node()));
+    Thread cancels =
+        Thread.ofPlatform()
+            .unstarted(() -> {
+              if (own != null && stands.getAsBoolean()) {
+                schedule.cancel(request.node());
+              }
+            });
+    // If the run is refused, its entry ends with this process too.
+    Runtime.getRuntime().addShutdownHook(cancels);
+    while (!manager.around().window().open() && stands.getAsBoolean()) {
+      manager.around().time().sleep(Duration.ofSeconds(5));
+    }
+    if (stands.getAsBoolean()) {
+      return null;
+    }
+    call.sayWhyNot("The maintenance has been cancelled, or replaced by another one.");
+    return ExitCode.UNCONFIRMED;
+  }
+
+  private static ExitCode cancel(CommandCall call, MaintenanceSchedule schedule, String node) {
+    ScheduledMaintenance scheduled = schedule.of(node);
+    if (scheduled == null) {
+      call.say(
+          "No maintenance of "
+              + node
+              + " is scheduled. To bring a node back: pivm node maintenance "
+              + node
+              + " --end");
+    } else if (call.parsed().has("--dry-run")) {
+      call.say(scheduled.words(call.output().dates()) + ".");
+    } else {
+      schedule.cancel(node);
+      call.say("The scheduled maintenance of " + node + " is cancelled.");
+    }
+    return ExitCode.DONE;
   }
 }

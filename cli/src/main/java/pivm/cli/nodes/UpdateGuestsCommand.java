@@ -23,6 +23,7 @@ import pivm.engine.model.manifest.ContainerUpdates;
 import pivm.engine.model.manifest.schema.KnownKeys;
 import pivm.engine.model.plan.PatchOperation;
 import pivm.engine.model.settings.SettingKeys;
+import pivm.engine.rails.Actor;
 import pivm.engine.report.TextTable;
 import pivm.engine.workspace.ManifestFile;
 import pivm.engine.workspace.Workspace;
@@ -69,6 +70,10 @@ public final class UpdateGuestsCommand implements Command {
               : new Request.UpdateVms(named);
       ContainerUpdates manifest = manager.declared().of(ResourceKinds.CONTAINER_UPDATES);
       if (type == GuestType.QEMU && named.isEmpty() && manifest.vms().isEmpty()) {
+        if (call.caller().actor() instanceof Actor.Timer) {
+          call.say("No VM is selected for updates.");
+          return ExitCode.DONE;
+        }
         throw new PivmException(
             ExitCode.WRONG_USAGE,
             List.of(

@@ -279,6 +279,7 @@ public final class ClusterManager implements AutoCloseable {
     List<String> unfinished =
         UnfinishedWork.of(connection.node(), networks(), around().shell(), hostUpdates());
     unfinished.addAll(openRestarts());
+    unfinished.addAll(maintenance().scheduled());
     Optional.ofNullable(power().unfinished()).ifPresent(unfinished::add);
     if (isUnsettled(around().store())) {
       unfinished.add("some guests still need their health check after a change: pivm resume");

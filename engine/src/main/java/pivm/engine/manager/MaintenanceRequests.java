@@ -1,5 +1,6 @@
 package pivm.engine.manager;
 
+import java.time.ZoneId;
 import java.util.List;
 import java.util.Objects;
 import pivm.engine.kinds.ResourceKinds;
@@ -8,9 +9,11 @@ import pivm.engine.kinds.nodeupdate.MaintenanceForecast;
 import pivm.engine.kinds.nodeupdate.NodeMaintenance;
 import pivm.engine.kinds.nodeupdate.OutOfService;
 import pivm.engine.manager.pipeline.PipelineContext;
+import pivm.engine.manager.pipeline.PlanRenewal;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.rails.move.Evacuation;
 import pivm.engine.rails.move.StayingGuests;
+import pivm.engine.report.DateText;
 
 /** Forecasts requests that empty nodes or bring them back, so that users can make their choices. */
 public final class MaintenanceRequests {
@@ -54,6 +57,32 @@ public final class MaintenanceRequests {
         .hostUpdate()
         .with(
             declared::relations, Objects.requireNonNullElse(request.staying(), StayingGuests.NONE));
+  }
+
+  public MaintenanceSchedule schedule() {
+    return new MaintenanceSchedule(parts.around().store());
+  }
+
+  /** Describes the scheduled maintenances, each with the command that cancels it. */
+  List<String> scheduled() {
+    var dates = new DateText(ZoneId.systemDefault(), parts.around().time().now(), false);
+    return schedule().all().stream()
+        .map(one ->
+            one.words(dates)
+                + "; to cancel: pivm node maintenance "
+                + one.request().node()
+                + " --cancel")
+        .toList();
+  }
+
+  /**
+   * Any run for a node replaces what was scheduled for it, which would otherwise follow unasked.
+   */
+  PlanRenewal unscheduling(String node) {
+    return agreed -> {
+      schedule().cancel(node);
+      return agreed;
+    };
   }
 
   public List<OutOfService> outOfService(Inventory inventory) {

@@ -344,6 +344,10 @@ public sealed interface Request {
       }
     }
 
+    public Maintenance inWindow() {
+      return new Maintenance(node, end, reason, staying, true);
+    }
+
     public Maintenance with(StayingGuests choices) {
       return new Maintenance(node, end, reason, choices, window);
     }

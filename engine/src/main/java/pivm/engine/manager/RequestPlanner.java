@@ -210,8 +210,16 @@ final class RequestPlanner {
 
   private Proposal maintenance(Request.Maintenance request, PlanApprovals answers)
       throws InterruptedException {
-    MaintenanceForecast forecast = new MaintenanceRequests(parts, declared).forecast(request);
-    return Proposal.of(request, directly(new TreeSet<>(), answers, (_, _) -> forecast.plan()))
+    var requests = new MaintenanceRequests(parts, declared);
+    MaintenanceForecast forecast = requests.forecast(request);
+    PlanningResult planned = directly(new TreeSet<>(), answers, (_, _) -> forecast.plan());
+    return new Proposal(
+            request,
+            planned,
+            List.of(),
+            new TreeMap<>(),
+            null,
+            requests.unscheduling(request.node()))
         .remarking(forecast.sentences());
   }
 

@@ -28,6 +28,7 @@ public final class NodeStore implements Store {
           "declared",
           "gitops",
           "given-ids",
+          "maintenance",
           "network",
           "plans",
           "power",

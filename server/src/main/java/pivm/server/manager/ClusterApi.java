@@ -53,6 +53,7 @@ public final class ClusterApi implements ClusterService, AutoCloseable {
   private final RunBoard board = new RunBoard(changes);
   private final ClusterIndex index;
   private final RunStarter starter;
+  private final MaintenanceTimer timer;
   private final PlanApi plans;
   private final RunApi runs;
   private final ClusterSearch finder;
@@ -90,6 +91,7 @@ public final class ClusterApi implements ClusterService, AutoCloseable {
     this.index = new ClusterIndex(latest, new SideReadings(latest, time, changes));
     this.proposals = new ProposalApi(visitors, latest, index);
     this.starter = new RunStarter(managers, latest, board, proposals);
+    this.timer = new MaintenanceTimer(latest, starter, board, time);
     this.plans = new PlanApi(managers, visitors, latest, index.commits(), starter, time);
     this.runs = new RunApi(visitors, latest, index, board, starter);
     this.guests = new GuestApi(managers, visitors, latest, index, proposals, nodes, time);
@@ -155,6 +157,7 @@ public final class ClusterApi implements ClusterService, AutoCloseable {
   /** Starts reading the cluster, so that the first user doesn't have to wait. */
   public void begin() {
     latest.begin();
+    timer.begin();
   }
 
   @Override
@@ -298,7 +301,7 @@ public final class ClusterApi implements ClusterService, AutoCloseable {
 
   @Override
   public MaintenanceService maintenance() {
-    return new MaintenanceApi(visitors, latest, index, plans);
+    return new MaintenanceApi(visitors, latest, index, plans, timer);
   }
 
   @Override
@@ -349,6 +352,11 @@ public final class ClusterApi implements ClusterService, AutoCloseable {
     return changes.after(seen);
   }
 
+  /** Starts a scheduled maintenance that is due, without waiting for the next regular check. */
+  public void checkSchedule() {
+    timer.tick();
+  }
+
   /** True while a run that was started on a page is in progress, or being verified. */
   public boolean isApplying() {
     return starter.isBusy();
@@ -357,6 +365,7 @@ public final class ClusterApi implements ClusterService, AutoCloseable {
   /** Stops a run in progress: running steps are finished, and no new ones start. */
   @Override
   public void close() {
+    timer.close();
     starter.close();
   }
 }

@@ -1,5 +1,6 @@
 package pivm.server.manager;
 
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -8,6 +9,7 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.nodeupdate.MaintenanceForecast;
 import pivm.engine.kinds.nodeupdate.OutOfService;
 import pivm.engine.manager.Request;
+import pivm.engine.manager.ScheduledMaintenance;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.plan.MaintenanceOperation;
@@ -16,8 +18,10 @@ import pivm.engine.model.plan.Step;
 import pivm.engine.rails.Answer;
 import pivm.engine.rails.NodeMemory;
 import pivm.engine.rails.SpelledNumbers;
+import pivm.engine.rails.WindowState;
 import pivm.engine.rails.move.Evacuation.Fate;
 import pivm.engine.rails.move.Evacuation.Way;
+import pivm.proxmox.GuestType;
 import pivm.server.service.AccessRefused;
 import pivm.server.service.GuestLine;
 import pivm.server.service.LoggedInUser;
@@ -34,7 +38,11 @@ import pivm.server.service.RequestResult;
 
 /** The pages on which a node is emptied or brought back. */
 record MaintenanceApi(
-    UserLookup visitors, ClusterCache latest, ClusterIndex index, PlanService plans)
+    UserLookup visitors,
+    ClusterCache latest,
+    ClusterIndex index,
+    PlanService plans,
+    MaintenanceTimer timer)
     implements MaintenanceService {
   private static final int MOST_DRAWN = 600;
 
@@ -46,17 +54,22 @@ record MaintenanceApi(
             returns ? PageRequest.Verb.BRING_BACK_NODE : PageRequest.Verb.EMPTY_NODE, node, "");
     PageRequests.check(asked, rights);
     var request = (Request.Maintenance) PageRequests.request(asked);
-    MaintenanceForecast seen =
-        latest.look(
-            List.of("forecast", request),
-            ClusterCache.FRESH,
-            manager -> manager.maintenance().forecast(request));
+    MaintenanceForecast seen = forecast(request);
     GuestOverview all = index.guests();
     List<Fate> fates = seen.guests().fates();
     if (!fates.stream().allMatch(fate -> GuestOverview.sees(rights, fate.guest().vmid()))) {
       throw new AccessRefused(
           false, "You don't have permission to see all guests of " + node + ".");
     }
+    Instant opens = opens();
+    // Only a container's entry can make it wait for the window.
+    List<Integer> inWindow =
+        opens != null
+                && fates.stream()
+                    .anyMatch(fate -> !fate.moves() && fate.guest().type() == GuestType.LXC)
+            ? forecast(request.inWindow()).guests().vmids(Fate::moves)
+            : List.of();
+    ScheduledMaintenance scheduled = timer.schedule().of(node);
     OutOfService out = seen.out();
     List<String> obstacles = seen.obstaclesBeyondChoices();
     List<GuestLine> guests = all.seenBy(rights).stream().map(line -> current(line, seen)).toList();
@@ -72,10 +85,12 @@ record MaintenanceApi(
         out == null ? "" : out.words(all.view().dates()),
         !seen.plan().isEmpty() && obstacles.isEmpty(),
         seen.time(),
+        opens == null ? "" : all.view().dates().next(opens),
+        scheduled == null ? "" : scheduled.words(all.view().dates()),
         nodes,
         nodes.stream().map(one -> room(one, seen)).filter(Objects::nonNull).toList(),
         guests.size() > MOST_DRAWN ? List.of() : guests,
-        fates.stream().map(fate -> fate(fate, seen)).toList(),
+        fates.stream().map(fate -> fate(fate, seen, inWindow)).toList(),
         seen.remarks(),
         seen.risks(),
         obstacles,
@@ -85,12 +100,25 @@ record MaintenanceApi(
             .toList());
   }
 
+  private MaintenanceForecast forecast(Request.Maintenance request) {
+    return latest.look(
+        List.of("forecast", request),
+        ClusterCache.FRESH,
+        manager -> manager.maintenance().forecast(request));
+  }
+
+  /** Returns the start of the next maintenance window; null if it is open, or there is none. */
+  private @Nullable Instant opens() {
+    WindowState window = latest.view().planned().request().window();
+    return window.open() ? null : window.opens();
+  }
+
   /** The node that the guest goes to; empty if it doesn't move, or if HA chooses. */
   private static String target(Fate fate, MaintenanceForecast seen) {
     return fate.way() == Way.BY_HA && !seen.returns() ? "" : fate.target();
   }
 
-  private static GuestFate fate(Fate fate, MaintenanceForecast seen) {
+  private static GuestFate fate(Fate fate, MaintenanceForecast seen, List<Integer> inWindow) {
     ObservedGuest guest = fate.guest();
     return new GuestFate(
         guest.vmid(),
@@ -100,6 +128,7 @@ record MaintenanceApi(
         fate.moves() ? seen.route(fate) : "",
         target(fate, seen),
         fate.restarts(),
+        inWindow.contains(guest.vmid()),
         fate.reason());
   }
 
@@ -152,7 +181,30 @@ record MaintenanceApi(
         shown.questions().stream()
             .map(one -> new QuestionAnswer(one.id(), Answer.When.NOW, "", false))
             .toList();
-    return plans.apply(visitor, request, shown.id(), answers, true);
+    var asked = (Request.Maintenance) PageRequests.request(request);
+    Instant opens = opens();
+    if (!asked.window() || opens == null) {
+      return plans.apply(visitor, request, shown.id(), answers, true);
+    }
+    if (answers.isEmpty()) {
+      return new RequestResult(
+          false, "Nothing restarts, so there is no need to wait. Nothing was done.");
+    }
+    RequestResult approved = plans.approve(visitor, request, shown.id(), answers);
+    if (approved.begun()) {
+      timer.schedule().put(new ScheduledMaintenance(asked, visitor.user(), opens, ""));
+    }
+    return approved;
+  }
+
+  @Override
+  public RequestResult cancel(LoggedInUser visitor, String node) {
+    PageRequests.check(
+        new PageRequest(PageRequest.Verb.EMPTY_NODE, node, ""), visitors.rightsNow(visitor));
+    return timer.schedule().cancel(node)
+        ? new RequestResult(true, "Cancelled.")
+        : new RequestResult(
+            false, "No maintenance of " + node + " is scheduled. It may have begun already.");
   }
 
   private static boolean isAsShown(Step step, PageRequest request, SortedSet<Integer> moving) {

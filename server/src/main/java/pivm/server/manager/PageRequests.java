@@ -53,16 +53,18 @@ final class PageRequests {
         MaintenanceChoices.of(
             request.verb().detail() == PageRequest.Detail.CHOICES ? request.detail() : "");
     try {
-      return RequestAction.of(request.verb().name())
-          .request(
-              new RequestAction.Details(
-                  guests,
-                  request.object().isEmpty() ? List.of() : List.of(request.object()),
-                  request.detail(),
-                  chosen.reason(),
-                  NetworkOptions.DEFAULT,
-                  RestoreOptions.of(backup(request), null),
-                  new StayingGuests(chosen.shutDown(), chosen.stay())));
+      Request made =
+          RequestAction.of(request.verb().name())
+              .request(
+                  new RequestAction.Details(
+                      guests,
+                      request.object().isEmpty() ? List.of() : List.of(request.object()),
+                      request.detail(),
+                      chosen.reason(),
+                      NetworkOptions.DEFAULT,
+                      RestoreOptions.of(backup(request), null),
+                      new StayingGuests(chosen.shutDown(), chosen.stay())));
+      return chosen.window() && made instanceof Request.Maintenance one ? one.inWindow() : made;
     } catch (IllegalArgumentException wrong) {
       String reason = String.valueOf(wrong.getMessage());
       throw new AccessRefused(

@@ -59,13 +59,34 @@ final class RunStarter {
    * @param chosen the selected part of the plan
    */
   RequestResult start(Order order, PlanReport chosen, DateText dates) {
+    boolean started =
+        start(
+            order.visitor().user(),
+            () -> board.announce(chosen, dates),
+            manager -> run(order, manager));
+    return new RequestResult(
+        started,
+        started ? "The run has started." : "Another run is in progress. Nothing was done.");
+  }
+
+  /** The work of a run. */
+  interface Job {
+    void run(ClusterManager manager) throws InterruptedException;
+  }
+
+  /** Starts a job in a user's name, unless another one is in progress. */
+  void start(String user, Job job) {
+    start(user, () -> {}, job);
+  }
+
+  private boolean start(String user, Runnable announce, Job job) {
     if (!busy.compareAndSet(false, true)) {
-      return new RequestResult(false, "Another run is in progress. Nothing was done.");
+      return false;
     }
-    by = order.visitor().user();
-    board.announce(chosen, dates);
-    running = Thread.ofPlatform().name("run").start(() -> run(order));
-    return new RequestResult(true, "The run has started.");
+    by = user;
+    announce.run();
+    running = Thread.ofPlatform().name("run").start(() -> run(user, job));
+    return true;
   }
 
   boolean isBusy() {
@@ -76,16 +97,20 @@ final class RunStarter {
     return by.equals(visitor.user());
   }
 
-  private void run(Order order) {
+  private void run(Order order, ClusterManager manager) throws InterruptedException {
     var person = new Actor.Human(order.visitor().user());
-    try (ClusterManager manager = managers.open(person)) {
-      Hold hold = order.hold();
-      Runnable afterwards = hold == null ? () -> {} : () -> manager.consents().hold(hold);
-      var face = new PageApplyClient(order.choice(), board, order.against(), afterwards);
-      ApplyOutcome outcome = manager.apply(order.request(), List.of(), face);
-      if (order.request() instanceof Request.Undo && proposals.followed()) {
-        proposeUndone(manager, person, outcome);
-      }
+    Hold hold = order.hold();
+    Runnable afterwards = hold == null ? () -> {} : () -> manager.consents().hold(hold);
+    var face = new PageApplyClient(order.choice(), board, order.against(), afterwards);
+    ApplyOutcome outcome = manager.apply(order.request(), List.of(), face);
+    if (order.request() instanceof Request.Undo && proposals.followed()) {
+      proposeUndone(manager, person, outcome);
+    }
+  }
+
+  private void run(String user, Job job) {
+    try (ClusterManager manager = managers.open(new Actor.Human(user))) {
+      job.run(manager);
     } catch (PivmException | ProxmoxException failed) {
       board.refused(String.valueOf(failed.getMessage()));
     } catch (InterruptedException interrupted) {

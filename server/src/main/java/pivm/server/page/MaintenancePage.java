@@ -23,13 +23,14 @@ public final class MaintenancePage {
             .filter(fate -> !fate.moves() && !(seen.returns() && fate.way() == Way.SHUT_DOWN))
             .toList();
     return Html.of(
-        "<header class=\"lead\"><h1>{}</h1>{}</header>{}{}{}{}{}{}",
+        "<header class=\"lead\"><h1>{}</h1>{}</header>{}{}{}{}{}{}{}",
         seen.headline().replace('\'', '’'),
         Html.when(!seen.state().isEmpty(), Html.of("<p>{}.</p>", sentence(seen.state()))),
         Html.all(
             seen.obstacles().stream()
                 .map(one -> Html.of("<p class=\"refusal\">{}.</p>", sentence(one)))
                 .toList()),
+        scheduled(seen, frame),
         MaintenanceMap.of(seen, stuck),
         Html.when(seen.acts(), form(seen, stuck, frame)),
         Html.when(
@@ -39,6 +40,29 @@ public final class MaintenancePage {
                 backButton(seen.node(), !seen.acts()))),
         routes(seen),
         facts(seen));
+  }
+
+  private static Html scheduled(MaintenanceView seen, PageFrame frame) {
+    return Html.when(
+        !seen.scheduled().isEmpty(),
+        Html.of(
+            "<form class=\"with-note\" method=\"post\" action=\"/nodes/{}/{}\">{}<strong>{}.</strong><button name=\"do\" value=\"cancel\">Cancel</button></form>",
+            seen.node(),
+            seen.returns() ? "back" : "empty",
+            frame.field(),
+            seen.scheduled()));
+  }
+
+  /** A return can only wait if something restarts. */
+  private static Html later(MaintenanceView seen) {
+    boolean waits =
+        !seen.returns()
+            || seen.fates().stream().anyMatch(fate -> fate.restarts() || fate.movesInWindow());
+    return Html.when(
+        waits && !seen.window().isEmpty(),
+        Html.of(
+            "<button name=\"do\" value=\"window\">{}</button><small>in the maintenance window</small>",
+            sentence(seen.window())));
   }
 
   /** The button on a node's page. */
@@ -108,7 +132,7 @@ public final class MaintenancePage {
     return Html.of(
         """
         <form class="asks" method="post" action="/nodes/{}/{}">{}<input type="hidden" name="moving" value="{}">{}
-        <div class="verdict">{}<button class="main">{}</button><small>{}; you can stop it at any time</small></div></form>
+        <div class="verdict">{}<button class="main">{}</button><small>{}; you can stop it at any time</small>{}</div></form>
         """,
         seen.node(),
         seen.returns() ? "back" : "empty",
@@ -126,7 +150,8 @@ public final class MaintenancePage {
             new Html(
                 "<input name=\"reason\" maxlength=\"200\" aria-label=\"Reason\" placeholder=\"Reason, for others\">")),
         seen.returns() ? "Bring " + seen.node() + " back now" : "Empty " + seen.node() + " now",
-        seen.time());
+        seen.time(),
+        later(seen));
   }
 
   private static Html item(Html pin, Html title, String text, Html reply) {
@@ -141,11 +166,14 @@ public final class MaintenancePage {
   /** Only a choice in the guest's entry is preselected. */
   private static Html choice(MaintenanceView seen, GuestFate fate) {
     String name = CHOICE + fate.vmid();
+    Html inWindow =
+        Html.when(
+            fate.movesInWindow(), radio(name, "move", false, "Move it", "only " + seen.window()));
     if (seen.returns()) {
       return radios(
           fate.name(),
           radio(name, "no", false, "Leave it where it is", "you can move it later"),
-          Html.NONE);
+          inWindow);
     }
     return radios(
         fate.name(),
@@ -155,12 +183,15 @@ public final class MaintenancePage {
             fate.way() == Way.SHUT_DOWN,
             "Shut down",
             "until " + seen.node() + " is back"),
-        radio(
-            name,
-            "no",
-            fate.way() == Way.STAYS,
-            "Keep running",
-            "then " + seen.node() + " can’t be switched off"));
+        Html.of(
+            "{}{}",
+            radio(
+                name,
+                "no",
+                fate.way() == Way.STAYS,
+                "Keep running",
+                "then " + seen.node() + " can’t be switched off"),
+            inWindow));
   }
 
   private static Html radios(String legend, Html first, Html second) {

@@ -9,15 +9,21 @@ import java.util.stream.Stream;
 /**
  * A user's choices for the maintenance of a node. As the detail of a {@link PageRequest}, they are
  * written as {@code 102,507;300;new memory}.
+ *
+ * @param window true to wait for the maintenance window
  */
 public record MaintenanceChoices(
-    SortedSet<Integer> shutDown, SortedSet<Integer> stay, String reason) {
+    SortedSet<Integer> shutDown, SortedSet<Integer> stay, String reason, boolean window) {
+  private static final String WINDOW = "window,";
 
   /** Reads a request's detail. Missing parts are empty. */
   public static MaintenanceChoices of(String detail) {
     String[] parts = (detail + ";;").split(";", 3);
     return new MaintenanceChoices(
-        vmids(parts[0]), vmids(parts[1]), parts[2].replaceFirst(";{1,2}$", ""));
+        vmids(parts[0]),
+        vmids(parts[1]),
+        parts[2].replaceFirst(";{1,2}$", ""),
+        detail.startsWith(WINDOW));
   }
 
   /** Reads VMIDs that are separated by commas, and ignores anything else. */
@@ -33,6 +39,6 @@ public record MaintenanceChoices(
   }
 
   public String detail() {
-    return text(shutDown) + ";" + text(stay) + ";" + reason;
+    return (window ? WINDOW : "") + text(shutDown) + ";" + text(stay) + ";" + reason;
   }
 }

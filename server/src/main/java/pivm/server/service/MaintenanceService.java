@@ -10,9 +10,12 @@ public interface MaintenanceService {
   MaintenanceView forecast(LoggedInUser visitor, String node, boolean returns);
 
   /**
-   * Approves the request and starts its run.
+   * Approves the request and starts its run, or schedules it for the window.
    *
    * @param moving the guests that were shown as moving; if another one would, nothing is done
    */
   RequestResult begin(LoggedInUser visitor, PageRequest request, SortedSet<Integer> moving);
+
+  /** Cancels the maintenance that is scheduled for a node. */
+  RequestResult cancel(LoggedInUser visitor, String node);
 }

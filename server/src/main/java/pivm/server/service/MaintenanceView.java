@@ -9,6 +9,8 @@ import pivm.engine.rails.move.Evacuation;
  * @param state {@code out of service since 09:41, by mara@pam}; empty if it is in service
  * @param acts true if there is something to do, and only the user's choices are missing
  * @param time the estimate: {@code about 9 minutes}
+ * @param window when the next maintenance window opens; empty if it is open, or there is none
+ * @param scheduled a sentence about a maintenance that waits for its window; may be empty
  * @param rooms the free memory of the nodes on which it changes
  * @param guests all guests where they are now; empty if there are too many to draw
  * @param fates the guests that are concerned
@@ -24,6 +26,8 @@ public record MaintenanceView(
     String state,
     boolean acts,
     String time,
+    String window,
+    String scheduled,
     List<Overview.NodeView> nodes,
     List<PlanView.Room> rooms,
     List<GuestLine> guests,
@@ -38,6 +42,7 @@ public record MaintenanceView(
    *
    * @param route {@code To pve-1}; empty if it doesn't move
    * @param target empty if it doesn't move, or if HA chooses
+   * @param movesInWindow true if it can move in the maintenance window
    * @param reason why it can't move; may be empty
    */
   public record GuestFate(
@@ -48,6 +53,7 @@ public record MaintenanceView(
       String route,
       String target,
       boolean restarts,
+      boolean movesInWindow,
       String reason) {
     public boolean moves() {
       return !route.isEmpty();

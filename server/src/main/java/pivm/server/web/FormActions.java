@@ -70,7 +70,9 @@ record FormActions(ClusterService service) {
       case "/release" -> Next.of(service.guests().release(visitor, vmid), guest);
       default -> {
         if (MaintenanceForms.serves(path)) {
-          yield Next.of(new MaintenanceForms(service).take(path, form, visitor), RUN);
+          yield Next.of(
+              new MaintenanceForms(service).take(path, form, visitor),
+              MaintenanceForms.runs(form) ? RUN : path);
         }
         if (path.startsWith(PageViews.PLANS)) {
           yield answer(path.substring(PageViews.PLANS.length()), form, visitor);

@@ -22,6 +22,11 @@ record MaintenanceForms(ClusterService service) {
     return PATH.matcher(path).matches();
   }
 
+  /** True if the form starts a run at once. Otherwise the same page shows its result. */
+  static boolean runs(FormData form) {
+    return form.text("do").isEmpty();
+  }
+
   private static Matcher parts(String path) {
     Matcher parts = PATH.matcher(path);
     if (!parts.matches()) {
@@ -37,15 +42,23 @@ record MaintenanceForms(ClusterService service) {
     return frame.page("/", parts.group(1), MaintenancePage.of(seen, frame));
   }
 
-  /** A choice is the field {@code shutdown-VMID} with yes or no; {@code stay} lists guests. */
+  /**
+   * A choice is the field {@code shutdown-VMID} with yes, no or move; {@code stay} lists guests.
+   */
   RequestResult take(String path, FormData form, LoggedInUser visitor) {
     Matcher parts = parts(path);
+    if (form.text("do").equals("cancel")) {
+      return service.maintenance().cancel(visitor, parts.group(1));
+    }
+    SortedSet<Integer> moving = MaintenanceChoices.vmids(form.text("moving"));
     var shutDown = new TreeSet<Integer>();
     SortedSet<Integer> stay = MaintenanceChoices.vmids(String.join(",", form.all("stay")));
     form.fields()
         .forEach((name, values) -> {
           if (name.startsWith(MaintenancePage.CHOICE)) {
-            (values.getFirst().equals("yes") ? shutDown : stay)
+            (values.getFirst().equals("yes")
+                    ? shutDown
+                    : values.getFirst().equals("move") ? moving : stay)
                 .addAll(MaintenanceChoices.vmids(name.substring(MaintenancePage.CHOICE.length())));
           }
         });
@@ -55,9 +68,9 @@ record MaintenanceForms(ClusterService service) {
                 ? PageRequest.Verb.BRING_BACK_NODE
                 : PageRequest.Verb.EMPTY_NODE,
             parts.group(1),
-            new MaintenanceChoices(shutDown, stay, form.text("reason")).detail());
-    return service
-        .maintenance()
-        .begin(visitor, request, MaintenanceChoices.vmids(form.text("moving")));
+            new MaintenanceChoices(
+                    shutDown, stay, form.text("reason"), form.text("do").equals("window"))
+                .detail());
+    return service.maintenance().begin(visitor, request, moving);
   }
 }

@@ -82,7 +82,6 @@ final class MaintenancePlan {
         .filter(Fate::moves)
         .forEach(fate -> targets.put(key(fate), fate.target()));
     return with(
-        "empty",
         new MaintenanceOperation.Empty(
             node,
             reason,
@@ -112,7 +111,6 @@ final class MaintenancePlan {
         .filter(Fate::moves)
         .forEach(fate -> sources.put(key(fate), fate.guest().node()));
     return with(
-        "bring-back",
         new MaintenanceOperation.BringBack(
             node,
             sources,
@@ -154,7 +152,7 @@ final class MaintenancePlan {
     }
   }
 
-  private Plan with(String word, MaintenanceOperation operation, String from, String to) {
+  private Plan with(MaintenanceOperation operation, String from, String to) {
     ChangeEffect effect = operation.restarts().isEmpty() ? ChangeEffect.LIVE : ChangeEffect.RESTART;
     var change =
         new Change(
@@ -168,7 +166,7 @@ final class MaintenancePlan {
             notes);
     var step =
         new Step(
-            "node/" + node + "/" + word,
+            MaintenanceOperation.stepId(node, operation instanceof MaintenanceOperation.BringBack),
             new TreeSet<>(),
             operation,
             node,

@@ -22,6 +22,11 @@ public sealed interface MaintenanceOperation extends Work {
 
   String node();
 
+  /** Returns the id of the step that empties a node, or brings it back. */
+  static String stepId(String node, boolean returns) {
+    return "node/" + node + (returns ? "/bring-back" : "/empty");
+  }
+
   /** True if it switches HA's maintenance mode, for which Proxmox has no API call. */
   boolean ha();
 

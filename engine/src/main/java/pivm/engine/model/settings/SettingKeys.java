@@ -318,6 +318,7 @@ public final class SettingKeys {
                   UnitKeys.ISO,
                   UnitKeys.HOST_UP,
                   UnitKeys.LXC_UP,
+                  UnitKeys.VM_UP,
                   UnitKeys.REHEARSE,
                   SCHEDULE,
                   DRIFT_SCHEDULE,

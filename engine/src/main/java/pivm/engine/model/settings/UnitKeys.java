@@ -21,6 +21,9 @@ public final class UnitKeys {
           new SettingType.Unit(),
           "pivm-containers",
           "units that patch containers");
+  public static final SettingKey VM_UP =
+      new SettingKey(
+          "setup", "SVC_VM_UP", new SettingType.Unit(), "pivm-vms", "units that patch VMs");
   public static final SettingKey REHEARSE =
       new SettingKey(
           "setup",

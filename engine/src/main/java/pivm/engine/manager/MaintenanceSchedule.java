@@ -1,0 +1,81 @@
+package pivm.engine.manager;
+
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.manager.approval.AnswerStore;
+import pivm.engine.model.plan.MaintenanceOperation;
+import pivm.engine.rails.Answer;
+import pivm.engine.store.Store;
+import pivm.proxmox.json.Json;
+
+/** The maintenances that wait for their window, at most one for each node. */
+public record MaintenanceSchedule(Store store) {
+  private static final String DOCUMENT = "maintenance";
+
+  public List<ScheduledMaintenance> all() {
+    List<ScheduledMaintenance> all = new ArrayList<>();
+    for (Json one : store.read(DOCUMENT).asObject().members().values()) {
+      Json.Obj form = one.asObject();
+      if (RequestForm.read(form.get("request").asObject()) instanceof Request.Maintenance request) {
+        all.add(
+            new ScheduledMaintenance(
+                request,
+                form.text("by", ""),
+                Instant.parse(form.text("opens", "")),
+                form.text("problem", "")));
+      }
+    }
+    return all;
+  }
+
+  /** Returns null if nothing is scheduled for the node. */
+  public @Nullable ScheduledMaintenance of(String node) {
+    return all().stream().filter(one -> one.request().node().equals(node)).findFirst().orElse(null);
+  }
+
+  /** Schedules a maintenance, in place of an earlier one of its node. */
+  public void put(ScheduledMaintenance scheduled) {
+    store.change(DOCUMENT, all -> all.asObject().with(scheduled.request().node(), form(scheduled)));
+  }
+
+  /** Records why a maintenance didn't begin, unless it has been cancelled or replaced. */
+  public void failed(ScheduledMaintenance scheduled, String problem) {
+    String node = scheduled.request().node();
+    Json.Obj waiting = form(scheduled);
+    store.change(
+        DOCUMENT,
+        all ->
+            all.asObject().get(node).equals(waiting)
+                ? all.asObject().with(node, waiting.with("problem", Json.of(problem)))
+                : all);
+  }
+
+  /** Removes a node's entry with its approval; returns false if it has none. */
+  public boolean cancel(String node) {
+    if (!store.read(DOCUMENT).asObject().has(node)) {
+      return false;
+    }
+    store.change(DOCUMENT, all -> all.asObject().without(node));
+    var answers = new AnswerStore(store);
+    List<String> steps =
+        List.of(MaintenanceOperation.stepId(node, false), MaintenanceOperation.stepId(node, true));
+    answers.forget(
+        answers.approvals().stream()
+            .map(Answer::question)
+            .filter(question -> !Collections.disjoint(question.steps(), steps))
+            .toList());
+    return true;
+  }
+
+  private static Json.Obj form(ScheduledMaintenance scheduled) {
+    return Json.object()
+        .put("request", RequestForm.write(scheduled.request()))
+        .put("by", scheduled.by())
+        .put("opens", scheduled.opens().toString())
+        .put("problem", scheduled.problem())
+        .build();
+  }
+}

@@ -1,0 +1,35 @@
+package pivm.engine.manager;
+
+import java.time.Instant;
+import pivm.engine.report.DateText;
+import pivm.engine.report.PrintableText;
+
+/**
+ * A maintenance that waits for its window. Its approval is stored like any other.
+ *
+ * @param by the user who has scheduled it
+ * @param opens the start of the window
+ * @param problem why it didn't begin; empty while it waits
+ */
+public record ScheduledMaintenance(
+    Request.Maintenance request, String by, Instant opens, String problem) {
+
+  /** True if its window has opened, and it hasn't been tried yet. */
+  public boolean isDue(Instant now) {
+    return problem.isEmpty() && !now.isBefore(opens);
+  }
+
+  /** Describes it as a sentence without a full stop. */
+  public String words(DateText dates) {
+    String done = request.end() ? "brought back " : "emptied ";
+    if (!problem.isEmpty()) {
+      return request.node() + " was not " + done + "as scheduled: " + PrintableText.line(problem);
+    }
+    return request.node()
+        + (opens.isAfter(dates.now()) ? " will be " : " was to be ")
+        + done
+        + dates.next(opens)
+        + ", as scheduled by "
+        + PrintableText.line(by);
+  }
+}

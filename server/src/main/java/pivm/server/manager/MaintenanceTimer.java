@@ -1,0 +1,156 @@
+package pivm.server.manager;
+
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.time.ZoneId;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.PivmException;
+import pivm.engine.manager.ApplyClient;
+import pivm.engine.manager.ClusterManager;
+import pivm.engine.manager.MaintenanceSchedule;
+import pivm.engine.manager.PlanDecision;
+import pivm.engine.manager.Proposal;
+import pivm.engine.manager.ScheduledMaintenance;
+import pivm.engine.manager.pipeline.PlanningResult;
+import pivm.engine.model.settings.RailPolicy;
+import pivm.engine.rails.Verdict;
+import pivm.engine.report.DateText;
+import pivm.engine.run.RunResumer;
+import pivm.engine.run.follow.StopSignal;
+import pivm.engine.run.progress.RunEvent;
+import pivm.proxmox.ProxmoxException;
+import pivm.proxmox.TimeSource;
+import pivm.server.service.ServiceUnavailable;
+
+/** Starts scheduled maintenances when their window has opened. */
+final class MaintenanceTimer implements AutoCloseable {
+  /** Also the head start of a command that waits for the same maintenance. */
+  private static final Duration TICK = Duration.ofSeconds(30);
+
+  private final ClusterCache latest;
+  private final RunStarter starter;
+  private final RunBoard board;
+  private final TimeSource time;
+  private volatile @Nullable MaintenanceSchedule schedule;
+  private volatile @Nullable Thread thread;
+
+  MaintenanceTimer(ClusterCache latest, RunStarter starter, RunBoard board, TimeSource time) {
+
+    this.latest = latest;
+    this.starter = starter;
+    this.board = board;
+    this.time = time;
+  }
+
+  MaintenanceSchedule schedule() {
+    MaintenanceSchedule known = schedule;
+    if (known == null) {
+      known = latest.lasting("schedule", manager -> manager.maintenance().schedule());
+      schedule = known;
+    }
+    return known;
+  }
+
+  void begin() {
+    thread =
+        Thread.ofVirtual()
+            .name("scheduled maintenance")
+            .start(() -> {
+              try {
+                while (true) {
+                  Thread.sleep(TICK);
+                  tick();
+                }
+              } catch (InterruptedException closed) {
+                Thread.currentThread().interrupt();
+              }
+            });
+  }
+
+  /**
+   * Starts a maintenance that is due. If the cluster is busy or away, the next tick tries again.
+   */
+  void tick() {
+    try {
+      schedule().all().stream()
+          .filter(one -> one.isDue(time.now().minus(TICK)))
+          .findFirst()
+          .ifPresent(due -> starter.start(due.by(), manager -> run(due, manager)));
+    } catch (ServiceUnavailable | PivmException | ProxmoxException | UncheckedIOException _) {
+      return;
+    }
+  }
+
+  private void run(ScheduledMaintenance due, ClusterManager manager) throws InterruptedException {
+    RailPolicy.MaintenanceWindow window = manager.around().policy().maintenanceWindow();
+    if (window == null || !time.now().isBefore(due.opens().plus(window.duration()))) {
+      schedule().failed(due, "its window has passed");
+    } else {
+      manager.apply(due.request(), List.of(), new Unattended(schedule(), due, board));
+    }
+  }
+
+  /** Runs the plan only if the stored approval still covers it. */
+  private record Unattended(MaintenanceSchedule schedule, ScheduledMaintenance due, RunBoard board)
+      implements ApplyClient {
+    @Override
+    public void settled(List<RunResumer.Report> reports) {
+      // The history of that run contains them.
+    }
+
+    @Override
+    public PlanDecision decide(Proposal proposal) {
+      PlanningResult planned = proposal.planned();
+      if (!due.equals(schedule.of(due.request().node()))) {
+        return new PlanDecision.Leave();
+      }
+      String problem =
+          planned.reviewed().verdicts().stream()
+              .filter(Verdict::isBlocked)
+              .map(Verdict::message)
+              .findFirst()
+              .orElse("");
+      if (problem.isEmpty() && !planned.reviewed().openConfirmations().isEmpty()) {
+        problem = "its guests have changed since it was approved, or the approval has expired";
+      } else if (problem.isEmpty() && planned.reviewed().runnable().isEmpty()) {
+        problem = "there was nothing to do";
+      }
+      if (problem.isEmpty()) {
+        return new PlanDecision.Run();
+      }
+      schedule.failed(due, problem);
+      return new PlanDecision.Leave();
+    }
+
+    @Override
+    public void begins(Proposal agreed) {
+      PlanningResult planned = agreed.planned();
+      board.announce(
+          NextChanges.report(planned),
+          new DateText(ZoneId.systemDefault(), planned.request().now(), false));
+    }
+
+    @Override
+    public Following follow(StopSignal stop) {
+      board.begin(stop);
+      return new Following() {
+        @Override
+        public void on(RunEvent event) {
+          board.on(event);
+        }
+
+        @Override
+        public void close() {}
+      };
+    }
+  }
+
+  @Override
+  public void close() {
+    Thread running = thread;
+    if (running != null) {
+      running.interrupt();
+    }
+  }
+}
