@@ -60,6 +60,7 @@ record CopyChange(NodeShell shell, WorkContext context, CopyNetwork network, Gue
     if (set.isEmpty() && delete.isEmpty()) {
       return made;
     }
+    network.open();
     TaskEnd end = send(new Operation.Configure(copy.type(), copy.vmid(), set, delete));
     return end.ok()
         ? made

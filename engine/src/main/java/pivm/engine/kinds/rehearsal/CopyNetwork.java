@@ -51,7 +51,10 @@ final class CopyNetwork {
     return moved;
   }
 
-  /** Creates the bridges that cards were moved to. Fails if one already exists. */
+  /**
+   * Creates the bridges that cards were moved to. Fails if one already exists. Proxmox refuses to
+   * move a card to a missing bridge.
+   */
   void open() throws IOException, InterruptedException {
     for (String bridge : bridges.values()) {
       if (opened.add(bridge)) {

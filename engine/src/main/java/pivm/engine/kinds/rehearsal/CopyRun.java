@@ -175,7 +175,6 @@ final class CopyRun {
   private InsideCheck.Said start() throws NotTried, IOException, InterruptedException {
     phase = RehearsedCopy.CopyPhase.START;
     GuestConfig config = isolated();
-    network.open();
     goOn("starting its copy");
     TaskEnd started = send(new Operation.Start(member.type(), member.copy()), null);
     if (!started.ok()) {
@@ -190,7 +189,7 @@ final class CopyRun {
   }
 
   /** Trusts only the configuration that Proxmox has written, not the parameters that it got. */
-  private GuestConfig isolated() throws NotTried {
+  private GuestConfig isolated() throws NotTried, IOException, InterruptedException {
     GuestConfig config = config();
     var cards = new TreeMap<String, Setting>();
     for (String key : CopyMark.connected(config)) {
@@ -201,6 +200,7 @@ final class CopyRun {
                   .isolated(GuestCopy.card(member.type(), key, String.valueOf(config.next(key))))
                   .print()));
     }
+    network.open();
     if (!cards.isEmpty() || !shared(config).isEmpty()) {
       send(
           new Operation.Configure(member.type(), member.copy(), cards, shared(config)),

@@ -1,5 +1,7 @@
 package pivm.engine.kinds.rehearsal;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -10,6 +12,8 @@ import java.util.Objects;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import pivm.engine.kinds.containerupdate.ContainerPatching;
 import pivm.engine.kinds.containerupdate.PatchScope;
 import pivm.engine.kinds.guest.PlanningWorld;
@@ -153,11 +157,21 @@ final class RehearsalWorld {
     return cluster.with(state -> state.guests().stream().map(Guest::vmid).toList());
   }
 
+  /** Proxmox checks the bridge when a container's card is changed, though not in a restore. */
+  private void requireBridges(ApiCall call) {
+    Matcher bridge = Pattern.compile("bridge=(pivmr\\w+)").matcher(call.parameters().toString());
+    if (call.method() == ApiCall.Method.PUT && bridge.find()) {
+      String open = cluster.with(state -> state.node("pve-01").temporaryBridges().toString());
+      assertThat(open).contains(bridge.group(1));
+    }
+  }
+
   PipelineContext around() {
     Proxmox seen =
         new Proxmox() {
           @Override
           public Answer answer(ApiCall call) {
+            requireBridges(call);
             return way.apply(call);
           }
 

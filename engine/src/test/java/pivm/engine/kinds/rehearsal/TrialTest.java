@@ -9,6 +9,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import pivm.engine.manager.TrialReport;
+import pivm.engine.model.backup.RehearsalResult;
 import pivm.simulator.state.ContainerSystem;
 
 /** Changes are made on copies first, while the guests stay as they are. */
@@ -88,5 +89,16 @@ class TrialTest {
     assertThat(world.version(201)).isNotEqualTo(old);
     assertThat(world.version(202)).as("its copy broke").isEqualTo(old);
     assertThat(world.version(203)).as("its copy can't be checked").isEqualTo(old);
+  }
+
+  @Test
+  void aCardThatMovesToAnotherVlanIsTriedOnAnotherIsolatedBridge() throws InterruptedException {
+    world.manifest =
+        world.manifest.replace(
+            "\"hostname\": \"mail\",",
+            "\"hostname\": \"mail\", \"net0\": \"name=eth0,bridge=vmbr0,tag=20,ip=10.0.0.203/24\",");
+    String before = world.state();
+    assertThat(world.tryOut(false).results()).singleElement().matches(RehearsalResult::cameBack);
+    assertThat(world.state()).isEqualTo(before);
   }
 }
