@@ -4,6 +4,7 @@
 # in the machine's load affects both alike. Run it as root on a node that is there for tests.
 #   benchmarks/rehearsing.sh TEMPLATE STORAGE BACKUP_STORAGE FIRST_VMID [CONTAINERS]     40
 # It needs twice as many free VMIDs as containers, and removes its guests and backups at the end.
+# To use the API as an installed PIVM does, set its connection and PIVM_PROXMOX_PMXCFS=/etc/pve.
 set -eu
 
 [[ $# -ge 4 ]] || {
@@ -44,10 +45,12 @@ cat >compute/guest/proxmox_dsc_state.json <<JSON
   "storage": "$storage:1", "memory": 64, "net0": "name=eth0,bridge=vmbr0",
   "state": "stopped", "health": {"command": "true"}}]
 JSON
-"$pivm" apply --yes --quiet
+"$pivm" apply --yes --quiet >/dev/null
 # shellcheck disable=SC2046 # one word for each VMID
 vzdump $(seq "$first" "$last") --storage "$backups" --compress zstd --remove 0 |
   sed -n "s/.*creating vzdump archive '\(.*\)'/\1/p" >archives
+"$pivm" rehearse "$first-$last" --dry-run >plan
+! grep blocked plan || exit 1
 
 by_hand() {
   while read -r archive; do

@@ -8,12 +8,15 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import pivm.engine.kinds.rehearsal.RehearsalRecords;
 import pivm.engine.manager.connection.ClusterConnection;
 import pivm.engine.model.backup.RehearsalResult;
+import pivm.engine.model.backup.RehearsedCopy;
+import pivm.engine.model.inventory.GuestIdentity;
 import pivm.engine.workspace.Workspace;
 import pivm.simulator.Simulation;
 import pivm.simulator.state.Access;
@@ -77,8 +80,18 @@ class BackupsPageTest {
                   Duration.ofSeconds(40L * (vmid - 98)),
                   Duration.ofSeconds(40),
                   "<b>damaged</b>",
-                  List.of(),
-                  null));
+                  List.of("dovecot: <fatal>"),
+                  null,
+                  vmid == 107
+                      ? new RehearsedCopy(
+                          GuestIdentity.of(
+                              Objects.requireNonNull(connection.observer().guest(107))),
+                          "vm107",
+                          990000,
+                          "pve-2",
+                          RehearsedCopy.CopyPhase.CHECK,
+                          List.of("scsi9"))
+                      : null));
         }
       }
       site.lookAnew();
@@ -93,7 +106,21 @@ class BackupsPageTest {
               "&lt;b&gt;damaged",
               "Job nightly");
 
-      assertThat(guestOnly(site).get("/backups").body())
+      assertThat(all).contains("href=\"/backups/107\"");
+      assertThat(site.root().get("/backups/107").body())
+          .contains(
+              "&lt;b&gt;damaged",
+              "dovecot: &lt;fatal&gt;",
+              "990000 on pve-2",
+              "scsi9 isn’t in the backup",
+              "7 other guests came back",
+              "do=rehearse&amp;of=107");
+
+      Site.Person mara = guestOnly(site);
+      assertThat(mara.get("/backups/107").body()).doesNotContain("dovecot", "vm107");
+      assertThat(mara.get("/backups/100").body()).doesNotContain("dovecot");
+      assertThat(mara.get("/datacenter").body()).doesNotContain("nightly", "local-lvm");
+      assertThat(mara.get("/backups").body())
           .contains("0 of 1 guest", "can’t be read")
           .doesNotContain("nightly", "ct110", "came back,");
     }

@@ -100,6 +100,42 @@ class ProposalPageTest {
   }
 
   @Test
+  void aBackupJobIsListedAndChangedByAProposal() throws Exception {
+    site.simulation
+        .cluster()
+        .change(cluster -> {
+          cluster
+              .backupJobs()
+              .put("nightly", new TreeMap<>(Map.of("schedule", "02:00", "vmid", "101")));
+          cluster.access().addUser("mara@pve").password("mara");
+          cluster.access().grant(new Access.Entry("/", "user", "mara@pve", "PVEAuditor", true));
+        });
+    follow();
+    Site.Person root = site.root();
+    assertThat(root.get("/datacenter").body())
+        .contains("nightly", "not declared", "schedule 02:00", "local-lvm");
+    String page = "/datacenter/edit?kind=backup-jobs&id=nightly";
+    assertThat(root.get(page).body())
+        .contains("Change backup job nightly", "Now 02:00")
+        .doesNotContain("f.script");
+    String change = "&what=object&kind=backup-jobs&id=nightly&f.schedule=03:00&was.schedule=";
+
+    Site.Person mara = site.new Person();
+    mara.login("mara@pve", "mara");
+    assertThat(mara.post("/propose", mara.form("/datacenter") + change).body())
+        .contains("Sys.Modify");
+    assertThat(root.post("/propose", root.form(page) + change + "&f.script=/bin/sh").body())
+        .contains("be changed here");
+    assertThat(root.post("/datacenter/edit", root.form(page) + change).body())
+        .contains("Open proposal", "02:00 → 03:00");
+    assertThat(git("branch", "--list", "pivm/*")).isEmpty();
+
+    assertProposes(root.post("/propose", root.form(page) + change));
+    String branch = git("for-each-ref", "--format=%(refname:short)", "refs/heads/pivm").strip();
+    assertThat(git("show", branch + ":cluster/backup-jobs.json")).contains("nightly", "03:00");
+  }
+
+  @Test
   void aGuestInNoBackupJobIsAddedToOneByAProposal() throws Exception {
     site.simulation
         .cluster()

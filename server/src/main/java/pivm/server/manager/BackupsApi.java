@@ -14,13 +14,20 @@ import pivm.engine.model.backup.BackupJob;
 import pivm.engine.model.backup.BackupStatus;
 import pivm.engine.model.backup.GuestBackup;
 import pivm.engine.model.backup.RehearsalResult;
+import pivm.engine.model.backup.RehearsedCopy;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.rails.GuestDisk;
+import pivm.engine.rails.SpelledNumbers;
 import pivm.engine.report.BackupText;
 import pivm.engine.report.DateText;
 import pivm.engine.report.RehearsalText;
+import pivm.proxmox.GuestType;
+import pivm.server.service.AccessRefused;
 import pivm.server.service.BackupsView;
 import pivm.server.service.PageRequest;
+import pivm.server.service.RehearsalView;
+import pivm.server.service.RehearsalView.Inclusion;
 
 /** The backups page: gaps, rehearsals and jobs. */
 record BackupsApi(ClusterCache latest) {
@@ -40,10 +47,7 @@ record BackupsApi(ClusterCache latest) {
   BackupsView backups(AccessRights rights) {
     ClusterCache.View view = latest.view();
     DateText dates = view.dates();
-    BackupStatus status =
-        latest
-            .look(KEY, FRESH, manager -> BackupCoverage.read(manager, view.planned().inventory()))
-            .seenBy(rights, dates.now(), dates.zone());
+    BackupStatus status = status(view, rights);
     List<BackupsView.Gap> gaps =
         Stream.of(BackupGap.values())
             .map(gap ->
@@ -67,6 +71,66 @@ record BackupsApi(ClusterCache latest) {
             .max(Comparator.comparingInt(job -> job.excluded().size()))
             .map(BackupJob::id)
             .orElse(""));
+  }
+
+  private BackupStatus status(ClusterCache.View view, AccessRights rights) {
+    return latest
+        .look(KEY, FRESH, manager -> BackupCoverage.read(manager, view.planned().inventory()))
+        .seenBy(rights, view.dates().now(), view.dates().zone());
+  }
+
+  /**
+   * @throws AccessRefused if there is no rehearsal that the user may see
+   */
+  RehearsalView rehearsal(AccessRights rights, int vmid) {
+    ClusterCache.View view = latest.view();
+    BackupStatus status = status(view, rights);
+    GuestBackup guest = status.guests().get(vmid);
+    RehearsalResult result = guest == null ? null : guest.rehearsal();
+    if (guest == null || result == null) {
+      throw new AccessRefused(
+          false, "Guest " + vmid + " hasn't been rehearsed, or you may not see its backups.");
+    }
+    RehearsedCopy copy = result.copy();
+    ObservedGuest left = copy == null ? null : view.planned().inventory().guest(copy.vmid());
+    GuestBackup.Backup last = guest.last();
+    boolean edits =
+        !view.commit().isEmpty()
+            && view.planned().desired().guest(vmid) != null
+            && ProposalApi.may(rights, vmid);
+    return new RehearsalView(
+        BackupText.name(guest),
+        result,
+        last != null && last.volume().equals(result.backup()) ? last.at() : null,
+        (int)
+            status.rehearsals().stream()
+                .filter(one -> one.cameBack() && one.vmid() != vmid)
+                .count(),
+        copy == null
+            ? List.of()
+            : copy.lacking().stream().map(key -> lacking(key, guest.guest(), edits)).toList(),
+        left != null && left.rehearsalCopy() && left.name().equals(guest.guest().name()),
+        PageRequests.may(new PageRequest(PageRequest.Verb.REHEARSE, vmid), rights));
+  }
+
+  private static RehearsalView.LackingDisk lacking(String key, ObservedGuest guest, boolean edits) {
+    GuestDisk disk =
+        GuestDisk.of(guest).stream().filter(one -> one.key().equals(key)).findFirst().orElse(null);
+    if (disk == null) {
+      return new RehearsalView.LackingDisk(key, "", Inclusion.UNKNOWN, false);
+    }
+    Long size = disk.size();
+    Inclusion state =
+        disk.inBackup()
+            ? Inclusion.INCLUDED
+            : disk.isPath() && guest.type() == GuestType.LXC
+                ? Inclusion.IMPOSSIBLE
+                : Inclusion.EXCLUDED;
+    return new RehearsalView.LackingDisk(
+        key,
+        size == null ? "" : SpelledNumbers.size(size),
+        state,
+        edits && state == Inclusion.EXCLUDED);
   }
 
   private static String headline(BackupStatus status, List<BackupsView.Gap> gaps, DateText dates) {

@@ -19,6 +19,7 @@ import pivm.server.service.ChangeCounter;
 import pivm.server.service.ClusterService;
 import pivm.server.service.ClusterStanding;
 import pivm.server.service.ClusterWelcome;
+import pivm.server.service.DatacenterView;
 import pivm.server.service.GuestService;
 import pivm.server.service.HistorySearch;
 import pivm.server.service.HistoryView;
@@ -33,6 +34,7 @@ import pivm.server.service.Overview;
 import pivm.server.service.PageHeader;
 import pivm.server.service.PlanService;
 import pivm.server.service.ProposalService;
+import pivm.server.service.RehearsalView;
 import pivm.server.service.RequestResult;
 import pivm.server.service.RunService;
 import pivm.server.service.SearchQuery;
@@ -322,6 +324,16 @@ public final class ClusterApi implements ClusterService, AutoCloseable {
   @Override
   public BackupsView backups(LoggedInUser visitor) {
     return new BackupsApi(latest).backups(visitors.rights(visitor));
+  }
+
+  @Override
+  public RehearsalView rehearsal(LoggedInUser visitor, int vmid) {
+    return new BackupsApi(latest).rehearsal(visitors.rights(visitor), vmid);
+  }
+
+  @Override
+  public DatacenterView datacenter(LoggedInUser visitor) {
+    return new DatacenterApi(latest).all(visitors.rights(visitor), proposals.followed());
   }
 
   @Override

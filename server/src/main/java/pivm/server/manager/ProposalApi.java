@@ -11,6 +11,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.PivmException;
+import pivm.engine.manager.Proposal;
 import pivm.engine.manager.pipeline.PlanningResult;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.DiskKeeper;
@@ -118,6 +119,9 @@ final class ProposalApi implements ProposalService {
     try {
       Proposals.Draft draft = drafted(fleet, visitor, rights, request);
       PlanningResult planned = draft.planned();
+      if (planned != null && request.kind() == Kind.OBJECT) {
+        planned = new PlanFilter(planned, rights).of(planned);
+      }
       return new DraftView(
           "", draft.lines(), planned == null ? List.of() : groups(fleet, rights, planned));
     } catch (PivmException told) {
@@ -195,6 +199,7 @@ final class ProposalApi implements ProposalService {
           case ADD -> "guest " + request.vmid();
           case PLACE -> planned(fleet, rights, request.vmid()).name();
           case IMPORT -> "guests";
+          case OBJECT -> "";
           case SET, AS_IT_RUNS, IGNORE -> name(fleet, rights, request);
         };
     ManifestChange change = change(fleet, rights, request);
@@ -241,6 +246,7 @@ final class ProposalApi implements ProposalService {
         }
         yield new ManifestChange.AddGuest(request.vmid(), known(request.fields(), true));
       }
+      case OBJECT -> DatacenterApi.change(rights, request);
       case AS_IT_RUNS -> new ManifestChange.AsItRuns(one);
       case IGNORE -> new ManifestChange.Ignore(one, differing(fleet, request.vmid()));
       case IMPORT -> new ManifestChange.AsItRuns(undeclared(fleet, rights));
@@ -312,6 +318,7 @@ final class ProposalApi implements ProposalService {
   private static String title(String name, EntryEditRequest request, ManifestChange change) {
     return switch (change) {
       case ManifestChange.SetFields(_, var fields, _) -> name + ": " + String.join(" ", fields);
+      case ManifestChange.SetObject edit -> Proposal.words(edit);
       case ManifestChange.AddGuest _ -> "Add " + name;
       case ManifestChange.AsItRuns(var guests, _) ->
           request.kind() == Kind.IMPORT

@@ -22,7 +22,8 @@ public final class BackupsPage {
         """
         <header class="lead"><h1>{}</h1><p>{}</p></header>
         {}<div class="halves">{}</div>
-        <div class="four three-of facts"><section><h2>Ever proven</h2><p>{} of {}{}</p></section>{}</div>
+        <div class="four three-of facts"><section><h2>Ever proven</h2><p>{} of {}{}</p></section>{}
+        <section><h2>Datacenter</h2><p><a href="/datacenter">Storages, pools and backup jobs</a></p></section></div>
         """,
         seen.headline(),
         seen.lead(),
@@ -125,7 +126,8 @@ public final class BackupsPage {
         gap.rows().stream()
             .map(row ->
                 Html.of(
-                    "<li class=\"done two\"><div><a href=\"/guests/{}\"><strong>{}</strong></a> <span class=\"soft\">{}</span></div>{}</li>",
+                    "<li class=\"done two\"><div><a href=\"{}{}\"><strong>{}</strong></a> <span class=\"soft\">{}</span></div>{}</li>",
+                    gap.kind() == BackupGap.FAILED_REHEARSAL ? RehearsalPage.PATH : "/guests/",
                     row.vmid(),
                     row.name(),
                     row.detail(),

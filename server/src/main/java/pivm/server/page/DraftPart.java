@@ -3,6 +3,7 @@ package pivm.server.page;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.report.PlanGroup.Category;
+import pivm.engine.report.PrintableText;
 import pivm.server.service.DraftView;
 import pivm.server.service.EntryEditRequest;
 
@@ -55,6 +56,16 @@ record DraftPart(@Nullable EntryEditRequest request, @Nullable DraftView draft) 
   }
 
   private static String command(EntryEditRequest request) {
+    if (request.kind() == EntryEditRequest.Kind.OBJECT) {
+      String[] names = request.object().split("/", 2);
+      String file = quoted("cluster/" + names[0] + ".json");
+      return "editor "
+          + file
+          + "    # "
+          + PrintableText.line(names[1] + ": " + String.join(", ", request.fields()))
+          + "\npivm apply "
+          + quoted(names[0]);
+    }
     boolean added = request.kind() == EntryEditRequest.Kind.ADD;
     List<String> words = request.fields().stream().map(DraftPart::quoted).toList();
     return "pivm guest "

@@ -92,7 +92,7 @@ public final class EditPage {
         field.value());
   }
 
-  private static Html choice(String choice, String value) {
+  static Html choice(String choice, String value) {
     return Html.of(
         "<option value=\"{}\"{}>{}</option>",
         choice,

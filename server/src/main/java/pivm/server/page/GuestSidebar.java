@@ -151,15 +151,12 @@ final class GuestSidebar {
       return Html.NONE;
     }
     return Html.of(
-        "<p class=\"{}\"><strong>Its copy {}</strong><br><span class=\"soft\">rehearsed {}</span></p>{}",
+        "<p class=\"{}\"><strong>Its copy {}</strong><br><a href=\"{}{}\">rehearsed {}</a></p>",
         last.failed() ? "loss" : "",
         RehearsalText.result(last),
-        MomentText.past(last.at()),
-        Html.when(
-            !last.output().isEmpty(),
-            Html.of(
-                "<details><summary>Last output</summary><pre>{}</pre></details>",
-                String.join("\n", last.output()))));
+        RehearsalPage.PATH,
+        guest.vmid(),
+        MomentText.past(last.at()));
   }
 
   private Html restore(Verb verb, Saved backup) {

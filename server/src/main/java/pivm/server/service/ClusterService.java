@@ -88,6 +88,12 @@ public interface ClusterService {
 
   BackupsView backups(LoggedInUser visitor);
 
+  /** Returns the last rehearsal of a guest. */
+  RehearsalView rehearsal(LoggedInUser visitor, int vmid);
+
+  /** Returns the storages, pools, backup jobs and other objects of collections. */
+  DatacenterView datacenter(LoggedInUser visitor);
+
   NetworksView networks(LoggedInUser visitor);
 
   /**

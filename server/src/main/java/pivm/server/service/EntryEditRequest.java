@@ -8,13 +8,18 @@ import java.util.List;
  * @param fields as typed: {@code memory=2048}; {@code memory=} removes the field. Only for {@link
  *     Kind#SET}, {@link Kind#ADD} and {@link Kind#PLACE}
  * @param title the title of the proposal; empty for a generated one
+ * @param object for {@link Kind#OBJECT}, its collection and id: {@code storages/nas}; otherwise
+ *     empty
  */
-public record EntryEditRequest(Kind kind, int vmid, List<String> fields, String title) {
+public record EntryEditRequest(
+    Kind kind, int vmid, List<String> fields, String title, String object) {
 
   /** The type of a change. */
   public enum Kind {
     /** Changes values of the entry. */
     SET,
+    /** Changes or adds the entry of a storage, pool or other object of a collection. */
+    OBJECT,
     /** Adds a new guest. */
     ADD,
     /** Declares another node for a guest that is still to be created. */
@@ -29,5 +34,9 @@ public record EntryEditRequest(Kind kind, int vmid, List<String> fields, String 
 
   public EntryEditRequest {
     fields = List.copyOf(fields);
+  }
+
+  public EntryEditRequest(Kind kind, int vmid, List<String> fields, String title) {
+    this(kind, vmid, fields, title, "");
   }
 }

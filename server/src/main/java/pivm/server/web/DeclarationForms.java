@@ -5,12 +5,14 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import pivm.server.page.DatacenterPage;
 import pivm.server.page.EditPage;
 import pivm.server.page.Html;
 import pivm.server.page.NewGuestPage;
 import pivm.server.page.PageFrame;
 import pivm.server.service.AccessRefused;
 import pivm.server.service.ClusterService;
+import pivm.server.service.DatacenterView;
 import pivm.server.service.EditView;
 import pivm.server.service.EntryEditRequest;
 import pivm.server.service.EntryEditRequest.Kind;
@@ -23,7 +25,7 @@ record DeclarationForms(ClusterService service) {
   private static final String EDIT = "/guests/\\d{1,9}/edit";
 
   static boolean isForm(String path) {
-    return path.equals(ADD) || path.matches(EDIT);
+    return path.equals(ADD) || path.equals(DatacenterPage.EDIT) || path.matches(EDIT);
   }
 
   /**
@@ -48,12 +50,41 @@ record DeclarationForms(ClusterService service) {
     return EditPage.of(seen, sent, request, draft, frame);
   }
 
+  /**
+   * Returns the form for an object of a collection.
+   *
+   * @param given the query, or the submitted form
+   */
+  Html object(FormData given, boolean submitted, LoggedInUser visitor, PageFrame frame) {
+    DatacenterView seen = service.datacenter(visitor);
+    DatacenterView.ObjectList list =
+        seen.lists().stream()
+            .filter(one -> one.word().equals(given.text("kind")))
+            .findFirst()
+            .orElseThrow(() -> new AccessRefused(false, PageViews.NO_PAGE));
+    Map<String, String> sent = new HashMap<>();
+    given.fields().keySet().stream()
+        .filter(name -> submitted || name.equals("id"))
+        .forEach(name -> sent.put(name, given.text(name)));
+    EntryEditRequest request = submitted ? request(given) : null;
+    var draft =
+        request == null || !seen.followed() ? null : service.proposals().draft(visitor, request);
+    return DatacenterPage.form(list, sent, seen.followed(), request, draft, frame);
+  }
+
   /** Returns the change that a form requests. */
   static EntryEditRequest request(FormData form) {
     int vmid = PageViews.number(form.text("of"), 0);
     String title = form.text("title");
     return switch (form.text("what")) {
       case "set" -> new EntryEditRequest(Kind.SET, vmid, changed(form), title);
+      case "object" ->
+          new EntryEditRequest(
+              Kind.OBJECT,
+              0,
+              changed(form),
+              title,
+              form.text("kind") + "/" + form.text("id").strip());
       case "add" -> new EntryEditRequest(Kind.ADD, vmid, added(form), title);
       case "place" ->
           new EntryEditRequest(Kind.PLACE, vmid, List.of("node=" + form.text("with")), title);

@@ -6,6 +6,7 @@ import org.eclipse.jetty.server.Request;
 import org.jspecify.annotations.Nullable;
 import pivm.server.page.AssistantPlanPage;
 import pivm.server.page.BackupsPage;
+import pivm.server.page.DatacenterPage;
 import pivm.server.page.FormValues;
 import pivm.server.page.GuestPage;
 import pivm.server.page.GuestStateText;
@@ -21,6 +22,7 @@ import pivm.server.page.PageFrame;
 import pivm.server.page.PageRequestForm;
 import pivm.server.page.PlanPage;
 import pivm.server.page.ProposalsPage;
+import pivm.server.page.RehearsalPage;
 import pivm.server.page.RunPage;
 import pivm.server.page.UpdatesPage;
 import pivm.server.service.AccessRefused;
@@ -79,6 +81,8 @@ record PageViews(ClusterService service) {
       case "/updates" -> frame.page(path, "Updates", UpdatesPage.of(service.updates(visitor)));
       case "/backups" ->
           frame.page(path, "Backups", BackupsPage.of(service.backups(visitor), frame));
+      case DatacenterPage.PATH ->
+          frame.page("/backups", "Datacenter", DatacenterPage.of(service.datacenter(visitor)));
       case "/history" ->
           frame.page(
               path,
@@ -89,6 +93,12 @@ record PageViews(ClusterService service) {
                       new HistorySearch(
                           query.text("q"), query.text("by"), number(query.text("days"), 0)))));
       default -> {
+        if (path.equals(DatacenterPage.EDIT)) {
+          yield frame.page(
+              "/backups",
+              "Datacenter",
+              new DeclarationForms(service).object(query, false, visitor, frame));
+        }
         if (DeclarationForms.isForm(path)) {
           yield declaring(path, null, visitor, frame);
         }
@@ -101,6 +111,11 @@ record PageViews(ClusterService service) {
         if (path.startsWith(NODES)) {
           String node = path.substring(NODES.length());
           yield frame.page("/", node, NodePage.of(service.nodes().node(visitor, node)));
+        }
+        if (path.startsWith(RehearsalPage.PATH)) {
+          int rehearsed = number(path.substring(RehearsalPage.PATH.length()), 0);
+          yield frame.page(
+              "/backups", "Rehearsal", RehearsalPage.of(service.rehearsal(visitor, rehearsed)));
         }
         if (path.startsWith("/run/")) {
           RunView run = service.runs().run(visitor, path.substring(5));
@@ -127,7 +142,13 @@ record PageViews(ClusterService service) {
 
   /** Returns the submitted form with a preview of the proposal. */
   String preview(String path, FormData form, Request request, Session session) {
-    return declaring(path, form, session.visitor(), frame(request, session));
+    PageFrame frame = frame(request, session);
+    return path.equals(DatacenterPage.EDIT)
+        ? frame.page(
+            "/backups",
+            "Datacenter",
+            new DeclarationForms(service).object(form, true, session.visitor(), frame))
+        : declaring(path, form, session.visitor(), frame);
   }
 
   private String declaring(

@@ -237,6 +237,18 @@ public final class ClusterCollection {
     return on(toSee, "/" + id);
   }
 
+  /** The privileges to change all objects. */
+  public RequiredPrivileges toChange() {
+    return on(toChange, "");
+  }
+
+  /** True if a form may set the field: it is one line, no secret, and PIVM may write it. */
+  public boolean isEditable(CollectionField field) {
+    return field.form() != CollectionField.Form.SECRET
+        && field.form() != CollectionField.Form.LINES
+        && !onlyRoot.contains(field.name());
+  }
+
   public RequiredPrivileges toChange(String id) {
     return on(toChange, "/" + id);
   }

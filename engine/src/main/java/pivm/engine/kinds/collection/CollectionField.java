@@ -223,7 +223,7 @@ public record CollectionField(
   }
 
   /** Returns a normal value for plans; null if it isn't set. */
-  @Nullable String shown(String value) {
+  public @Nullable String shown(String value) {
     return value.isEmpty()
         ? null
         : form == Form.FLAG ? Boolean.toString(value.equals("1")) : value.replace('\n', ',');

@@ -1,0 +1,185 @@
+package pivm.server.manager;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.kinds.ResourceKinds;
+import pivm.engine.kinds.collection.ClusterCollection;
+import pivm.engine.kinds.collection.ClusterCollections;
+import pivm.engine.kinds.collection.CollectionField;
+import pivm.engine.kinds.collection.DesiredObject;
+import pivm.engine.kinds.collection.DesiredObjects;
+import pivm.engine.kinds.collection.live.CollectionReading;
+import pivm.engine.manager.ClusterManager;
+import pivm.engine.manager.pipeline.PlanningResult;
+import pivm.engine.model.inventory.AccessRights;
+import pivm.engine.model.manifest.DesiredGuest;
+import pivm.engine.model.manifest.Setting;
+import pivm.engine.model.manifest.edit.ManifestChange;
+import pivm.engine.model.plan.RequiredPrivileges;
+import pivm.proxmox.ProxmoxException;
+import pivm.proxmox.json.Json;
+import pivm.server.service.AccessRefused;
+import pivm.server.service.DatacenterView;
+import pivm.server.service.DatacenterView.ObjectField;
+import pivm.server.service.DatacenterView.ObjectLine;
+import pivm.server.service.DatacenterView.ObjectList;
+import pivm.server.service.DatacenterView.ObjectState;
+import pivm.server.service.EntryEditRequest;
+
+/** Lists the objects of collections for the page, and checks who may edit their entries. */
+record DatacenterApi(ClusterCache latest) {
+  private static final Duration FRESH = Duration.ofSeconds(10);
+
+  /**
+   * A collection as PIVM's own account sees it.
+   *
+   * @param problem why it couldn't be read; empty if it could
+   */
+  private record Listing(
+      DesiredObjects declared, SortedMap<String, Json.Obj> objects, String problem) {}
+
+  DatacenterView all(AccessRights rights, boolean followed) {
+    PlanningResult planned = latest.view().planned();
+    List<ObjectList> lists = new ArrayList<>();
+    for (ClusterCollection row : ClusterCollections.ALL) {
+      Listing listing = latest.look("objects " + row.word(), FRESH, manager -> read(row, manager));
+      var ids = new TreeSet<>(listing.objects().keySet());
+      ids.addAll(listing.declared().objects().keySet());
+      // Without the list, a declared object would seem to be missing.
+      ids.removeIf(id ->
+          !listing.problem().isEmpty()
+              || row.rules().isOwn(id)
+              || !row.toSee(id).holds(rights)
+              || !row.toSee(id).holds(planned.inventory().rights()));
+      boolean whole = row.toSee().holds(rights);
+      if (whole || !ids.isEmpty()) {
+        lists.add(
+            new ObjectList(
+                row.word(),
+                row.kind().noun(),
+                row.manifest(),
+                listing.problem().isEmpty()
+                        && !(whole && row.toSee().holds(planned.inventory().rights()))
+                    ? "You or PIVM may not see all of them."
+                    : listing.problem(),
+                row.toChange().holds(rights),
+                row.fields().values().stream()
+                    .filter(row::isEditable)
+                    .map(DatacenterApi::field)
+                    .toList(),
+                ids.stream()
+                    .flatMap(id -> Stream.ofNullable(line(row, id, listing, planned, rights)))
+                    .toList()));
+      }
+    }
+    return new DatacenterView(followed, lists);
+  }
+
+  private static Listing read(ClusterCollection row, ClusterManager manager) {
+    DesiredObjects declared = manager.declared().of(ResourceKinds.of(row));
+    try {
+      return new Listing(
+          declared, new CollectionReading(row, manager.connection().proxmox()).objects(), "");
+    } catch (ProxmoxException refused) {
+      if (refused.concernsAllCalls()) {
+        throw refused;
+      }
+      return new Listing(declared, new TreeMap<>(), "They can't be read: " + refused.getMessage());
+    }
+  }
+
+  private static ObjectField field(CollectionField field) {
+    return new ObjectField(
+        field.name(),
+        field.description(),
+        field.form() == CollectionField.Form.FLAG
+            ? List.of("true", "false")
+            : field.constraint().words());
+  }
+
+  /** Returns null for an object that is absent, as declared. */
+  private static @Nullable ObjectLine line(
+      ClusterCollection row,
+      String id,
+      Listing listing,
+      PlanningResult planned,
+      AccessRights rights) {
+    DesiredObject entry = listing.declared().objects().get(id);
+    Json.Obj object = listing.objects().get(id);
+    if (object == null && (entry == null || entry.absent())) {
+      return null;
+    }
+    String subject = row.subject(id);
+    ObjectState state;
+    if (entry == null) {
+      state =
+          listing.declared().others() == DesiredGuest.Others.REMOVE
+                  && !row.rules().isNamed(id, planned.desired())
+              ? ObjectState.TO_REMOVE
+              : ObjectState.UNDECLARED;
+    } else if (entry.absent() || object == null) {
+      state = entry.absent() ? ObjectState.TO_REMOVE : ObjectState.TO_CREATE;
+    } else {
+      boolean differs =
+          planned.plan().changes().stream().anyMatch(one -> one.subject().equals(subject))
+              || planned.plan().obstacles().stream().anyMatch(one -> one.subject().equals(subject));
+      state = differs ? ObjectState.DIFFERS : ObjectState.IN_SYNC;
+    }
+    return new ObjectLine(
+        id,
+        state,
+        shown(row, entry == null ? Map.of() : Setting.values(entry.settings())),
+        shown(row, object == null ? Map.of() : row.values(object)),
+        row.toChange(id).holds(rights));
+  }
+
+  private static Map<String, String> shown(ClusterCollection row, Map<String, String> values) {
+    var shown = new TreeMap<String, String>();
+    for (CollectionField field : row.fields().values()) {
+      String text = field.shown(values.getOrDefault(field.name(), ""));
+      if (text != null) {
+        shown.put(field.name(), text);
+      }
+    }
+    return shown;
+  }
+
+  /**
+   * Translates the request to edit an object's entry.
+   *
+   * @throws AccessRefused unless the user could change the object in Proxmox
+   */
+  static ManifestChange.SetObject change(AccessRights rights, EntryEditRequest request) {
+    String[] names = request.object().split("/", 2);
+    ClusterCollection row = names.length < 2 ? null : ClusterCollections.find(names[0]);
+    if (row == null || names[1].isEmpty()) {
+      throw new AccessRefused(false, "The id is missing. Nothing was proposed.");
+    }
+    RequiredPrivileges needed = row.toChange(names[1]);
+    if (!needed.holds(rights) || !row.toSee(names[1]).holds(rights)) {
+      throw new AccessRefused(
+          false,
+          "You may not propose this change: it needs "
+              + needed.privileges().getFirst()
+              + " on "
+              + needed.paths().getFirst()
+              + ".");
+    }
+    for (String typed : request.fields()) {
+      CollectionField field = row.fields().get(typed.replaceFirst("(?s)=.*", ""));
+      if (field != null && !row.isEditable(field)) {
+        throw new AccessRefused(
+            false,
+            field.name() + " can't be changed here. Edit the manifest. Nothing was proposed.");
+      }
+    }
+    return new ManifestChange.SetObject(row.word(), names[1], request.fields());
+  }
+}

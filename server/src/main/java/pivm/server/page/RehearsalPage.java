@@ -1,0 +1,164 @@
+package pivm.server.page;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import pivm.engine.model.backup.RehearsalResult;
+import pivm.engine.model.backup.RehearsedCopy;
+import pivm.engine.model.backup.RehearsedCopy.CopyPhase;
+import pivm.engine.model.plan.CountedNouns;
+import pivm.engine.rails.SpelledNumbers;
+import pivm.engine.report.RehearsalText;
+import pivm.server.service.PageRequest;
+import pivm.server.service.RehearsalView;
+
+/**
+ * The page of a guest's last rehearsal: its steps, the guest's output, and what its backup lacks.
+ */
+public final class RehearsalPage {
+
+  /** The prefix of its address, which ends with the VMID. */
+  public static final String PATH = "/backups/";
+
+  public static Html of(RehearsalView seen) {
+    RehearsalResult result = seen.result();
+    Instant backup = seen.backupTime();
+    return Html.of(
+        """
+        <header class="lead"><h1>{} {}</h1><p>Rehearsed {} from {}. {}<a href="/guests/{}">{}</a> itself wasn’t touched.</p></header>
+        <div class="split even top"><section class="remedy">{}{}</section>
+        <section><h2>What was done</h2><ul class="list tight">{}</ul>{}</section></div>
+        """,
+        seen.name(),
+        RehearsalText.result(result),
+        MomentText.past(result.at()),
+        backup == null ? result.backup() : "the backup of " + MomentText.past(backup),
+        seen.others() == 0 ? "" : CountedNouns.of(seen.others(), "other guest") + " came back. ",
+        result.vmid(),
+        seen.name(),
+        seen.lacking().isEmpty()
+            ? advice(result)
+            : Html.all(seen.lacking().stream().map(disk -> lacking(disk, seen)).toList()),
+        Html.when(
+            !result.output().isEmpty(),
+            Html.of(
+                "<h3>Last output</h3><pre tabindex=\"0\">{}</pre>",
+                String.join("\n", result.output()))),
+        Html.all(steps(seen)),
+        Html.when(
+            seen.mayRepeat(),
+            Html.of(
+                "<p class=\"with-note row after slim\"><a class=\"button\" href=\"{}\">Rehearse again</a><small>uses the latest backup</small></p>",
+                PageRequestForm.address(
+                    new PageRequest(PageRequest.Verb.REHEARSE, result.vmid())))));
+  }
+
+  /** Records of earlier versions only show if the copy was restored. */
+  private static CopyPhase ended(RehearsalResult result) {
+    RehearsedCopy copy = result.copy();
+    return copy != null
+        ? copy.ended()
+        : result.starting().isZero() ? CopyPhase.RESTORE : CopyPhase.CHECK;
+  }
+
+  private static Html advice(RehearsalResult result) {
+    List<String> words =
+        switch (result.outcome()) {
+          case CAME_BACK ->
+              List.of(
+                  "The backup is proven",
+                  "A copy restored from it passed the guest’s health check.");
+          case STARTED ->
+              List.of(
+                  "The backup isn’t proven",
+                  "Only a copy that passes a health check proves it. Declare one in the guest’s entry; a VM also needs its guest agent.");
+          case FAILED ->
+              switch (ended(result)) {
+                case NEEDS ->
+                    List.of(
+                        "This backup wasn’t tested",
+                        "The guests in its needs are restored first. Fix the one that failed, then rehearse again.");
+                case RESTORE ->
+                    List.of(
+                        "The backup couldn’t be restored",
+                        "It may be damaged, or a storage may have failed. Make a new backup, then rehearse again.");
+                case START ->
+                    List.of(
+                        "The copy didn’t start",
+                        "Copies have no devices, bind mounts or hookscript. The output shows whether one of these is the cause.");
+                case CHECK ->
+                    List.of(
+                        "The copy failed its health check",
+                        "A copy can only reach the guests in its needs. If its service depends on another guest, add that one.");
+              };
+        };
+    return Html.of("<h2>{}</h2><p>{}</p>", words.getFirst(), words.getLast());
+  }
+
+  private static Html lacking(RehearsalView.LackingDisk disk, RehearsalView seen) {
+    String loss = "If " + seen.name() + " were lost now, this data would be gone.";
+    return Html.of(
+        "<h2>{} isn’t in the backup</h2><p>{}</p>{}",
+        disk.key() + (disk.size().isEmpty() ? "" : ", " + disk.size() + ","),
+        switch (disk.state()) {
+          case IMPOSSIBLE ->
+              "It is a folder or device of the node, which Proxmox never backs up with a container. Back it up separately.";
+          case EXCLUDED -> "Its backup option is off. " + loss;
+          case INCLUDED -> "Its backup option is on now, so the next backup includes it.";
+          case UNKNOWN -> "The copy ran without its data.";
+        },
+        Html.when(
+            disk.mayInclude(),
+            Html.of(
+                "<p class=\"with-note\"><a class=\"button main\" href=\"/guests/{}/edit\">Edit the entry</a><small>Add <code>backup=1</code> to {}. This opens a proposal.</small></p>",
+                seen.result().vmid(),
+                disk.key())));
+  }
+
+  private static List<Html> steps(RehearsalView seen) {
+    RehearsalResult result = seen.result();
+    RehearsedCopy copy = result.copy();
+    CopyPhase ended = ended(result);
+    if (ended == CopyPhase.NEEDS) {
+      return List.of(step(false, "Bring back the guests that it needs", Duration.ZERO));
+    }
+    List<Html> steps = new ArrayList<>();
+    steps.add(
+        step(
+            ended != CopyPhase.RESTORE,
+            "Restore as a copy" + (copy == null ? "" : ", " + copy.vmid() + " on " + copy.node()),
+            result.restoring()));
+    if (ended != CopyPhase.RESTORE) {
+      steps.add(
+          step(
+              ended != CopyPhase.START,
+              "Start on an isolated network",
+              ended == CopyPhase.START ? result.starting() : Duration.ZERO));
+    }
+    if (ended == CopyPhase.CHECK && (result.cameBack() || result.failed())) {
+      steps.add(step(result.cameBack(), "Check its health from inside", result.starting()));
+    }
+    if (copy != null && (ended != CopyPhase.RESTORE || seen.copyLeft())) {
+      steps.add(step(!seen.copyLeft(), "Remove the copy", Duration.ZERO));
+    }
+    return steps;
+  }
+
+  private static Html step(boolean done, String text, Duration took) {
+    String time = took.isZero() ? "" : SpelledNumbers.took(took);
+    return done
+        ? Html.of(
+            "<li class=\"done\">{}<div>{}</div><span class=\"soft\">{}</span></li>",
+            Icons.icon("ok", "calm"),
+            text,
+            time)
+        : Html.of(
+            "<li class=\"done\">{}<div><strong>{}</strong></div><span class=\"loss\">failed{}</span></li>",
+            Icons.icon("no", "loss"),
+            text,
+            time.isEmpty() ? "" : " after " + time);
+  }
+
+  private RehearsalPage() {}
+}

@@ -1,0 +1,59 @@
+package pivm.server.service;
+
+import java.util.List;
+import java.util.Map;
+
+/**
+ * The objects of collections that a user may see.
+ *
+ * @param followed true if the cluster follows git; otherwise nothing can be proposed
+ */
+public record DatacenterView(boolean followed, List<ObjectList> lists) {
+
+  /**
+   * The objects of one collection.
+   *
+   * @param word {@code backup-jobs}
+   * @param noun {@code backup job}
+   * @param problem why the list may be incomplete; empty if it isn't
+   * @param fields those that the form offers, without values
+   */
+  public record ObjectList(
+      String word,
+      String noun,
+      String manifest,
+      String problem,
+      boolean mayAdd,
+      List<ObjectField> fields,
+      List<ObjectLine> objects) {}
+
+  /**
+   * A field of a collection.
+   *
+   * @param description empty for a rare field
+   * @param choices the valid values; empty if any value is valid
+   */
+  public record ObjectField(String name, String description, List<String> choices) {}
+
+  /**
+   * An object that exists or is declared.
+   *
+   * @param declared the fields of its entry, without secrets
+   * @param observed its fields in Proxmox
+   */
+  public record ObjectLine(
+      String id,
+      ObjectState state,
+      Map<String, String> declared,
+      Map<String, String> observed,
+      boolean mayChange) {}
+
+  /** The result of comparing an object with its entry. */
+  public enum ObjectState {
+    IN_SYNC,
+    DIFFERS,
+    TO_CREATE,
+    TO_REMOVE,
+    UNDECLARED
+  }
+}

@@ -1,0 +1,44 @@
+package pivm.server.service;
+
+import java.time.Instant;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.model.backup.RehearsalResult;
+
+/**
+ * The last rehearsal of a guest.
+ *
+ * @param backupTime when the rehearsed backup was made; null if it is no longer the latest
+ * @param others the number of other guests that came back in their last rehearsal
+ * @param lacking the disks whose data the backup lacked
+ * @param copyLeft true if the copy still exists
+ * @param mayRepeat true if the user may rehearse the guest
+ */
+public record RehearsalView(
+    String name,
+    RehearsalResult result,
+    @Nullable Instant backupTime,
+    int others,
+    List<LackingDisk> lacking,
+    boolean copyLeft,
+    boolean mayRepeat) {
+
+  /**
+   * A disk or mount point that isn't in the backup.
+   *
+   * @param size with its unit; empty if unknown
+   * @param state how the guest's present configuration treats it
+   * @param mayInclude true if the user may propose to back it up
+   */
+  public record LackingDisk(String key, String size, Inclusion state, boolean mayInclude) {}
+
+  /** The treatment of a disk by the next backup. */
+  public enum Inclusion {
+    /** It is a folder or device of the node. */
+    IMPOSSIBLE,
+    EXCLUDED,
+    INCLUDED,
+    /** The guest no longer has it, or its configuration wasn't read. */
+    UNKNOWN
+  }
+}
