@@ -146,7 +146,10 @@ final class GitCommand {
 
   /** Also ends the child processes of ssh, which would keep the pipes open. */
   private static void end(Process process) {
-    process.descendants().forEach(ProcessHandle::destroyForcibly);
+    // Searching reads all of /proc, and a process that has exited has no children.
+    if (process.isAlive()) {
+      process.descendants().forEach(ProcessHandle::destroyForcibly);
+    }
     process.destroyForcibly();
   }
 
