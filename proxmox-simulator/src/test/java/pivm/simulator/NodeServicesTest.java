@@ -67,7 +67,9 @@ class NodeServicesTest {
     String key = "-----BEGIN PRIVATE KEY-----\nMIIB\n-----END PRIVATE KEY-----\n";
     var told = lab.ask("POST", custom, Map.of("certificates", pem, "key", key));
     assertThat(String.valueOf(told.data()))
-        .contains("\"subject\":\"/CN=node.example.org\"", "\"public-key-bits\":" + Integer.getInteger("pivm.simulator.keyBits", 2048));
+        .contains(
+            "\"subject\":\"/CN=node.example.org\"",
+            "\"public-key-bits\":" + Integer.getInteger("pivm.simulator.keyBits", 2048));
     assertThat(files()).containsExactly("pve-root-ca.pem", "pve-ssl.pem", "pveproxy-ssl.pem");
     assertThat(lab.ask("DELETE", custom).isOk()).isTrue();
     assertThat(files()).doesNotContain("pveproxy-ssl.pem");

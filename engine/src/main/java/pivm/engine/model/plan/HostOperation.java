@@ -200,6 +200,20 @@ public sealed interface HostOperation extends Work {
       };
     }
 
+    /** Omits the default of {@code shutDown}, because stored approvals are bound to this text. */
+    @Override
+    public String toString() {
+      return "Drain[node=%s, mode=%s, always=%s, agreed=%s, timeout=%s, windowed=%s%s]"
+          .formatted(
+              node,
+              mode,
+              always,
+              agreed,
+              timeout,
+              windowed,
+              shutDown == null ? "" : ", shutDown=" + shutDown);
+    }
+
     private static String migrateAll(String where) {
       return "pvesh create /nodes/" + where + "/migrateall --target NODE";
     }
