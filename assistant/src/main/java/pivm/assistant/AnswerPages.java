@@ -1,12 +1,19 @@
 package pivm.assistant;
 
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 
 /** Splits long answers into pages, to keep each of them small. */
 final class AnswerPages {
   /** In characters, about 600 tokens. */
   private static final int PAGE = 2200;
+
+  /** The number of a line, and a hash of its text. */
+  private static final Pattern CURSOR = Pattern.compile("(\\d{1,6})(?:-([0-9a-f]+))?");
 
   /**
    * Returns a page of lines, and how to request the next one.
@@ -14,7 +21,7 @@ final class AnswerPages {
    * @param cursor from the last answer; empty for the first page
    */
   static List<String> of(List<String> lines, String cursor) {
-    int first = cursor.matches("\\d{1,6}") ? Integer.parseInt(cursor) : 0;
+    int first = start(lines, cursor);
     List<String> page = new ArrayList<>();
     int length = 0;
     int next = first;
@@ -24,9 +31,34 @@ final class AnswerPages {
       next++;
     }
     if (next < lines.size()) {
-      page.add("More: cursor " + next + " (" + (lines.size() - next) + " lines left)");
+      page.add(
+          "More: cursor "
+              + next
+              + "-"
+              + mark(lines.get(next))
+              + " ("
+              + (lines.size() - next)
+              + " lines left)");
     }
     return page;
+  }
+
+  /** Finds the line that a cursor marks, which may have moved since the last page. */
+  private static int start(List<String> lines, String cursor) {
+    Matcher parts = CURSOR.matcher(cursor);
+    if (!parts.matches()) {
+      return 0;
+    }
+    int place = Integer.parseInt(parts.group(1));
+    return IntStream.range(0, lines.size())
+        .filter(line -> mark(lines.get(line)).equals(parts.group(2)))
+        .boxed()
+        .min(Comparator.comparingInt(line -> Math.abs(line - place)))
+        .orElse(place);
+  }
+
+  private static String mark(String line) {
+    return Integer.toHexString(line.hashCode() & 0xffffff);
   }
 
   private AnswerPages() {}

@@ -26,7 +26,7 @@ import pivm.proxmox.json.JsonText;
 public final class AssistantTools implements ToolCalls, AutoCloseable {
   /** Tools that compare the cluster with its manifests. */
   private static final Set<String> COMPARING =
-      Set.of("cluster_status", "list_guests", "show_guest", "show_infrastructure");
+      Set.of("cluster_status", "list_guests", "show_guest", "show_infrastructure", "list_changes");
 
   /** Tools that wait for runs or people, after planning. */
   private static final Set<String> LONG = Set.of(ToolCatalog.APPLY, ToolCatalog.SHOW);

@@ -123,7 +123,7 @@ record ChangeRemarks(PlanningResult planned) {
   }
 
   /** Returns the backup that a change restores; null if it isn't a restore. */
-  private static @Nullable String restored(Change change) {
+  static @Nullable String restored(Change change) {
     for (FieldChange field : change.fields()) {
       if (field.path().equals("backup")) {
         return field.to();

@@ -5,8 +5,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.Set;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -19,10 +17,7 @@ import pivm.engine.manager.Request;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.manifest.ContainerUpdates;
 import pivm.engine.model.manifest.HostUpdates;
-import pivm.engine.model.manifest.NetworkCard;
 import pivm.engine.model.plan.CountedNouns;
-import pivm.engine.observe.GuestFinder;
-import pivm.engine.report.NameList;
 import pivm.engine.report.PlanReport;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.ProxmoxException;
@@ -139,46 +134,10 @@ record InfrastructureTool(ToolContext scene) {
         }
       }
     }
-    lines.addAll(segments());
+    lines.addAll(new NetworkSegments(scene).lines());
     lines.add(
         declared ? "Declared in git." : "No networks are declared, so PIVM doesn't change them.");
     lines.add("Change: plan_change, kind network, id NODE/INTERFACE, or NODE.");
-    return lines;
-  }
-
-  /** Lists the bridges and VLANs that guests use, with their gateways. */
-  private List<String> segments() {
-    GuestFinder.Found found =
-        new GuestFinder(
-                scene.manager().connection().proxmox(), scene.manager().connection().observer())
-            .find(scene.seen(), List.of(), true);
-    SortedMap<String, List<NetworkCard>> segments = new TreeMap<>();
-    found.guests().stream()
-        .flatMap(guest -> NetworkCard.of(guest.config()).stream())
-        .filter(card -> card.segment() != null)
-        .forEach(card ->
-            segments
-                .computeIfAbsent(String.valueOf(card.segment()), _ -> new ArrayList<>())
-                .add(card));
-    List<String> lines = new ArrayList<>();
-    segments.forEach((segment, cards) -> {
-      List<String> gateways =
-          cards.stream()
-              .flatMap(card -> card.gateways().stream())
-              .distinct()
-              .map(UntrustedText::value)
-              .toList();
-      lines.add(
-          UntrustedText.value(segment)
-              + ": "
-              + CountedNouns.of(cards.size(), "guest card")
-              + (gateways.isEmpty() ? "" : ", gateway " + NameList.some(gateways, 2)));
-    });
-    lines.addAll(UntrustedText.unread(found.unread(), scene.seen()));
-    if (segments.size() > 1) {
-      lines.add(
-          "PIVM doesn't manage routing or firewalls between them. A guest can move (net0.tag=20) or get another card (net1=…).");
-    }
     return lines;
   }
 
@@ -236,7 +195,7 @@ record InfrastructureTool(ToolContext scene) {
   private List<String> containers(List<Json.Obj> data) {
     ContainerUpdates said = scene.manager().declared().of(ResourceKinds.CONTAINER_UPDATES);
     List<String> lines = new ArrayList<>();
-    lines.add("Updates of containers");
+    lines.add("Updates of containers and VMs");
     Json.Obj settings =
         Json.object()
             .put("schedule", said.schedule())
@@ -260,8 +219,9 @@ record InfrastructureTool(ToolContext scene) {
                 + " updated last, "
                 + failed
                 + " of them failed.");
+    lines.add(NextSteps.guests(said));
     lines.add(
-        "Change: plan_change, kind container_updates. Now: plan_task update, all_containers.");
+        "Change: plan_change, kind container_updates. Now: plan_task update, all_containers, all_vms.");
     return lines;
   }
 

@@ -7,6 +7,7 @@ import java.util.Set;
 import pivm.engine.install.InstallLayout;
 import pivm.engine.install.Systemd;
 import pivm.engine.install.TimerPart;
+import pivm.engine.model.manifest.ContainerUpdates;
 import pivm.engine.model.manifest.HostUpdates;
 import pivm.engine.model.settings.SettingKey;
 import pivm.engine.model.settings.UnitKeys;
@@ -33,12 +34,24 @@ record NextSteps(Workspace site) {
         && resolved.list("targets").stream()
             .anyMatch(one -> EVERYTHING.contains(String.valueOf(one.asText())))) {
       lines.add(
-          "It starts as soon as it is applied. To run it later, apply it later, or set"
-              + " schedule in host_updates and container_updates (plan_change).");
+          "It starts when it is applied. For a later time: the user approves it now, and you apply it then (within 7 days, if the plan is unchanged)."
+              + " Or let the timers update containers and nodes: plan_change schedule, such as Sat 22:00, in container_updates (now "
+              + UntrustedText.value(draft.containerUpdates().schedule())
+              + ") and host_updates (now "
+              + UntrustedText.value(draft.hostUpdates().schedule())
+              + ").");
+      if (resolved.list("targets").contains(Json.of("all"))
+          && draft.containerUpdates().vms().isEmpty()) {
+        lines.add("For the VMs, make a second plan: plan_task update, all_vms.");
+      }
     }
     if (resolved.get("changes").objects().stream()
         .anyMatch(change -> change.text("kind", "").equals("host_updates"))) {
       lines.add(reboots(draft.hostUpdates()));
+    }
+    if (resolved.get("changes").objects().stream()
+        .anyMatch(change -> change.text("kind", "").equals("container_updates"))) {
+      lines.add(guests(draft.containerUpdates()));
     }
     lines.addAll(always(resolved));
     return lines;
@@ -61,8 +74,19 @@ record NextSteps(Workspace site) {
     }
     return (manifest.rebootSaid()
             ? "Scheduled updates reboot nodes without asking."
-            : "Reboots need a person's approval unless reboot is set.")
+            : "As long as reboot is not set, a node only reboots after a person has approved it.")
         + " For updates without reboots: reboot=never.";
+  }
+
+  /** Says which guests the schedule updates, and if they restart. */
+  static String guests(ContainerUpdates manifest) {
+    return (manifest.reboot()
+            ? "Guests restart without asking if an update requires it."
+            : "Updates never restart guests.")
+        + " The timer only updates containers. VMs are updated on request"
+        + (manifest.vms().isEmpty()
+            ? "; vms=* includes them in plan_task update, all."
+            : ", also by plan_task update, all.");
   }
 
   private List<String> always(Json.Obj resolved) {

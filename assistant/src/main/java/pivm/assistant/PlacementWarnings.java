@@ -7,26 +7,25 @@ import pivm.engine.manager.pipeline.PlanningResult;
 import pivm.engine.model.inventory.ClusterHealth;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.load.NodeLoad;
-import pivm.engine.model.plan.Change;
-import pivm.engine.model.plan.ChangeAction;
+import pivm.engine.model.plan.Operation;
+import pivm.engine.model.plan.Step;
 import pivm.engine.observe.LoadReader;
 import pivm.engine.report.LoadText;
 
-/** Warns about new guests on nodes that {@code cluster_status} shows as slow or at risk. */
+/** Warns about guests that go to nodes that {@code cluster_status} shows as slow or at risk. */
 record PlacementWarnings(ToolContext scene) {
-  /** Returns a line for each such node. A plan without new guests needs no API calls. */
+  /** Returns a line for each such node. A plan that places no guest needs no API calls. */
   List<String> of(PlanningResult planned) {
     Inventory seen = planned.inventory();
     var nodes = new TreeSet<String>();
-    for (Change change : planned.plan().changes()) {
-      String node = change.node();
-      if (change.action() == ChangeAction.CREATE
-          && change.vmid() != null
-          && node != null
-          && seen.online(node)) {
-        nodes.add(node);
+    for (Step step : planned.plan().steps()) {
+      switch (step.operation()) {
+        case Operation.Create _, Operation.Clone _ -> nodes.add(step.node());
+        case Operation.Migrate move -> nodes.add(move.target());
+        default -> {}
       }
     }
+    nodes.removeIf(node -> !seen.online(node));
     if (nodes.isEmpty()) {
       return List.of();
     }

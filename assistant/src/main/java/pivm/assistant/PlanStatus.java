@@ -155,6 +155,7 @@ final class PlanStatus {
 
   private ToolAnswer running(PlanRecord kept, String head) {
     Integer done = runs.done(kept.id());
+    int total = runs.total(kept.id());
     return done == null
         ? ToolAnswer.error(
                 head
@@ -166,6 +167,7 @@ final class PlanStatus {
                 head
                     + "running, "
                     + done
+                    + (total == 0 ? "" : " of " + total)
                     + " steps done\n"
                     + "It continues without you. Tell the user; for the result: show_plan with"
                     + " wait.")

@@ -21,6 +21,7 @@ import pivm.engine.model.plan.Change;
 import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.FieldChange;
+import pivm.engine.model.plan.Obstacle;
 import pivm.engine.report.PlanReport;
 import pivm.gitops.plan.ApprovalNeed;
 import pivm.gitops.plan.GitPlanRecords;
@@ -91,7 +92,7 @@ final class ToolPlanText {
     why.addAll(leftOut(proposal, seen));
     why.addAll(remains(proposal, seen));
     if (why.isEmpty() && proposal.request() instanceof Request.UpdateVms) {
-      return "Nothing to do: no VM is selected. Name VMs as targets, or set vms in container_updates.";
+      return "Nothing to do: no running VM is selected (see vms and exclude in container_updates).";
     }
     return "Nothing to do: "
         + (why.isEmpty() ? "already in the desired state" : String.join("; ", why))
@@ -162,11 +163,14 @@ final class ToolPlanText {
         .toList();
   }
 
-  /** Combines lines that differ only in their numbers. */
+  /** Combines lines that differ only in their numbers and guests. */
   private static List<String> once(Stream<String> lines) {
     var alike = new LinkedHashMap<String, List<String>>();
     lines.forEach(line ->
-        alike.computeIfAbsent(line.replaceAll("\\d+", "#"), _ -> new ArrayList<>()).add(line));
+        alike
+            .computeIfAbsent(
+                line.replaceAll("(lxc|vm) \\d+ \\S+|\\d+", "#"), _ -> new ArrayList<>())
+            .add(line));
     return alike.values().stream()
         .limit(MOST_LINES)
         .map(same ->
@@ -208,13 +212,7 @@ final class ToolPlanText {
             own.add("  " + empty);
           }
           List<String> common = new ArrayList<>(own);
-          common.set(
-              0,
-              change.action().sign()
-                  + " "
-                  + change.action().word()
-                  + " "
-                  + fields(change.fields()));
+          common.set(0, action(change) + " " + fields(change.fields()));
           alike.add(UntrustedText.sentence(change.subject(), seen), common, own);
         });
     lines.addAll(alike.lines());
@@ -233,14 +231,13 @@ final class ToolPlanText {
     }
     lines.addAll(declared);
     lines.addAll(remarks.safetySnapshots());
+    List<String> obstacles = planned.plan().obstacles().stream().map(Obstacle::sentence).toList();
     lines.addAll(
-        once(
-            planned.plan().obstacles().stream()
-                .map(one -> "can't: " + UntrustedText.sentence(one.sentence(), seen))));
+        once(obstacles.stream().map(one -> "can't: " + UntrustedText.sentence(one, seen))));
     lines.addAll(
         once(
             report.verdicts().stream()
-                .filter(one -> one.isBlocked())
+                .filter(one -> one.isBlocked() && !obstacles.contains(one.message()))
                 .map(one -> "blocked: " + UntrustedText.sentence(one.message(), seen))
                 .distinct()));
     var questions = new AlikeLines();
@@ -268,6 +265,10 @@ final class ToolPlanText {
     List<FieldChange> beside = RequestedChanges.beside(resolved, change);
     List<FieldChange> asked = new ArrayList<>(change.fields());
     asked.removeAll(beside);
+    if (isRestore(change)) {
+      // The remarks name the backup, and say what is lost.
+      asked.clear();
+    }
     List<String> lines = new ArrayList<>(List.of(line(change, asked, seen)));
     if (!beside.isEmpty()) {
       lines.add(
@@ -293,11 +294,18 @@ final class ToolPlanText {
     return all.size() <= MOST_FIELDS ? shown : shown + ", " + (all.size() - MOST_FIELDS) + " more";
   }
 
+  private static String action(Change change) {
+    return isRestore(change) ? "! restore" : change.action().sign() + " " + change.action().word();
+  }
+
+  /** A restore in place is planned as the destruction of the current guest. */
+  private static boolean isRestore(Change change) {
+    return change.action() == ChangeAction.DESTROY && ChangeRemarks.restored(change) != null;
+  }
+
   private static String line(Change change, List<FieldChange> fields, Inventory seen) {
     String node = change.node();
-    return change.action().sign()
-        + " "
-        + change.action().word()
+    return action(change)
         + " "
         + UntrustedText.sentence(change.subject(), seen)
         + (node == null || change.subject().endsWith(node) ? "" : " on " + node)

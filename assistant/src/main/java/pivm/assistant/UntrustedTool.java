@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import pivm.engine.ExitCode;
@@ -18,12 +19,15 @@ import pivm.engine.run.history.JournalRecord;
 import pivm.engine.run.history.Run;
 import pivm.engine.workspace.ManifestFile;
 import pivm.gitops.agent.FollowedManifests;
+import pivm.gitops.git.GitException;
 import pivm.gitops.plan.AssistantPolicy;
+import pivm.gitops.reason.ManifestCommits;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.json.Json;
 
 /** {@code read_untrusted}: the only way to read untrusted text. Its use is recorded. */
 record UntrustedTool(ToolContext scene) {
+  private static final int SHORTEST_COMMIT = 4;
   private static final String TASK =
       "UPID:([A-Za-z0-9-]+):[0-9A-Fa-f:]+:[A-Za-z0-9_-]*:[^:/?#&%\\s]*:[^:/?#&%\\s]+:";
 
@@ -36,7 +40,7 @@ record UntrustedTool(ToolContext scene) {
           case "task_log" -> log(id);
           case "output" -> output(id);
           case "manifest" -> manifest(id);
-          default -> FollowedManifests.commit(scene.site(), id).title();
+          default -> commit(id);
         };
     List<String> lines = new ArrayList<>();
     lines.add(
@@ -51,6 +55,26 @@ record UntrustedTool(ToolContext scene) {
     lines.add("");
     lines.add("From now on all your plans need approval, until a person clears this.");
     return ToolAnswer.of(lines);
+  }
+
+  private String commit(String id) throws InterruptedException {
+    if (scene.manager().source() != null) {
+      return FollowedManifests.commit(scene.site(), id).title();
+    }
+    try {
+      return ManifestCommits.since(scene.site(), Instant.EPOCH).stream()
+          .filter(commit -> id.length() >= SHORTEST_COMMIT && commit.id().startsWith(id))
+          .findFirst()
+          .orElseThrow(() ->
+              new PivmException(
+                  ExitCode.FAILED, "The manifests have no commit " + UntrustedText.value(id) + "."))
+          .title();
+    } catch (GitException unreadable) {
+      throw new PivmException(
+          ExitCode.FAILED,
+          List.of("The commits can't be read: " + unreadable.reason()),
+          unreadable);
+    }
   }
 
   private String description(String id) {

@@ -54,6 +54,7 @@ final class AssistantApproval {
       Proposal proposal = draft.proposal();
       if (proposal != null && !proposal.planned().plan().isEmpty()) {
         PlanPrinter.ofAssistant(call, proposal.planned());
+        proposal.settled().forEach(one -> call.output().line(PrintableText.line(one) + "."));
       }
       draft.lines().forEach(line -> call.output().line("  " + PrintableText.line(line)));
       List<String> lasting = ApprovalNeed.consents(kept.resolved());

@@ -18,6 +18,7 @@ import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.Snapshot;
 import pivm.engine.model.inventory.Storage;
 import pivm.engine.model.inventory.UnreadPart;
+import pivm.engine.model.load.Shortage;
 import pivm.engine.model.plan.PlanningNeeds;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.GuestType;
@@ -295,7 +296,7 @@ final class InventoryDetails {
       String path = "/nodes/" + name;
       reads.add(() -> bridges(name, path));
       reads.add(() -> memory(name, path));
-      reads.add(() -> arc(name, path));
+      reads.add(() -> statistics(name, path));
     }
   }
 
@@ -332,13 +333,19 @@ final class InventoryDetails {
     }
   }
 
-  private void arc(String name, String path) {
+  /** Reads the size of the ZFS ARC, and whether the node struggles. */
+  private void statistics(String name, String path) {
     List<Json.Obj> rows =
         ask(
             ApiCall.get(path + "/rrddata").with("timeframe", "hour"),
             "ZFS ARC of " + name,
             Json::objects);
-    Long size = rows == null ? null : newest(rows, "arcsize");
+    if (rows == null) {
+      return;
+    }
+    Shortage worst = LoadReader.series(rows).ongoing().stream().findFirst().orElse(null);
+    replaceNode(name, now -> now.withShortage(worst));
+    Long size = newest(rows, "arcsize");
     if (size != null) {
       replaceNode(name, now -> now.withArc(size, now.arcMinimum()));
     }

@@ -175,7 +175,7 @@ public final class LoadReader {
         Json::objects);
   }
 
-  private static LoadSeries series(List<Json.Obj> rows) {
+  static LoadSeries series(List<Json.Obj> rows) {
     List<LoadSeries.Point> points = new ArrayList<>(rows.size());
     for (Json.Obj row : rows) {
       Map<LoadFigure, Double> values = new EnumMap<>(LoadFigure.class);

@@ -52,6 +52,11 @@ public record LoadText(DateText dates, UnaryOperator<String> path) {
               .map(one -> ongoing(one, "its disk") + onNode(one, load.node()))
               .toList();
       sentences.add(sentence(String.join("; ", parts)) + tasks(now.getFirst(), load.node()));
+      NodeLoad node = load.node();
+      String ofNode = node == null || !allCores ? null : shortage(node);
+      if (node != null && ofNode != null && parts.size() == 1) {
+        sentences.add("Its node " + node.node() + " " + ofNode + ".");
+      }
     } else if (sentences.isEmpty()) {
       sentences.add(quiet(series, "its disk"));
     }
@@ -64,7 +69,7 @@ public record LoadText(DateText dates, UnaryOperator<String> path) {
     if (series == null) {
       return unread(load.unread());
     }
-    List<Shortage> now = series.shortages().stream().filter(one -> one.until() == null).toList();
+    List<Shortage> now = series.ongoing();
     return now.isEmpty()
         ? quiet(series, "disks")
         : sentence(String.join("; ", now.stream().map(one -> ongoing(one, "disks")).toList()))
@@ -86,11 +91,7 @@ public record LoadText(DateText dates, UnaryOperator<String> path) {
   private @Nullable String shortage(@Nullable LoadSeries series, String disks) {
     return series == null
         ? null
-        : series.shortages().stream()
-            .filter(one -> one.until() == null)
-            .findFirst()
-            .map(one -> ongoing(one, disks))
-            .orElse(null);
+        : series.ongoing().stream().findFirst().map(one -> ongoing(one, disks)).orElse(null);
   }
 
   /**
@@ -102,8 +103,8 @@ public record LoadText(DateText dates, UnaryOperator<String> path) {
     if (series == null || series.now(LoadFigure.DISK_WAIT) == null) {
       return "?";
     }
-    return series.shortages().stream()
-        .filter(one -> one.until() == null && one.figure() != LoadFigure.CPU)
+    return series.ongoing().stream()
+        .filter(one -> one.figure() != LoadFigure.CPU)
         .map(one ->
             switch (one.figure()) {
                   case DISK_WAIT -> "disks ";

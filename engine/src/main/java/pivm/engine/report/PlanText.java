@@ -7,6 +7,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.model.plan.Operation;
+import pivm.engine.rails.OwnSnapshot;
 import pivm.engine.rails.Question;
 import pivm.engine.rails.Rail;
 import pivm.engine.rails.Verdict;
@@ -175,6 +176,21 @@ public final class PlanText {
     List<String> saved = new ArrayList<>();
     if (snapshots > 0) {
       saved.add(CountedNouns.of(snapshots, "guest gets", "guests get") + " a snapshot first.");
+    }
+    long replaced =
+        report.steps().stream()
+            .filter(line -> line.standing() != Standing.BLOCKED)
+            .filter(line ->
+                line.step().operation() instanceof Operation.DeleteSnapshot old
+                    && old.name().equals(OwnSnapshot.NAME))
+            .count();
+    if (snapshots > 0 && replaced > 0) {
+      saved.add(
+          "This replaces the earlier "
+              + OwnSnapshot.NAME
+              + " of "
+              + CountedNouns.of(replaced, "guest")
+              + ".");
     }
     if (backups > 0) {
       saved.add(CountedNouns.of(backups, "guest is", "guests are") + " backed up first.");

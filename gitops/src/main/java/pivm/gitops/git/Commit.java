@@ -28,6 +28,10 @@ public record Commit(String id, String author, Instant at, String subject, List<
 
   /** Returns the abbreviated id: {@code 3f2a91c}. */
   public String shortId() {
+    return shortId(id);
+  }
+
+  public static String shortId(String id) {
     return id.substring(0, Math.min(SHORT, id.length()));
   }
 

@@ -2,6 +2,7 @@ package pivm.gitops.git;
 
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -120,6 +121,26 @@ public final class FileHistory {
       }
     }
     throw tooLong();
+  }
+
+  /**
+   * Returns the commits that changed the file or folder since a point in time, the newest first.
+   */
+  public List<Commit> commits(Instant since) throws GitException, InterruptedException {
+    return commit.equals(NO_COMMIT)
+        ? List.of()
+        : RepositoryMirror.commits(
+            read(
+                git,
+                List.of(
+                    "log",
+                    "-z",
+                    "--no-show-signature",
+                    "--max-age=" + since.getEpochSecond(),
+                    RepositoryMirror.FORM,
+                    commit,
+                    "--",
+                    path)));
   }
 
   private static GitException tooLong() {

@@ -282,10 +282,14 @@ public final class RepositoryMirror {
   /** Returns the commits after one up to another, the newest first, up to a maximum. */
   public List<Commit> between(String earlier, Commit later, int most)
       throws GitException, InterruptedException {
+    return commits(
+        local(List.of("log", "-z", "-" + most, FORM, earlier + ".." + later.id(), "--")).text());
+  }
+
+  /** Reads the commits that {@code git log -z} prints in the format {@link #FORM}. */
+  static List<Commit> commits(String log) {
     var commits = new ArrayList<Commit>();
-    GitCommand.Result result =
-        local(List.of("log", "-z", "-" + most, FORM, earlier + ".." + later.id(), "--"));
-    String[] parts = result.text().split("\0", -1);
+    String[] parts = log.split("\0", -1);
     for (int i = 0; i + 3 < parts.length; i += 4) {
       commits.add(new Commit(parts[i], parts[i + 1], moment(parts[i + 2]), parts[i + 3]));
     }

@@ -2,8 +2,10 @@ package pivm.gitops.plan;
 
 import java.time.Instant;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.ResourceKind;
 import pivm.engine.kinds.ResourceKinds;
@@ -16,6 +18,8 @@ import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.Request;
 import pivm.engine.manager.RequestAction;
 import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.manifest.ContainerUpdates;
 import pivm.engine.model.plan.RunManner;
 import pivm.engine.observe.ObservationRequest;
 import pivm.engine.workspace.Workspace;
@@ -27,8 +31,7 @@ final class AssistantRequests {
   private static final String CONTAINERS = "all_containers";
   private static final String VMS = "all_vms";
   private static final String APART =
-      "Update containers, VMs and nodes in separate calls, or all together with the target"
-          + " all.";
+      "Update containers, VMs and nodes in separate calls, or all together with the single target all. That includes the VMs that vms in container_updates selects (vms=* for all).";
   private static final String NODES = "all_nodes";
   private static final String IMAGES = "all_images";
 
@@ -40,9 +43,16 @@ final class AssistantRequests {
     Request request = resolved.has("task") ? task(resolved, manager, site) : change(resolved, site);
     var manner = new RunManner(resolved.flag("one_by_one"), resolved.flag("grow_file_systems"));
     try {
-      return request == null ? null : request.in(manner);
+      // An undo goes one by one if its run did.
+      return request == null || request instanceof Request.Undo ? request : request.in(manner);
     } catch (IllegalArgumentException wrong) {
-      throw AssistantChanges.refused("one_by_one: " + wrong.getMessage() + ".");
+      throw AssistantChanges.refused(
+          "one_by_one: "
+              + wrong.getMessage()
+              + "."
+              + (resolved.text("task", "").equals("update")
+                  ? " Nodes are always updated one at a time; for guests, set parallel=1 or groups in container_updates."
+                  : ""));
     }
   }
 
@@ -178,14 +188,15 @@ final class AssistantRequests {
     if (targets.equals(List.of("all"))) {
       return new Request.UpdateAll(false, null);
     }
-    if (targets.equals(List.of(VMS))) {
-      return new Request.UpdateVms(new TreeSet<>());
-    }
-    if (targets.contains(CONTAINERS) || targets.contains(VMS) || targets.contains(NODES)) {
+    if (targets.size() > 1
+        && targets.stream().anyMatch(Set.of(CONTAINERS, VMS, NODES, "all")::contains)) {
       throw AssistantChanges.refused(APART);
     }
     Inventory seen =
         manager.connection().observer().observe(ObservationRequest.of(new TreeSet<>()));
+    if (targets.equals(List.of(VMS))) {
+      return new Request.UpdateVms(allVms(seen, manager));
+    }
     if (seen.nodes().keySet().containsAll(targets)) {
       return new Request.UpdateHosts(List.copyOf(new TreeSet<>(targets)), false);
     }
@@ -199,6 +210,17 @@ final class AssistantRequests {
       throw AssistantChanges.refused(APART);
     }
     return vms == 0 ? new Request.UpdateContainers(guests) : new Request.UpdateVms(guests);
+  }
+
+  /** Returns the running VMs that aren't excluded; empty if the manifest selects VMs itself. */
+  private static SortedSet<Integer> allVms(Inventory seen, ClusterManager manager) {
+    ContainerUpdates settings = manager.declared().of(ResourceKinds.CONTAINER_UPDATES);
+    return seen.guests().values().stream()
+        .filter(
+            guest -> settings.vms().isEmpty() && guest.type() == GuestType.QEMU && guest.running())
+        .filter(guest -> !guest.rehearsalCopy() && !GuestChoice.any(settings.exclude(), guest))
+        .map(ObservedGuest::vmid)
+        .collect(Collectors.toCollection(TreeSet::new));
   }
 
   private AssistantRequests() {}

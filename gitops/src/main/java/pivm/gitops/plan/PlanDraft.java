@@ -22,6 +22,7 @@ import pivm.engine.manager.PlanRecords;
 import pivm.engine.manager.Proposal;
 import pivm.engine.manager.Request;
 import pivm.engine.model.inventory.TextDigest;
+import pivm.engine.model.manifest.ContainerUpdates;
 import pivm.engine.model.manifest.HostUpdates;
 import pivm.engine.rails.Actor;
 import pivm.engine.rails.Answer;
@@ -216,6 +217,11 @@ public final class PlanDraft implements AutoCloseable {
   /** The settings for updates of hosts, as the request leaves them. */
   public HostUpdates hostUpdates() {
     return manager.declared().of(ResourceKinds.HOST_UPDATES);
+  }
+
+  /** The same for updates of containers and VMs. */
+  public ContainerUpdates containerUpdates() {
+    return manager.declared().of(ResourceKinds.CONTAINER_UPDATES);
   }
 
   /** Returns true if PIVM can install packages in new guests from this machine. */

@@ -133,6 +133,12 @@ public final class PlanRuns implements AutoCloseable {
     return one == null ? null : one.face().done();
   }
 
+  /** Returns the number of a plan's steps; 0 if this process isn't running any of them yet. */
+  public int total(String id) {
+    Running one = running.get(id);
+    return one == null ? 0 : one.face().total();
+  }
+
   /**
    * Waits for a run.
    *

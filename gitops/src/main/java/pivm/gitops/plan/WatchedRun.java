@@ -23,6 +23,7 @@ final class WatchedRun implements ApplyClient {
   private final Store store;
   private final TimeSource time;
   private final AtomicInteger done = new AtomicInteger();
+  private volatile int total;
   private volatile boolean touched;
   private volatile String left = "";
 
@@ -33,6 +34,11 @@ final class WatchedRun implements ApplyClient {
     this.agreed = agreed;
     this.store = store;
     this.time = time;
+  }
+
+  /** Returns the number of steps; 0 until the run has been planned again. */
+  int total() {
+    return total;
   }
 
   int done() {
@@ -57,6 +63,7 @@ final class WatchedRun implements ApplyClient {
   @Override
   public PlanDecision decide(Proposal proposal) {
     ReviewedPlan reviewed = proposal.planned().reviewed();
+    total = reviewed.runnable().size();
     boolean nothing = reviewed.stopped() || reviewed.runnable().isEmpty();
     if (!proposal.planned().plan().id().equals(agreed)) {
       left = "The plan has changed: plan again.";

@@ -6,19 +6,18 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.PivmException;
 import pivm.engine.model.manifest.DeclaredField;
 import pivm.engine.model.manifest.edit.FieldSource;
-import pivm.engine.model.settings.GitKeys;
 import pivm.engine.workspace.GuestManifests;
 import pivm.engine.workspace.Workspace;
 import pivm.gitops.agent.RepositorySettings;
 import pivm.gitops.git.Commit;
 import pivm.gitops.git.FileHistory;
 import pivm.gitops.git.GitException;
-import pivm.gitops.git.RepositoryMirror;
 import pivm.gitops.reason.GuestReasons.Declared;
 import pivm.gitops.reason.GuestReasons.Origin;
 import pivm.proxmox.GuestType;
@@ -76,17 +75,15 @@ final class DeclaredReason {
     String history = "unknown";
     String name = site.relative(file);
     try {
-      RepositorySettings followed =
-          site.settings().text(GitKeys.URL) == null ? null : RepositorySettings.of(site);
+      RepositorySettings followed = ManifestCommits.followed(site);
       Path commits = followed == null ? null : followed.state().resolve("commits");
       if (followed != null && commits != null && file.startsWith(commits)) {
         Path place = commits.relativize(file);
         String inside = place.subpath(1, place.getNameCount()).toString();
         name = followed.below().isEmpty() ? inside : followed.below() + "/" + inside;
         if (versions == null) {
-          RepositoryMirror mirror = followed.mirror();
-          Commit applied = mirror.known(place.getName(0).toString().replaceFirst("-.*", ""));
-          versions = FileHistory.of(mirror, applied, name);
+          Commit applied = Objects.requireNonNull(ManifestCommits.applied(followed, file));
+          versions = FileHistory.of(followed.mirror(), applied, name);
         }
         FileHistory.Origin found = origin(versions, source, path);
         commit = found == null ? null : requested(found, followed);

@@ -4,6 +4,7 @@ import java.util.Collections;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.load.Shortage;
 
 /**
  * The observed state of a node.
@@ -17,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param cores number of logical processors; null if unknown
  * @param uptime in seconds; 0 if unknown
  * @param bridges names of the bridges available to guests; null if not read
+ * @param shortage the resource that the node lacks now; null if there is none, or it wasn't read
  */
 public record Node(
     String name,
@@ -28,7 +30,8 @@ public record Node(
     @Nullable Double cpu,
     @Nullable Integer cores,
     long uptime,
-    @Nullable SortedSet<String> bridges) {
+    @Nullable SortedSet<String> bridges,
+    @Nullable Shortage shortage) {
   public Node {
     bridges = bridges == null ? null : Collections.unmodifiableSortedSet(new TreeSet<>(bridges));
   }
@@ -43,7 +46,7 @@ public record Node(
       @Nullable Integer cores,
       long uptime,
       @Nullable SortedSet<String> bridges) {
-    this(name, online, memoryTotal, memoryUsed, arc, null, cpu, cores, uptime, bridges);
+    this(name, online, memoryTotal, memoryUsed, arc, null, cpu, cores, uptime, bridges, null);
   }
 
   /**
@@ -56,15 +59,31 @@ public record Node(
 
   public Node withBridges(@Nullable SortedSet<String> read) {
     return new Node(
-        name, online, memoryTotal, memoryUsed, arc, arcMinimum, cpu, cores, uptime, read);
+        name, online, memoryTotal, memoryUsed, arc, arcMinimum, cpu, cores, uptime, read, shortage);
   }
 
   public Node withMemory(@Nullable Long total, @Nullable Long used) {
-    return new Node(name, online, total, used, arc, arcMinimum, cpu, cores, uptime, bridges);
+    return new Node(
+        name, online, total, used, arc, arcMinimum, cpu, cores, uptime, bridges, shortage);
   }
 
   public Node withArc(@Nullable Long size, @Nullable Long minimum) {
     return new Node(
-        name, online, memoryTotal, memoryUsed, size, minimum, cpu, cores, uptime, bridges);
+        name,
+        online,
+        memoryTotal,
+        memoryUsed,
+        size,
+        minimum,
+        cpu,
+        cores,
+        uptime,
+        bridges,
+        shortage);
+  }
+
+  public Node withShortage(@Nullable Shortage now) {
+    return new Node(
+        name, online, memoryTotal, memoryUsed, arc, arcMinimum, cpu, cores, uptime, bridges, now);
   }
 }

@@ -28,9 +28,7 @@ public record GuestLoad(
 
   /** Returns the ongoing shortages. */
   public List<Shortage> shortages() {
-    return series == null
-        ? List.of()
-        : series.shortages().stream().filter(one -> one.until() == null).toList();
+    return series == null ? List.of() : series.ongoing();
   }
 
   /** Returns the full file systems. */

@@ -82,6 +82,11 @@ public record LoadSeries(List<Point> points) {
         .toList();
   }
 
+  /** Returns the shortages that continue, the worst first. */
+  public List<Shortage> ongoing() {
+    return shortages().stream().filter(one -> one.until() == null).toList();
+  }
+
   private static double order(Shortage one) {
     Instant until = one.until();
     return until == null ? one.figure().unusual() / one.share() : -until.getEpochSecond();

@@ -58,10 +58,11 @@ public final class NodePlacement {
    */
   public record None(String reason) implements Choice {}
 
-  private record Candidate(String node, int made, long free, long total) {
-    /** Fewest new guests first, then the largest share of free memory. */
+  private record Candidate(String node, int made, boolean struggles, long free, long total) {
+    /** Fewest new guests first, then nodes that don't struggle, then the most free memory. */
     static final Comparator<Candidate> BEST =
         Comparator.comparingInt(Candidate::made)
+            .thenComparing(Candidate::struggles)
             .thenComparingDouble(one -> -(double) one.free / one.total)
             .thenComparing(Candidate::node);
   }
@@ -76,7 +77,7 @@ public final class NodePlacement {
 
   /**
    * Chooses the online node with the most free memory that has the required storages, bridges and
-   * volumes.
+   * volumes. A node that lacks CPU time, memory or disk throughput is avoided.
    */
   public static Choice choose(
       Need need, Inventory inventory, RailPolicy policy, Map<String, Long> promised) {
@@ -106,6 +107,7 @@ public final class NodePlacement {
                 new Candidate(
                     node.name(),
                     planned.made().getOrDefault(node.name(), 0),
+                    node.shortage() != null,
                     memory.total() - after,
                     memory.total()));
           } else {
@@ -121,18 +123,28 @@ public final class NodePlacement {
     return Math.max(0, SpelledNumbers.percent(memory.total() - after, memory.total()));
   }
 
+  /**
+   * A struggling node is only taken if guests can't be kept apart without it, or nothing else fits.
+   */
   private static Choice best(List<Candidate> candidates) {
-    candidates.sort(Candidate.BEST);
-    Candidate best = candidates.getFirst();
-    String free = Math.max(0, SpelledNumbers.percent(best.free(), best.total())) + " % free after";
-    return new Chosen(
-        best.node(),
+    List<Candidate> calm = candidates.stream().filter(one -> !one.struggles()).toList();
+    List<Candidate> ranked =
+        (calm.size() > 1 ? calm : candidates).stream().sorted(Candidate.BEST).toList();
+    Candidate best = ranked.getFirst();
+    String why =
         candidates.size() == 1
-            ? "the only node that fits: " + free
-            : (best.made() < candidates.getLast().made()
-                    ? "spread over the nodes: "
-                    : "most headroom: ")
-                + free);
+            ? "the only node that fits"
+            : best.made() < ranked.getLast().made() ? "spread over the nodes" : "most headroom";
+    List<String> struggling =
+        candidates.stream().filter(Candidate::struggles).map(Candidate::node).toList();
+    String load = "";
+    if (best.struggles()) {
+      load = "; the node is under heavy load";
+    } else if (!struggling.isEmpty()) {
+      load = "; avoids " + String.join(", ", struggling) + " (heavy load)";
+    }
+    long free = Math.max(0, SpelledNumbers.percent(best.free(), best.total()));
+    return new Chosen(best.node(), why + ": " + free + " % free after" + load);
   }
 
   private static Choice none(List<String> reasons, RailPolicy policy) {

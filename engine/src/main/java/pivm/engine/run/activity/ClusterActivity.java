@@ -48,7 +48,7 @@ public record ClusterActivity(List<ActivityEntry> deeds, List<String> gaps) {
   }
 
   /**
-   * Adds PIVM's own edits of containers, whose values are only in its journals.
+   * Adds PIVM's own edits of containers and its updates, which are only in its journals.
    *
    * @param inventory provides the names of guests
    */
@@ -118,8 +118,10 @@ public record ClusterActivity(List<ActivityEntry> deeds, List<String> gaps) {
                 + (unlogged.size() == inventory.nodes().size()
                     ? ""
                     : " on " + String.join(", ", unlogged))
-                + ": only the nodes' own logs contain them, and reading these requires root on a"
-                + " node");
+                + ": only the nodes' own logs contain them, and "
+                + (unlogged.stream().allMatch(shell::reaches)
+                    ? "these can't be read"
+                    : "reading these requires root on a node"));
       }
       deeds.sort(Comparator.comparing(ActivityEntry::at).reversed());
       return new ClusterActivity(deeds, gaps);

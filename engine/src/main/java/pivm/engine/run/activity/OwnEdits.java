@@ -8,15 +8,21 @@ import java.util.Map;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import pivm.engine.model.plan.FieldChange;
+import pivm.engine.model.plan.HostOperation;
+import pivm.engine.model.plan.MaintenanceOperation;
+import pivm.engine.model.plan.ObjectOperation;
 import pivm.engine.model.plan.Operation;
+import pivm.engine.model.plan.PatchOperation;
+import pivm.engine.model.plan.Work;
 import pivm.engine.run.history.History;
 import pivm.engine.run.history.JournalRecord;
 import pivm.engine.run.history.Run;
 import pivm.proxmox.GuestType;
 
 /**
- * PIVM's own edits of containers, from the journals of its runs. Proxmox records them neither as a
- * task nor in the cluster log (pve-container, src/PVE/API2/LXC/Config.pm).
+ * PIVM's own edits of containers, its updates and its maintenance of nodes, from the journals of
+ * its runs. Proxmox records them neither as a task nor in the cluster log (pve-container,
+ * src/PVE/API2/LXC/Config.pm).
  */
 final class OwnEdits {
 
@@ -56,10 +62,19 @@ final class OwnEdits {
       if (outcome == null
           || !outcome.result().equals("done")
           || outcome.at().isBefore(since)
-          || !step.upids().isEmpty()
+          || step.intents().isEmpty()) {
+        continue;
+      }
+      Operation operation = step.intents().getLast().operation();
+      if (operation instanceof Work work && isListed(work)) {
+        String about = work.vmid() > 0 ? name.apply(work.vmid()) : work.subject();
+        deeds.add(
+            new ActivityEntry(
+                outcome.at(), user, about, work.description().done(), false, run.id()));
+      }
+      if (!step.upids().isEmpty()
           || changed.isEmpty()
-          || step.intents().isEmpty()
-          || !(step.intents().getLast().operation() instanceof Operation.Call call)
+          || !(operation instanceof Operation.Call call)
           || call.type() != GuestType.LXC) {
         continue;
       }
@@ -68,5 +83,12 @@ final class OwnEdits {
           new ActivityEntry(outcome.at(), user, name.apply(call.vmid()), what, false, run.id()));
     }
     return deeds;
+  }
+
+  private static boolean isListed(Work work) {
+    return work instanceof PatchOperation.Upgrading
+        || work instanceof HostOperation.Upgrade
+        || work instanceof MaintenanceOperation
+        || work instanceof ObjectOperation;
   }
 }

@@ -17,6 +17,9 @@ import pivm.engine.model.plan.FieldChange;
 import pivm.engine.model.plan.ObjectOperation;
 import pivm.engine.model.plan.Operation;
 import pivm.engine.model.plan.RehearsalOperation;
+import pivm.engine.model.plan.HealthOperation;
+import pivm.engine.model.plan.Operation;
+import pivm.engine.model.plan.SetupOperation;
 import pivm.engine.model.plan.Work;
 import pivm.proxmox.GuestType;
 
@@ -95,6 +98,19 @@ public record RunChanges(
 
   public boolean isEmpty() {
     return guests.isEmpty() && objects.isEmpty() && works.isEmpty();
+  }
+
+  /** True if existing guests were changed one after the other, with a health check between them. */
+  public boolean wentOneByOne() {
+    var checked = new TreeSet<Integer>();
+    works.stream()
+        .filter(HealthOperation.class::isInstance)
+        .forEach(work -> checked.add(work.vmid()));
+    works.stream()
+        .filter(SetupOperation.class::isInstance)
+        .forEach(work -> checked.remove(work.vmid()));
+    return guests.values().stream()
+        .anyMatch(guest -> !guest.made() && checked.contains(guest.vmid()));
   }
 
   /** True if an undo would restore anything. */

@@ -4,9 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static pivm.engine.rails.World.GIB;
 import static pivm.engine.rails.World.set;
 
+import java.time.Instant;
+import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import pivm.engine.model.inventory.Storage;
+import pivm.engine.model.load.LoadFigure;
+import pivm.engine.model.load.Shortage;
 import pivm.engine.model.settings.RailPolicy;
 import pivm.engine.rails.World;
 
@@ -164,5 +168,45 @@ class NodePlacementTest {
         .isEqualTo(new NodePlacement.Chosen("pve-02", "most headroom: 69 % free after"));
     assertThat(choose(world.only("fast", "pve-01"), need(GIB)))
         .isEqualTo(new NodePlacement.Chosen("pve-01", "the only node that fits: 39 % free after"));
+  }
+
+  private static World struggling(String... nodes) {
+    World world = world();
+    var waits = new Shortage(LoadFigure.CPU_WAIT, 0.4, Instant.EPOCH, null, false);
+    for (String name : nodes) {
+      world.nodes.computeIfPresent(name, (_, node) -> node.withShortage(waits));
+    }
+    return world;
+  }
+
+  @Test
+  void aNodeThatStrugglesIsOnlyChosenIfNoOtherFits() {
+    assertThat(choose(struggling("pve-03"), need(GIB)))
+        .isEqualTo(
+            new NodePlacement.Chosen(
+                "pve-02", "most headroom: 69 % free after; avoids pve-03 (heavy load)"));
+    assertThat(choose(struggling("pve-03"), need(60 * GIB)))
+        .isEqualTo(
+            new NodePlacement.Chosen(
+                "pve-03",
+                "the only node that fits: 30 % free after; the node is under heavy load"));
+  }
+
+  @Test
+  void aNodeThatStrugglesIsUsedToKeepGuestsApartOnlyIfOneOtherIsLeft() {
+    var planned = new NodePlacement.Planned(Map.of(), Map.of("pve-01", 1, "pve-02", 1));
+    assertThat(
+            NodePlacement.choose(
+                need(GIB), struggling("pve-03").inventory(), RailPolicy.defaults(), planned))
+        .extracting("node")
+        .isEqualTo("pve-02");
+    assertThat(
+            NodePlacement.choose(
+                need(GIB),
+                struggling("pve-02", "pve-03").inventory(),
+                RailPolicy.defaults(),
+                planned))
+        .extracting("node")
+        .isEqualTo("pve-03");
   }
 }

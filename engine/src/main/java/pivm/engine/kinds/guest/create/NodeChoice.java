@@ -16,7 +16,7 @@ import pivm.proxmox.config.PropertyString;
 import pivm.proxmox.schema.GuestKey;
 import pivm.proxmox.schema.GuestKeys;
 
-/** Chooses the node for a new guest: the declared one, else the one with the most free memory. */
+/** Chooses the node for a new guest: the declared one, else by {@link NodePlacement}. */
 final class NodeChoice {
   private final DesiredGuest guest;
   private final Inventory inventory;

@@ -1,0 +1,173 @@
+package pivm.assistant;
+
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.SequencedMap;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.manager.PlanRecord;
+import pivm.engine.manager.PlanRecords;
+import pivm.engine.rails.Actor;
+import pivm.engine.report.NameList;
+import pivm.engine.run.activity.ActivityEntry;
+import pivm.engine.run.history.JournalRecord;
+import pivm.engine.run.history.Run;
+import pivm.engine.run.history.RunChanges;
+import pivm.gitops.git.Commit;
+import pivm.gitops.plan.PlanTopic;
+import pivm.proxmox.json.Json;
+
+/**
+ * The lines of {@code list_changes}: one for each run, commit and manual change, the newest first.
+ */
+final class ChangeHistory {
+  private static final int DIGITS = 4;
+  private static final int MOST_NAMED = 4;
+  private static final int MOST_KINDS = 8;
+
+  private final ToolContext scene;
+  private final String find;
+  private final Map<String, String> approvers;
+  private final List<Line> lines = new ArrayList<>();
+  private final SequencedMap<String, RunLine> runs = new LinkedHashMap<>();
+  private final List<Json> changes = new ArrayList<>();
+
+  private record Line(Instant at, String text) {}
+
+  /**
+   * @param objects by what was done to them
+   */
+  private record RunLine(Run run, Instant at, SequencedMap<String, SortedSet<String>> objects) {}
+
+  /**
+   * @param find only changes that contain this text are kept
+   */
+  ChangeHistory(ToolContext scene, String find) {
+    this.scene = scene;
+    this.find = find.toLowerCase(Locale.ROOT);
+    this.approvers = new PlanRecords(scene.store()).approvers();
+  }
+
+  /**
+   * Adds a change of the cluster; these come newest first.
+   *
+   * @param run null if PIVM didn't make it
+   */
+  void add(ActivityEntry deed, @Nullable Run run) {
+    String by = run == null ? UntrustedText.value(deed.by()) : by(run);
+    String failed = deed.failed() ? " (failed)" : "";
+    String what = shown(deed.about() + " " + deed.what());
+    if (!keep(deed.at(), by, what, deed.failed())) {
+      return;
+    }
+    if (run == null) {
+      lines.add(new Line(deed.at(), by + ": " + what + failed));
+    } else {
+      runs.computeIfAbsent(run.id(), _ -> new RunLine(run, deed.at(), new LinkedHashMap<>()))
+          .objects()
+          .computeIfAbsent(shown(deed.what()) + failed, _ -> new TreeSet<>())
+          .add(shown(deed.about()));
+    }
+  }
+
+  /** Adds a commit, without its message, which is untrusted text. */
+  void add(Commit commit) {
+    add(commit.at(), UntrustedText.value(commit.author()), "commit " + commit.shortId());
+  }
+
+  /** Adds an applied plan that only changed manifests. */
+  void add(PlanRecord plan) {
+    String what = UntrustedText.change(PlanTopic.words(plan), scene.seen());
+    add(plan.at(), who(plan.by(), plan.person()), "manifests, " + what);
+  }
+
+  private void add(Instant at, String by, String what) {
+    if (keep(at, by, what, false)) {
+      lines.add(new Line(at, by + ": " + what));
+    }
+  }
+
+  private boolean keep(Instant at, String by, String what, boolean failed) {
+    boolean matches = (by + ": " + what).toLowerCase(Locale.ROOT).contains(find);
+    if (matches) {
+      changes.add(
+          Json.object()
+              .put("at", at.toString())
+              .put("by", by)
+              .put("what", what)
+              .put("failed", failed)
+              .build());
+    }
+    return matches;
+  }
+
+  /** Returns each change by itself, as data. */
+  List<Json> changes() {
+    return changes;
+  }
+
+  List<String> lines() {
+    return Stream.concat(lines.stream(), runs.values().stream().map(this::line))
+        .sorted(Comparator.comparing(Line::at).reversed())
+        .map(line -> scene.dates().moment(line.at()) + " " + line.text())
+        .toList();
+  }
+
+  /** Returns the short ids of the listed runs that can be undone. */
+  List<String> undoable() {
+    return runs.values().stream()
+        .map(RunLine::run)
+        .filter(run -> RunChanges.of(run).canBeUndone())
+        .map(ChangeHistory::shortId)
+        .toList();
+  }
+
+  private Line line(RunLine one) {
+    SequencedMap<SortedSet<String>, List<String>> alike = new LinkedHashMap<>();
+    one.objects()
+        .reversed()
+        .forEach(
+            (what, objects) -> alike.computeIfAbsent(objects, _ -> new ArrayList<>()).add(what));
+    List<String> parts = new ArrayList<>();
+    alike.forEach((objects, all) ->
+        parts.add(
+            (NameList.some(List.copyOf(objects), MOST_NAMED) + " " + String.join(", ", all))
+                .strip()));
+    if (parts.size() > MOST_KINDS) {
+      int more = parts.size() - MOST_KINDS;
+      parts.subList(MOST_KINDS, parts.size()).clear();
+      parts.add(more + " more: show_plan " + shortId(one.run()));
+    }
+    return new Line(one.at(), by(one.run()) + ": " + String.join("; ", parts));
+  }
+
+  private String shown(String text) {
+    return UntrustedText.change(text, scene.seen()).strip();
+  }
+
+  private String by(Run run) {
+    JournalRecord.RunStarted start = run.started();
+    String commit = start == null ? null : start.commit();
+    return (start == null ? "PIVM" : who(start.actor(), approvers.getOrDefault(run.id(), "")))
+        + ", run "
+        + shortId(run)
+        + (commit == null ? "" : " for commit " + UntrustedText.name(Commit.shortId(commit)));
+  }
+
+  /** Returns who requested a change, and who approved it. */
+  private static String who(String actor, String approver) {
+    return UntrustedText.value(Actor.parse(actor).displayName())
+        + (approver.isEmpty() ? "" : ", approved by " + UntrustedText.value(approver));
+  }
+
+  private static String shortId(Run run) {
+    return run.id().substring(run.id().length() - DIGITS);
+  }
+}
