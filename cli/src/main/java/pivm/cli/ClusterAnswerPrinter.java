@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
+import pivm.cli.terminal.ClusterHints;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOutput;
 import pivm.engine.report.PrintableText;
@@ -72,7 +73,7 @@ final class ClusterAnswerPrinter {
         output.markdown()
             ? "## " + answer.cluster() + "\n"
             : output.style().strong("Cluster " + answer.cluster()));
-    output.text(answer.text());
+    output.text(new ClusterHints(answer.cluster()).in(answer.text()));
   }
 
   /** Tables of the same kind begin with the same column; later columns may be missing in some. */
@@ -105,6 +106,10 @@ final class ClusterAnswerPrinter {
   }
 
   private static Stream<String> lines(String cluster, String text) {
-    return text.lines().filter(line -> !line.isBlank()).map(line -> cluster + ": " + line);
+    return new ClusterHints(cluster)
+        .in(text)
+        .lines()
+        .filter(line -> !line.isBlank())
+        .map(line -> cluster + ": " + line);
   }
 }

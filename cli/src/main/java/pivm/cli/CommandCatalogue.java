@@ -17,6 +17,8 @@ public final class CommandCatalogue {
       Set.of(
           "--output",
           "--variables",
+          "--cluster",
+          "--cluster-timeout",
           "--endpoint",
           "--token",
           "--fingerprint",

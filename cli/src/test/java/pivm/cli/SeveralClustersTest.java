@@ -277,6 +277,8 @@ class SeveralClustersTest {
     assertThat(run(ExitCode.WRONG_USAGE, "nodes", "--all-clusters", "--cluster", "berlin").err())
         .contains("--cluster selects one cluster");
     run(ExitCode.WRONG_USAGE, "apply", "--all-clusters");
+    assertThat(run(ExitCode.DONE, "--cluster", "hamburg", "guest", "list", "CT100").out())
+        .contains("704 MiB");
 
     berlin.close();
     InProcess.Result partly = run(ExitCode.UNREACHABLE, "nodes", "--all-clusters");

@@ -85,12 +85,17 @@ public final class CommandCall {
 
   /** Writes a result. */
   public CommandOutput output() {
-    return new CommandOutput(shell, format, tables);
+    return new CommandOutput(shell, format, tables, hints());
+  }
+
+  private ClusterHints hints() {
+    return new ClusterHints(parsed.places().get(Workspace.CLUSTER));
   }
 
   /** Prints a progress message, unless the call is quiet. */
-  public void say(String sentence) {
+  public void say(String told) {
     if (!quiet()) {
+      String sentence = hints().in(told);
       Terminal terminal = shell.terminal();
       shell.err().println(terminal.err() ? WrappedText.fit(sentence, terminal.width()) : sentence);
     }

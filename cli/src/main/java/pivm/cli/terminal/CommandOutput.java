@@ -16,10 +16,15 @@ import pivm.proxmox.json.JsonText;
 public final class CommandOutput {
   private final CommandEnvironment shell;
   private final CommandCall.Format format;
+  private final ClusterHints hints;
   private final @Nullable Consumer<TextTable> tables;
 
   CommandOutput(
-      CommandEnvironment shell, CommandCall.Format format, @Nullable Consumer<TextTable> tables) {
+      CommandEnvironment shell,
+      CommandCall.Format format,
+      @Nullable Consumer<TextTable> tables,
+      ClusterHints hints) {
+    this.hints = hints;
     this.tables = tables;
     this.shell = shell;
     this.format = format;
@@ -94,8 +99,9 @@ public final class CommandOutput {
     return shell.terminal().out() ? width() : Integer.MAX_VALUE;
   }
 
-  /** Writes one or more sentences. */
-  public void line(String text) {
+  /** Writes a sentence, or several. */
+  public void line(String told) {
+    String text = hints.in(told);
     shell.out().println(terminal() ? WrappedText.fit(text, width()) : text);
   }
 }

@@ -1,0 +1,26 @@
+package pivm.cli.terminal;
+
+import java.util.regex.Matcher;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.workspace.Workspace;
+
+/**
+ * Adds the cluster to the commands that a text suggests, so that they don't act on another one.
+ *
+ * @param cluster as named with {@code --cluster}; null to leave texts unchanged
+ */
+public record ClusterHints(@Nullable String cluster) {
+  /** The commands and groups that work on a cluster. */
+  private static final String COMMANDS =
+      "status|plan|apply|drift|undo|resume|approve|hold|release|why|changes|history|import|guest|rollback|snapshot|rehearse|preflight"
+          + "|nodes|node|storages|health|backups|metrics|network|images|update|cluster|gitops|doctor|assistant|next-id";
+
+  /** Returns the text with {@code pivm --cluster berlin plan} for each {@code pivm plan}. */
+  public String in(String text) {
+    return cluster == null
+        ? text
+        : text.replaceAll(
+            "(?<![\\w/!@-])pivm (?=(?:" + COMMANDS + ")\\b)(?!(?:(?!pivm ).)*--(?:all-)?cluster)",
+            Matcher.quoteReplacement("pivm " + Workspace.CLUSTER + " " + cluster + " "));
+  }
+}
