@@ -12,7 +12,7 @@ import pivm.engine.workspace.Workspace;
 public record ClusterHints(@Nullable String cluster) {
   /** The commands and groups that work on a cluster. */
   private static final String COMMANDS =
-      "status|plan|apply|drift|undo|resume|approve|hold|release|why|changes|history|import|guest|rollback|snapshot|rehearse|preflight"
+      "status|plan|apply|drift|undo|resume|approve|why|changes|history|import|guest|rollback|snapshot|rehearse|preflight"
           + "|nodes|node|storages|health|backups|metrics|network|images|update|cluster|gitops|doctor|assistant|next-id";
 
   /** Returns the text with {@code pivm --cluster berlin plan} for each {@code pivm plan}. */

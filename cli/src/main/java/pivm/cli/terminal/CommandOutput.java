@@ -99,7 +99,7 @@ public final class CommandOutput {
     return shell.terminal().out() ? width() : Integer.MAX_VALUE;
   }
 
-  /** Writes a sentence, or several. */
+  /** Writes one or more sentences. */
   public void line(String told) {
     String text = hints.in(told);
     shell.out().println(terminal() ? WrappedText.fit(text, width()) : text);

@@ -31,7 +31,6 @@ import pivm.engine.model.manifest.Origin;
 import pivm.engine.model.manifest.edit.EntryEdit;
 import pivm.engine.model.plan.Plan;
 import pivm.engine.model.plan.Planner;
-import pivm.engine.model.plan.RunManner;
 import pivm.engine.model.plan.UndoRemainder;
 import pivm.engine.model.settings.SettingKeys;
 import pivm.engine.observe.ObservationRequest;

@@ -11,7 +11,6 @@ import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.kinds.guest.GuestChoice;
 import pivm.engine.model.plan.DoneToGuest;
-import pivm.engine.model.plan.HealthOperation;
 import pivm.engine.model.plan.UndoRemainder;
 import pivm.engine.model.plan.Work;
 import pivm.engine.run.history.History;
