@@ -80,7 +80,7 @@ record StatusTool(ToolContext scene) {
   private static String risk(ClusterHealth.Risk risk, Inventory seen) {
     return risk.cause() == ClusterHealth.Cause.DISK_FULL
         ? UntrustedText.sentence(risk.subject() + ", " + risk.message(), seen)
-            + ". To grow it: show_guest"
+            + ". To enlarge it: show_guest"
         : UntrustedText.sentence(risk.message(), seen);
   }
 

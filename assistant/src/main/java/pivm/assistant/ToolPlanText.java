@@ -158,7 +158,7 @@ final class ToolPlanText {
   /** Lists changes that an undo can't revert, and what a person can do about them. */
   private static List<String> remains(Proposal proposal, Inventory seen) {
     return proposal.remains().stream()
-        .map(one -> "can't go back: " + one.subject() + ", " + one.what())
+        .map(one -> "can't be undone: " + one.subject() + ", " + one.what())
         .map(one -> UntrustedText.sentence(one, seen))
         .toList();
   }

@@ -238,7 +238,7 @@ class ApprovalPageTest {
         .doesNotContainPattern("(?<![0-9a-f])104(?![0-9a-f])")
         .doesNotContain("ct100");
     assertThat(get(both))
-        .contains("you don't have permission to see everything")
+        .contains("you don&#39;t have permission to see everything")
         .doesNotContainPattern("(?<![0-9a-f])104(?![0-9a-f])")
         .doesNotContain("ct102");
     assertThat(get(server.root() + "/"))
@@ -246,7 +246,7 @@ class ApprovalPageTest {
         .doesNotContain(both.replaceFirst(".*/", ""));
     assertThat(answer(own, page, "do=approve")).contains("mara@pve has approved it");
     assertThat(answer(both, page, "do=decline"))
-        .contains("you don't have permission to see everything");
+        .contains("you don&#39;t have permission to see everything");
     assertThat(tool("apply_plan", apply(own))).contains("done");
   }
 

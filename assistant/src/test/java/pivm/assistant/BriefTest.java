@@ -227,7 +227,7 @@ class BriefTest {
       place.person(store -> AssistantPolicy.limit(store, tagged("test")));
       String start = "{'task': 'start', 'targets': ['102']}";
       assertThat(place.call("plan_task", start).text())
-          .contains("needs: right", "guest 102", "only reach guests with tag test");
+          .contains("needs: right", "guest 102", "are limited to guests with tag test");
       String adopt = "{'changes': [{'action': 'update_git', 'kind': 'guest', 'id': '102'}]}";
       assertThat(place.call("plan_change", adopt).text()).contains("needs: right", "guest 102");
       assertThat(place.apply(web).text()).contains("needs: right");

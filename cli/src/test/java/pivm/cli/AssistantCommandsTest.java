@@ -113,7 +113,7 @@ class AssistantCommandsTest {
         .contains("a person approves each plan", "All assistants are stopped");
     assertThat(person("").run("assistant", "resume").exit()).isEqualTo(ExitCode.DONE);
     assertThat(person("").run("assistant", "allow", "operate").out())
-        .contains("needs no approval")
+        .contains("need no approval")
         .doesNotContain("stopped");
   }
 
@@ -125,13 +125,13 @@ class AssistantCommandsTest {
             person("")
                 .run("assistant", "allow", "operate", "--pool", "test", "--per-hour", "3")
                 .out())
-        .contains("They only reach guests in pool test.", "At most 3 plans an hour");
+        .contains("They are limited to guests in pool test.", "At most 3 plans an hour");
     assertThat(person("").run("assistant", "allow", "--node", "pve-1").out())
-        .contains("needs no approval", "guests in pool test on pve-1");
+        .contains("need no approval", "guests in pool test on pve-1");
     assertThat(person("").run("assistant", "allow", "--kind", "disk").exit())
         .isEqualTo(ExitCode.WRONG_USAGE);
     assertThat(person("").run("assistant", "allow", "--everywhere").out())
-        .doesNotContain("only reach");
+        .doesNotContain("limited to");
   }
 
   @Test
@@ -151,7 +151,7 @@ class AssistantCommandsTest {
         .content()
         .contains("https://pve-1:8007/mcp", "Bearer ${PIVM_ASSISTANT_TOKEN}")
         .doesNotContain("pivm_");
-    assertThat(person("").run("assistant", "disconnect", "claude").out()).contains("has ended");
+    assertThat(person("").run("assistant", "disconnect", "claude").out()).contains("was revoked");
     assertThat(person("").run("assistant", "disconnect", "claude").exit())
         .isEqualTo(ExitCode.FAILED);
   }

@@ -174,7 +174,7 @@ class RestoreTest {
     set(102, "description", "broken");
     String back =
         confirmed("guest", "restore", "102")
-            .replaceFirst(".*To go back: pivm (guest restore 102 --backup \\S+).*", "$1");
+            .replaceFirst(".*To revert: pivm (guest restore 102 --backup \\S+).*", "$1");
     confirmed("guest", "restore", "102");
     assertThat(config(102)).doesNotContainKey("description");
 

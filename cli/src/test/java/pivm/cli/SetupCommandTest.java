@@ -260,7 +260,7 @@ class SetupCommandTest {
 
       assertThat(pivm.run("doctor").out())
           .contains("sufficient to change guests", "Sys.PowerMgmt for rebooting a host")
-          .contains("may be set", "the same on pve-1 and here");
+          .contains("is allowed", "the same on pve-1 and here");
 
       SafeFile.write(
           machine.resolve("etc/pivm").resolve(ResourceKinds.IMAGES.path()),

@@ -123,7 +123,7 @@ class UndoTest {
     assertThat(shown.out()).contains("100, 102: \"memory\": 640");
     assertThat(value(100, "memory")).isEqualTo("768");
 
-    assertThat(done("undo", "100").out()).doesNotContain("Can't go back");
+    assertThat(done("undo", "100").out()).doesNotContain("Can't be undone");
     assertThat(value(100, "memory")).isEqualTo("640");
     assertThat(value(102, "memory")).isEqualTo("768");
     assertThat(Files.readString(manifest()))
@@ -172,7 +172,7 @@ class UndoTest {
     nothingIsLeft();
 
     // An undo can't restore the guest, and reports that.
-    assertThat(done("undo").out()).contains("Can't go back", "lxc 900: it was destroyed");
+    assertThat(done("undo").out()).contains("Can't be undone", "lxc 900: it was destroyed");
     assertThat(value(900, "hostname")).isEqualTo("gone");
   }
 
@@ -232,7 +232,7 @@ class UndoTest {
     assertThat(runs(100)).isFalse();
     assertThat(runs(stubborn)).isTrue();
 
-    assertThat(done("undo").out()).doesNotContain("Can't go back");
+    assertThat(done("undo").out()).doesNotContain("Can't be undone");
     assertThat(runs(100)).isTrue();
     assertThat(runs(stubborn)).isTrue();
   }
@@ -404,7 +404,7 @@ class UndoTest {
       }
     }
 
-    assertThat(done("undo").out()).contains("Can't go back", "didn't record");
+    assertThat(done("undo").out()).contains("Can't be undone", "didn't record");
     assertThat(value(100, "memory")).isEqualTo("768");
   }
 

@@ -171,7 +171,7 @@ class ChosenChangesTest {
       Site.Person mara = site.new Person();
       mara.login("mara@pve", "mara");
       String page = mara.get("/plan").body();
-      assertThat(page).contains("1 change needs your approval", "You don't have permission to");
+      assertThat(page).contains("1 change needs your approval", "You don&#39;t have permission to");
       String own =
           page.replaceFirst("(?s).*<h3>ct100 .*?name=\"approve\" value=\"([0-9a-f]+)\".*", "$1");
       mara.post("/apply", form(mara) + "&approve=" + own + "&answer=approve");
@@ -208,7 +208,7 @@ class ChosenChangesTest {
       assertThat(answer.statusCode()).isEqualTo(409);
       assertThat(answer.body())
           .contains(
-              "What you typed doesn't match the name vm105", "value=\"ct102\"", "value=\"vm15\"");
+              "What you typed doesn&#39;t match the name vm105", "value=\"ct102\"", "value=\"vm15\"");
       assertThat(ids(answer.body(), "type")).isEqualTo(ids(page, "type"));
       assertThat(site.value(102, "memory")).isEqualTo("512");
     }

@@ -109,7 +109,7 @@ class GuestPageTest {
     assertThat(root.get("/guests/100").body())
         .contains("ct100: held", "The next apply starts it", "Start</button>");
     assertThat(root.get("/plan").body())
-        .contains("1 guest is held", "<h2>Held", "the next apply starts it")
+        .contains("1 guest is held", "<h2>Held", "The next apply will then start it")
         .doesNotContain("is blocked", "<h2>Blocked");
     assertThat(root.get("/").body())
         .contains("Held <b>1</b>", "Blocked <b>0</b>")
@@ -179,7 +179,7 @@ class GuestPageTest {
       String plan = "/plan?do=" + verb + "&of=100&with=before";
       assertThat(viewer.get(plan).body())
           .as(verb)
-          .contains("you don't have permission to do that: this requires VM.");
+          .contains("you don&#39;t have permission to do that: this requires VM.");
       assertThat(viewer.order(100, verb, "before").statusCode()).as(verb).isEqualTo(403);
     }
     assertThat(site.root().get("/plan?do=update-nodes&of=pve-1/../pve-2").statusCode())

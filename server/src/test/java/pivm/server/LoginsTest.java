@@ -189,7 +189,7 @@ class LoginsTest {
     assertThat(anna.get(back).statusCode()).isEqualTo(303);
     assertThat(anna.get("/").body()).contains("anna@example.org@sso");
     assertThat(site.new Person().get("/openid/begin?realm=pam").body())
-        .contains("This login method doesn't exist");
+        .contains("This login method doesn&#39;t exist");
   }
 
   @Test

@@ -40,12 +40,12 @@ class OwnRightsTest {
       Site.Person mara = mara(site, "/vms/101", "PVEVMUser");
       String plan = "/plan?do=apply&of=101";
       String page = mara.get(plan).body();
-      assertThat(page).contains("You don't have permission to", "VM.Config.Memory");
+      assertThat(page).contains("You don&#39;t have permission to", "VM.Config.Memory");
       String question = site.root().get(plan).body();
       String name = question.replaceFirst("(?s).*?name=\"(restart-[^\"]+)\".*", "$1");
       HttpResponse<String> answer = mara.post("/apply", mara.answers(plan) + "&" + name + "=now");
       assertThat(answer.body())
-          .contains("You don't have permission to", "VM.Config.Memory", "Nothing was done");
+          .contains("You don&#39;t have permission to", "VM.Config.Memory", "Nothing was done");
       assertThat(site.value(101, "memory")).isEqualTo("2048");
     }
   }
@@ -70,7 +70,7 @@ class OwnRightsTest {
       String name = question.replaceFirst("(?s).*?name=\"(restart-[^\"]+)\".*", "$1");
       String form = mara.answers(plan) + "&" + name + "=later&when=window";
       assertThat(mara.post("/apply", form).body())
-          .contains("You don't have permission to", "VM.PowerMgmt");
+          .contains("You don&#39;t have permission to", "VM.PowerMgmt");
     }
   }
 
@@ -79,9 +79,9 @@ class OwnRightsTest {
     try (var site = new Site(folder, "", Simulation.Options.standard().withSpeed(100), true)) {
       Site.Person mara = mara(site, "/vms/100", "PVEAuditor");
       String plan = "/plan?do=update-containers&of=100";
-      assertThat(mara.get(plan).body()).contains("it needs VM.Console");
+      assertThat(mara.get(plan).body()).contains("this requires VM.Console");
       String form = mara.form("/guests/100") + "&do=update-containers&of=100&plan=guessed";
-      assertThat(mara.post("/apply", form).body()).contains("it needs VM.Console");
+      assertThat(mara.post("/apply", form).body()).contains("this requires VM.Console");
     }
   }
 
@@ -91,9 +91,9 @@ class OwnRightsTest {
       site.write("compute/host/proxmox_autoupdate.json", "{\"reboot\": \"never\"}");
       Site.Person mara = mara(site, "/", "PVEAuditor");
       String plan = "/plan?do=update-nodes&of=pve-1";
-      assertThat(mara.get(plan).body()).contains("so this requires Sys.Modify");
+      assertThat(mara.get(plan).body()).contains("this requires Sys.Modify");
       String form = mara.form("/updates") + "&do=update-nodes&of=pve-1&plan=guessed";
-      assertThat(mara.post("/apply", form).body()).contains("so this requires Sys.Modify");
+      assertThat(mara.post("/apply", form).body()).contains("this requires Sys.Modify");
     }
   }
 
@@ -121,7 +121,7 @@ class OwnRightsTest {
       assertThat(root.get("/run/" + id).body()).contains("ct104");
       Site.Person mara = mara(site, "/vms/100", "PVEAuditor");
       assertThat(mara.get("/run/" + id).body())
-          .contains("you don't have permission to see")
+          .contains("you don&#39;t have permission to see")
           .doesNotContain("ct104");
     }
   }
@@ -133,7 +133,7 @@ class OwnRightsTest {
       site.hears(new RunEvent.RunStarted(Instant.now(), "20261223-0001", "plan", 2));
       site.hears(new RunEvent.StepStarted(Instant.now(), "100/start", "pve-1", ""));
       assertThat(mara.post("/stop", mara.form("/guests/100")).body())
-          .contains("You don't have permission to stop this run");
+          .contains("You don&#39;t have permission to stop this run");
       Site.Person root = site.root();
       assertThat(root.post("/stop", root.form("/guests/100")).body()).contains("Nothing runs");
     }
@@ -174,7 +174,7 @@ class OwnRightsTest {
           });
       Site.Person mara = mara(site, "/", "PVEAdmin");
       assertThat(mara.get("/guests").body()).contains("/guests/101").doesNotContain("/guests/104");
-      assertThat(mara.get("/guests/100").body()).contains("you don't have permission to see it");
+      assertThat(mara.get("/guests/100").body()).contains("you don&#39;t have permission to see it");
     }
   }
 }

@@ -47,7 +47,7 @@ class PagesTest {
     for (String path : new String[] {"/", "/guests", "/guests/100", "/plan", "/run", "/history"}) {
       assertThat(nobody.get(path).body()).contains("Log in to").doesNotContain("ct100");
     }
-    assertThat(nobody.login("root@pam", "wrong").body()).contains("doesn&#39;t accept");
+    assertThat(nobody.login("root@pam", "wrong").body()).contains("Proxmox rejected");
     assertThat(nobody.post("/apply", "plan=x").statusCode()).isNotEqualTo(303);
   }
 
@@ -74,7 +74,7 @@ class PagesTest {
         .contains("<h2>Safety rails</h2>")
         .contains("<strong>destructive</strong> <span class=\"hide\">asks: </span>ct102 needs")
         .contains("<strong>quorum</strong> <span class=\"hide\">passed: </span>")
-        .contains("you may approve all of it");
+        .contains("you can approve all of it");
   }
 
   @Test
@@ -143,7 +143,7 @@ class PagesTest {
     mara.login("mara@pve", "mara");
     String form = mara.answers();
     assertThat(mara.post("/apply", form).body())
-        .contains("You don't have permission to", "VM.Backup");
+        .contains("You don&#39;t have permission to", "VM.Backup");
     assertThat(mara.post("/apply", form.replaceAll("&backup-[^&]*", "")).statusCode())
         .isEqualTo(303);
     awaitMemory(102, "gone");
@@ -170,9 +170,9 @@ class PagesTest {
             "destroyed <b>");
     String form = root.answers();
     assertThat(root.post("/apply", form.replaceAll("(&type-\\w+)=ct102", "$1=ct100")).body())
-        .contains("doesn't match the name ct102. Nothing was done");
+        .contains("doesn&#39;t match the name ct102. Nothing was done");
     assertThat(root.post("/apply", form.replaceAll("type-(\\w+)=ct102", "approve=$1")).body())
-        .contains("doesn't match the name ct102. Nothing was done");
+        .contains("doesn&#39;t match the name ct102. Nothing was done");
     assertThat(site.value(102, "memory")).isEqualTo("512");
   }
 
@@ -268,7 +268,7 @@ class PagesTest {
     assertThat(viewer.get("/guests").body()).contains("ct100").doesNotContain("vm101");
     assertThat(viewer.get("/guests/101").statusCode()).isEqualTo(403);
     HttpResponse<String> refused = viewer.post("/apply", viewer.answers());
-    assertThat(refused.body()).contains("You don't have permission to", "VM.Config.Memory");
+    assertThat(refused.body()).contains("You don&#39;t have permission to", "VM.Config.Memory");
     assertThat(site.value(100, "memory")).isEqualTo("512");
   }
 

@@ -275,7 +275,7 @@ class ProposalPageTest {
     for (String what : new String[] {"set&f.memory=768", "as-it-runs", "ignore", "add"}) {
       assertThat(viewer.post("/propose", token + "&of=100&what=" + what).body())
           .as(what)
-          .contains("You don't have permission to propose");
+          .contains("You don&#39;t have permission to propose");
     }
     for (String field : new String[] {"options.hookscript", "setup.script", "password", "ignore"}) {
       String form = root.form("/new") + "&what=set&of=100&f." + field + "=x";

@@ -142,7 +142,7 @@ public final class AssistantPolicyCommand implements Command {
             });
     AssistantLimits limits = policy.limits();
     if (!limits.words().isEmpty()) {
-      call.output().line("They only reach " + limits.words() + ".");
+      call.output().line("They are limited to " + limits.words() + ".");
     }
     if (policy.mode() == Mode.OPERATE) {
       call.output()

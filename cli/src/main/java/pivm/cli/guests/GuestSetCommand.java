@@ -94,7 +94,7 @@ public final class GuestSetCommand implements Command {
           ExitCode.FAILED,
           List.of(
               "Guest " + vmid + " is not in any manifest, so there is no secret to send.",
-              "Adopt it first: " + GuestAddCommand.adopting(followed.proposals(call), vmid)),
+              "Import it first: " + GuestAddCommand.adopting(followed.proposals(call), vmid)),
           null);
     }
     String key = key(call, guest, field);

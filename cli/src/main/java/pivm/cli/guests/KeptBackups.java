@@ -56,7 +56,7 @@ final class KeptBackups {
     for (Storage.Volume backup : kept) {
       call.say("  " + backup.id() + ", " + DisplayUnits.size(backup.size()));
     }
-    call.say("To go back: pivm guest restore " + guest.vmid() + " --backup " + kept.getLast().id());
+    call.say("To revert: pivm guest restore " + guest.vmid() + " --backup " + kept.getLast().id());
     String oldest = kept.getFirst().id();
     call.say(
         "To delete "

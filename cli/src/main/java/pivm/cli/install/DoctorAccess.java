@@ -152,7 +152,7 @@ final class DoctorAccess {
               || has(options, "allowed-tags")
               || (allowed.equals("free") && !registered);
       if (may) {
-        report.fine("tag " + TAG, "may be set");
+        report.fine("tag " + TAG, "is allowed");
       } else {
         report.note(
             "tag " + TAG,
@@ -229,14 +229,14 @@ final class DoctorAccess {
     }
     NodeAccess node = connection.node();
     if (node == null) {
-      report.fine("fingerprint", "is the endpoint's");
+      report.fine("fingerprint", "matches the endpoint");
       return;
     }
     try (Proxmox root = new CommandProxmox(node.runner(), node.node())) {
       String now = SetupParts.fingerprint(root, node);
       if (now == null
           || CertificateFingerprint.parse(now).equals(CertificateFingerprint.parse(pinned))) {
-        report.fine("fingerprint", "is that of " + node.node());
+        report.fine("fingerprint", "matches that of " + node.node());
       } else {
         report.bad(
             "fingerprint", node.node() + " has a new certificate; run pivm setup to record it");

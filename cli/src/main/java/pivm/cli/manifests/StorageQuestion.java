@@ -83,7 +83,7 @@ public final class StorageQuestion {
           ExitCode.FAILED,
           List.of(
               "Storage " + named + " can't hold guest disks on this cluster.",
-              "Those that may: " + String.join(", ", possible)),
+              "Storages that can: " + String.join(", ", possible)),
           null);
     }
     return named;

@@ -21,7 +21,7 @@ final class UndoPrinter {
    */
   static void show(CommandCall call, Workspace site, Proposal proposal) {
     if (!proposal.remains().isEmpty()) {
-      tell(call, "\nCan't go back");
+      tell(call, "\nCan't be undone");
       for (UndoRemainder one : proposal.remains()) {
         tell(call, "  x " + one.subject() + ": " + one.what());
         if (!one.way().isEmpty()) {

@@ -148,7 +148,7 @@ final class GuestConfigReader {
       failures.merge(guest.node(), 1, Integer::sum);
       return new Outcome.Hidden(
           GuestFacts.withPower(guest, PowerState.UNKNOWN),
-          guest.node() + " does not answer: " + ClusterAnswers.reason(unreachable));
+          guest.node() + " is not responding: " + ClusterAnswers.reason(unreachable));
     } catch (ProxmoxException refused) {
       if (refused.concernsAllCalls()) {
         throw refused;
@@ -166,7 +166,7 @@ final class GuestConfigReader {
     if (isOffline(name)) {
       return name + " is offline";
     }
-    return failures.getOrDefault(name, 0) >= NODE_FAILURES ? name + " does not answer" : null;
+    return failures.getOrDefault(name, 0) >= NODE_FAILURES ? name + " is not responding" : null;
   }
 
   private ObservedGuest read(ObservedGuest guest) {

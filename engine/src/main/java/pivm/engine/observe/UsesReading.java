@@ -105,7 +105,7 @@ final class UsesReading {
       try {
         return new Found(uses(subject, place), null);
       } catch (ProxmoxException.NodeUnreachable down) {
-        reason = place.node() + " does not answer: " + ClusterAnswers.reason(down);
+        reason = place.node() + " is not responding: " + ClusterAnswers.reason(down);
         silent.put(place.node(), reason);
         return unread(subject, reason);
       } catch (ProxmoxException refused) {

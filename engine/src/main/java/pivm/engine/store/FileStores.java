@@ -28,7 +28,7 @@ public final class FileStores {
   public static FileStore of(Path state, String identity) {
     String digits = identity.replaceAll("[^0-9A-Fa-f]", "").toLowerCase(Locale.ROOT);
     if (digits.length() < DIGITS) {
-      throw new IllegalArgumentException(identity + " is no fingerprint");
+      throw new IllegalArgumentException(identity + " is not a fingerprint");
     }
     Path folder = state.resolve(CLUSTERS).resolve(digits.substring(0, DIGITS));
     return new FileStore(

@@ -101,11 +101,11 @@ public record AssistantLimits(
     for (Json.Obj change : resolved.get("changes").objects()) {
       String kind = change.text("kind", "");
       if (!reaches(kind)) {
-        return "This is about " + kind.replace('_', ' ');
+        return "This affects " + kind.replace('_', ' ');
       }
       String wide = wide(kind, change.text("id", ""));
       if (wide != null) {
-        return "This is about " + wide;
+        return "This affects " + wide;
       }
     }
     if (planned == null) {
@@ -169,7 +169,7 @@ public record AssistantLimits(
   private @Nullable String outside(Step step, PlanningResult planned) {
     String kind = kind(step.operation());
     if (!reaches(kind)) {
-      return "This is about " + kind.replace('_', ' ');
+      return "This affects " + kind.replace('_', ' ');
     }
     for (String node : nodes(step)) {
       if (!holdsNode(node)) {

@@ -101,7 +101,7 @@ final class ClusterProbe {
     try {
       here(answer.get(SILENCE.toMillis(), TimeUnit.MILLISECONDS));
     } catch (TimeoutException silent) {
-      gone(now, "no answer within " + SILENCE.toSeconds() + " s");
+      gone(now, "no response within " + SILENCE.toSeconds() + " s");
     } catch (ExecutionException failed) {
       if (failed.getCause() instanceof ProxmoxException refused && refused.concernsAllCalls()) {
         gone(now, String.valueOf(refused.getMessage()));

@@ -121,7 +121,7 @@ record PlanViews(
         new RailCheck(
             Rail.RIGHTS,
             all ? RailCheck.State.PASSED : RailCheck.State.FORBIDS,
-            "you may approve " + (all ? "all" : may + " of " + asked.size()) + " of it");
+            "you can approve " + (all ? "all" : may + " of " + asked.size()) + " of it");
     return rails.stream()
         .map(one -> one.rail() == Rail.RIGHTS && !asked.isEmpty() ? one.and(person) : one)
         .map(one ->

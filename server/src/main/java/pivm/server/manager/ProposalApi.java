@@ -261,9 +261,7 @@ final class ProposalApi implements ProposalService {
         .orElseThrow(() ->
             new AccessRefused(
                 false,
-                "Guest "
-                    + vmid
-                    + " isn't waiting to be created, or you lack VM.Allocate for it. Nothing was proposed."));
+                "Guest " + vmid + " isn't waiting to be created, or you don't have VM.Allocate for it. Nothing was proposed."));
   }
 
   private static List<String> placed(GuestOverview fleet, List<String> fields) {

@@ -334,10 +334,10 @@ final class NodeMap {
 
   private static String room(NodeView node) {
     if (node.outOfService()) {
-      return "takes no guests";
+      return "accepts no guests";
     }
     if (node.total() == 0) {
-      return "memory not known";
+      return "memory unknown";
     }
     long room = node.room();
     return room >= 0 ? "room for " + MemoryText.of(room) : MemoryText.of(-room) + " over the limit";

@@ -51,7 +51,7 @@ record AllClustersPages(List<String> names, Function<String, PageRoutes> routes,
     replies
         .silent()
         .forEach(
-            name -> all.put(name, ClusterStanding.unseen(Group.UNREACHABLE, "It doesn't answer")));
+            name -> all.put(name, ClusterStanding.unseen(Group.UNREACHABLE, "It isn't responding")));
     replies.closed().forEach(name -> all.put(name, ClusterStanding.unseen(Group.LOGGED_OUT, "")));
     return ClustersPage.of(all, query.text("only"), now);
   }

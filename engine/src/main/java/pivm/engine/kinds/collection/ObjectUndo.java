@@ -54,14 +54,14 @@ public final class ObjectUndo {
   private void remove(Json.@Nullable Obj now, boolean named) {
     if (named) {
       remain(
-          "it stays, since the entries of guests name it",
-          "take it out of their entries, then undo again");
+          "it is kept, because guest entries refer to it",
+          "remove it from their entries, then undo again");
       return;
     }
     if (now != null
         && !done.values().stream().allMatch(one -> has(row.values(now), one.path(), one.to()))) {
       remain(
-          "it stays, since it has been changed after the run",
+          "it is kept, because it was changed after the run",
           "declare it with \"state\": \"absent\"");
       return;
     }
@@ -79,7 +79,7 @@ public final class ObjectUndo {
     if (now == null
         && row.secrets.values().stream().anyMatch(secret -> secret.used().test(fields))) {
       remain(
-          "it stays removed, since its secret isn't kept in the history",
+          "it can't be restored, because its secret isn't stored in the history",
           "declare it again, then run: pivm apply " + row.word());
       return;
     }
@@ -117,8 +117,8 @@ public final class ObjectUndo {
         edits.add(name + "=" + Objects.requireNonNullElse(one.from(), ""));
       } else if (named && row.field(name).isVmids()) {
         remain(
-            name + " is reverted, but the entries of guests still name it",
-            "change those entries, or the next apply adds the guests again");
+            name + " is reverted, but guest entries still refer to it",
+            "change those entries, or the next apply will add the guests again");
       } else if (declared == null && one.to() == null) {
         displaced.add(name + "=" + one.from());
       }

@@ -120,7 +120,7 @@ public sealed interface GuestActionPlanner {
       case Start() when guest.running() -> guest.subject() + " is already running";
       case Shutdown _, Stop _ when still -> guest.subject() + " is already stopped";
       case Migrate(String target) when guest.node().equals(target) ->
-          guest.subject() + " is on " + target + " already";
+          guest.subject() + " is already on " + target;
       default -> null;
     };
   }

@@ -43,7 +43,7 @@ record GuestReachFromNode(NodeShell nodes, String node) implements GuestReach {
 
   private String run(String address, int port, String path) throws IOException {
     if (!address.matches(ADDRESS)) {
-      throw new IOException(address + " is no address");
+      throw new IOException(address + " is not a valid address");
     }
     List<String> command =
         List.of(
@@ -58,7 +58,7 @@ record GuestReachFromNode(NodeShell nodes, String node) implements GuestReach {
     try {
       NodeShell.Result result = asked(command);
       if (result.exitCode() == ContainerShell.NO_SSH) {
-        throw new ContainerShell.Unavailable("no way to " + node + ": " + result.errors().strip());
+        throw new ContainerShell.Unavailable("can't reach " + node + ": " + result.errors().strip());
       }
       if (!result.ok()) {
         throw new IOException(reason(result));

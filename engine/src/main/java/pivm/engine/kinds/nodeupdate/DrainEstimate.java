@@ -71,7 +71,7 @@ public record DrainEstimate(Duration takes, String basis) {
     return new DrainEstimate(
         Duration.ofSeconds(copying + Math.max(together, longest) + switching),
         known == 0
-            ? "The time assumes a 1 Gbit/s network"
+            ? "The estimate assumes a 1 Gbit/s network"
             : "The time is " + TaskTimes.basis(known, all));
   }
 

@@ -163,7 +163,7 @@ final class PowerPlan {
       case DISARMING, DISARMED -> notes.add("HA is already disarmed");
       case FROZEN -> {
         if (unattended) {
-          notes.add("warning: HA is frozen, so its guests are left to their nodes");
+          notes.add("warning: HA is frozen, so its guests are stopped by their nodes");
         } else {
           obstacle(
               "HA is frozen, so its guests can't be shut down; first run: ha-manager crm-command arm-ha");
@@ -188,8 +188,7 @@ final class PowerPlan {
             .toList();
     if (!early.isEmpty()) {
       notes.add(
-          "because of onboot, these may start before the guests that they need: "
-              + PowerWaves.names(early));
+          "because of onboot, these may start before the guests they depend on: " + PowerWaves.names(early));
     }
   }
 

@@ -121,7 +121,7 @@ final class PowerWorker implements OperationWorker {
       return WorkEnd.done("HA is disarmed");
     }
     if (begin.unattended()) {
-      context.remark(problem + "; the shutdown goes on");
+      context.remark(problem + "; the shutdown continues");
       return WorkEnd.done("the list of running guests is saved");
     }
     return WorkEnd.failed(
@@ -136,7 +136,7 @@ final class PowerWorker implements OperationWorker {
     try {
       ObservedGuest guest = context.observer().guest(off.guest());
       if (guest == null || guest.power() == PowerState.STOPPED) {
-        return WorkEnd.done(name + " is stopped already");
+        return WorkEnd.done(name + " is already stopped");
       }
       problem = shutDown(guest, off.timeoutSeconds(), context);
     } catch (ProxmoxException refused) {
@@ -281,7 +281,7 @@ final class PowerWorker implements OperationWorker {
     if (health != null) {
       new NeededGuest(context, shell).await(guest, health);
     }
-    return WorkEnd.done(name + (guest.running() ? " is running already" : " is started"));
+    return WorkEnd.done(name + (guest.running() ? " is already running" : " is started"));
   }
 
   private WorkEnd end(PowerOperation.EndStart end, WorkContext context)

@@ -76,7 +76,7 @@ final class CopyRun {
   RehearsalResult run(CopyRoom room, @Nullable String storage)
       throws NotTried, IOException, InterruptedException {
     if (original == null || original.type() != member.type() || original.config() == null) {
-      throw new NotTried("it is gone, or its configuration can't be read");
+      throw new NotTried("it no longer exists, or its configuration can't be read");
     }
     phase = RehearsedCopy.CopyPhase.RESTORE;
     GuestConfig saved;
@@ -93,10 +93,7 @@ final class CopyRun {
     if (!name.equals(original.name())
         && !GuestIdentity.of(member.type(), saved, name).equals(GuestIdentity.of(original))) {
       throw new NotTried(
-          "its latest backup is of "
-              + plain(name)
-              + ", an earlier guest with this VMID; make one: pivm guest backup "
-              + member.vmid());
+          "its latest backup is from " + plain(name) + ", an earlier guest with this VMID; create a new one: pivm guest backup " + member.vmid());
     }
     made = new GuestCopy(saved, storage);
     lacking = made.lacking();

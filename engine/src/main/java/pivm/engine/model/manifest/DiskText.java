@@ -63,7 +63,7 @@ public final class DiskText {
     try {
       return size == null ? null : (Long) Size.parseConfig(size);
     } catch (IllegalArgumentException noSize) {
-      throw wrong("has a wrong size: " + noSize.getMessage());
+      throw wrong("has an invalid size: " + noSize.getMessage());
     }
   }
 

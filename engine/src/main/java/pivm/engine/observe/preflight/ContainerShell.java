@@ -50,7 +50,7 @@ public interface ContainerShell {
         throw new Unavailable(String.valueOf(away.getMessage()));
       }
       if (result.exitCode() == NO_SSH) {
-        throw new Unavailable("no way to " + node + ": " + result.errors().strip());
+        throw new Unavailable("can't reach " + node + ": " + result.errors().strip());
       }
       if (!result.ok()) {
         String said = result.errors().strip();

@@ -245,7 +245,7 @@ public final class RailChecks {
       add(
           Rail.EXISTENCE,
           true,
-          CountedNouns.of(vmids().size(), "guest is", "guests are") + " there");
+          CountedNouns.of(vmids().size(), "guest exists", "guests exist"));
     }
   }
 
@@ -388,7 +388,7 @@ public final class RailChecks {
           "PIVM may do "
               + (request.inventory().rights().everything()
                   ? "everything on this cluster"
-                  : "all that " + CountedNouns.of(steps.size(), "step takes", "steps take")));
+                  : "everything that " + CountedNouns.of(steps.size(), "step requires", "steps require")));
     }
   }
 }

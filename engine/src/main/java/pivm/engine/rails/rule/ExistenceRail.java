@@ -160,15 +160,7 @@ public final class ExistenceRail implements RailRule {
                 Rail.DECISION,
                 step.id(),
                 step.vmid()
-                    + " is "
-                    + what
-                    + "; look at it, then remove it (pvesm free "
-                    + left
-                    + "), make the guest beside it (pivm guest recreate "
-                    + step.vmid()
-                    + "), or take the guest out of the manifest (pivm guest remove "
-                    + step.vmid()
-                    + ")");
+                    + " is " + what + "; inspect it, then remove it (pvesm free " + left + "), create the guest and keep the volume (pivm guest recreate " + step.vmid() + "), or remove the guest from the manifest (pivm guest remove " + step.vmid() + ")");
       }
     }
     return allowed(

@@ -87,7 +87,7 @@ class GuestActionPlannerTest {
     isSettled(310, new GuestActionPlanner.Start(), "vm 310 db is already running");
     isSettled(311, new GuestActionPlanner.Shutdown(60), "vm 311 idle is already stopped");
     isSettled(311, new GuestActionPlanner.Stop(), "vm 311 idle is already stopped");
-    isSettled(310, new GuestActionPlanner.Migrate("pve-01"), "vm 310 db is on pve-01 already");
+    isSettled(310, new GuestActionPlanner.Migrate("pve-01"), "vm 310 db is already on pve-01");
   }
 
   @Test

@@ -99,7 +99,7 @@ class DrainOrderTest {
             ? new SimResponse(500, "mount failed", null, SimResponse.Outcome.ANSWERED)
             : answer.apply(request));
 
-    assertThat(world.bringBack(NODE).message()).contains("mount failed", "lxc 201 is not started");
+    assertThat(world.bringBack(NODE).message()).contains("mount failed", "lxc 201 was not started");
     assertThat(world.guests())
         .containsEntry(201, "pve-2 stopped")
         .containsEntry(203, "pve-2 running");
@@ -108,7 +108,7 @@ class DrainOrderTest {
   @Test
   void thePlanNamesGuestsThatLoseWhatTheyNeed() throws InterruptedException {
     assertThat(chain("", "", BOUND).emptying(NODE, StayingGuests.NONE).remarks())
-        .contains("warning: lxc 203 db is shut down, and needed by lxc 201 web, lxc 202 app");
+        .contains("warning: lxc 203 db is shut down, but is needed by lxc 201 web, lxc 202 app");
   }
 
   @Test
@@ -166,7 +166,7 @@ class DrainOrderTest {
     MaintainedCluster world =
         world(nodes(16, "pve-1", NODE).guest(Kind.QEMU, 201, NODE, vm(201, "db", 2048), true));
     assertThat(world.emptying(NODE, StayingGuests.NONE).sentences())
-        .contains("The time assumes a 1 Gbit/s network");
+        .contains("The estimate assumes a 1 Gbit/s network");
 
     awayAndBack(world);
     world.cluster.advance(Duration.ofSeconds(15));

@@ -224,7 +224,7 @@ class RehearsalTest {
         other -> other.config().put("net0", "name=eth0,bridge=vmbr0,hwaddr=BC:24:11:00:09:09"));
     assertThat(coverage(203).rehearsal()).isNull();
     assertThat(world.rehearse(203).steps().getFirst().message())
-        .contains("is of mail, an earlier guest");
+        .contains("is from mail, an earlier guest");
   }
 
   @Test

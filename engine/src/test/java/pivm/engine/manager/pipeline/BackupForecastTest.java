@@ -48,7 +48,7 @@ class BackupForecastTest {
     assertThat(notes(manager, first))
         .singleElement()
         .asString()
-        .contains("backed up to local before", "at most 8 GiB")
+        .contains("backed up to local first", "at most 8 GiB")
         .doesNotContain("took");
     assertThat(manager.run(first).succeeded()).isTrue();
 

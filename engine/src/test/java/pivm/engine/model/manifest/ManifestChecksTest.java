@@ -95,7 +95,7 @@ final class ManifestChecksTest {
         "vm  | \"storage\": \"local:1.2.3\" | has an invalid size",
         "vm  | \"storage\": \"local:5X\" | has an invalid size",
         "vm  | \"storage\": \"local:0\" | has size 0",
-        "vm  | \"storage\": \"local:8,size=-1G\" | has a wrong size",
+        "vm  | \"storage\": \"local:8,size=-1G\" | has an invalid size",
         "vm  | \"storage\": \"local:8,size=20G\" | has two sizes",
         "vm  | \"options\": {\"scsi1\": \"local:-5\"} | has an invalid size",
         "vm  | \"options\": {\"scsi1\":"

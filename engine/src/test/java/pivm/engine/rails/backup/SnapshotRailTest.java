@@ -211,7 +211,7 @@ public class SnapshotRailTest {
     assertThat(said(reviewed, Rail.SNAPSHOT, "210/configure"))
         .startsWith(
             "allowed: no snapshot is possible (mp0 is the host's /srv/data, which is not a volume)")
-        .contains("210 is backed up to local before (snapshot mode: it keeps running")
+        .contains("210 is backed up to local first (snapshot mode: it keeps running")
         .contains("at most 8 GiB of 500 GiB free");
   }
 

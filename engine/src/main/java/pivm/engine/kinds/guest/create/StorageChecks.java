@@ -168,7 +168,7 @@ final class StorageChecks {
             .filter(storage -> storage.enabled() && storage.content().contains(content))
             .map(storage -> storage.id() + free(storage))
             .collect(Collectors.joining(", "));
-    return able.isEmpty() ? "no visible storage allows them" : "storages that may: " + able;
+    return able.isEmpty() ? "no visible storage allows them" : "storages that allow them: " + able;
   }
 
   private static String free(Storage storage) {

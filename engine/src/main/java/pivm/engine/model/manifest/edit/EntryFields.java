@@ -205,7 +205,7 @@ public final class EntryFields {
   private static List<String> path(String name) {
     List<String> path = List.of(name.split("\\.", -1));
     if (path.contains("")) {
-      throw new IllegalArgumentException(name + " is no field");
+      throw new IllegalArgumentException(name + " is not a field");
     }
     return path;
   }

@@ -71,7 +71,7 @@ record RelativeAmount(List<String> path, String amount) {
     try {
       number = new BigDecimal(size);
     } catch (NumberFormatException none) {
-      throw new IllegalArgumentException(this + " adds no number", none);
+      throw new IllegalArgumentException(this + " is not a number to add", none);
     }
     var before = new BigDecimal(said.replace("current=", ""));
     BigDecimal sum = amount.startsWith("-") ? before.subtract(number) : before.add(number);

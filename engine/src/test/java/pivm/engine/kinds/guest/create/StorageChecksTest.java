@@ -31,7 +31,7 @@ class StorageChecksTest {
     assertThat(refused(withImages(), "vm", "'storage': 'images:8'"))
         .contains(
             "scsi0: storage 'images' doesn't allow VM disks (its content is iso)",
-            "storages that may: ceph, local, local-lvm");
+            "storages that allow them: ceph, local, local-lvm");
     assertThat(refused(withImages(), "lxc", "'storage': 'images:8'"))
         .contains("rootfs: storage 'images' doesn't allow container volumes");
     assertThat(refused(withImages(), "vm", "'options': {'ide3': 'none:iso/a.iso,media=cdrom'}"))
@@ -46,10 +46,10 @@ class StorageChecksTest {
     PlanningWorld world =
         withImages().disabled("local").free("ceph", 3L << 30).free("local-lvm", 0L);
     assertThat(refused(world, "vm", "'storage': 'images:8'"))
-        .endsWith("storages that may: ceph (3.0 GiB free), local-lvm (0.0 GiB free)");
+        .endsWith("storages that allow them: ceph (3.0 GiB free), local-lvm (0.0 GiB free)");
     world.disabled("ceph").free("local-lvm", null);
     assertThat(refused(world, "vm", "'storage': 'images:8'"))
-        .endsWith("storages that may: local-lvm");
+        .endsWith("storages that allow them: local-lvm");
     world.disabled("local-lvm");
     assertThat(refused(world, "vm", "'storage': 'images:8'"))
         .endsWith("no visible storage allows them");
