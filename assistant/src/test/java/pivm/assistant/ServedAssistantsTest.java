@@ -388,7 +388,8 @@ class ServedAssistantsTest {
     assertThat(tool(ops, "cluster_status", "{}")).contains("| pve-1 |");
     assertThat(tool(ops, "plan_task", start)).contains("needs: right", "ops@pve isn't allowed to");
     String adopt = "{'changes': [{'action': 'update_git', 'kind': 'guest', 'id': '102'}]}";
-    assertThat(tool(ops, "plan_change", adopt)).contains("needs: right", "ops@pve isn't allowed to");
+    assertThat(tool(ops, "plan_change", adopt))
+        .contains("needs: right", "ops@pve isn't allowed to");
 
     String root = token("root@pam", Duration.ofDays(1));
     String plan = Place.plan(new ToolAnswer(tool(root, "plan_task", start), false));

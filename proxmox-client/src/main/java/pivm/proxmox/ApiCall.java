@@ -65,7 +65,7 @@ public record ApiCall(Method method, String path, SequencedMap<String, String> p
   }
 
   /**
-   * True for a parameter that is a list in Proxmox's schema. Its value has an element in each line.
+   * True for a parameter that is a list in Proxmox's schema. Its value has one element per line.
    */
   public static boolean isRepeated(String name) {
     return name.equals("exclude-path");

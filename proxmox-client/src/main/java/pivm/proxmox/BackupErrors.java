@@ -6,7 +6,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the reason of a failed backup. Its task always ends with the same two words; the reason is
+ * Finds the reason why a backup failed. Its task always ends with the same two words; the reason is
  * in its log (pve-manager, PVE/VZDump.pm, exec_backup and exec_backup_task).
  */
 public final class BackupErrors {
@@ -23,7 +23,7 @@ public final class BackupErrors {
   private BackupErrors() {}
 
   /**
-   * Returns the reason of a failed backup.
+   * Returns the reason why a backup failed.
    *
    * @param words the task's exit status
    * @param log the last lines of its log

@@ -208,7 +208,9 @@ class ChosenChangesTest {
       assertThat(answer.statusCode()).isEqualTo(409);
       assertThat(answer.body())
           .contains(
-              "What you typed doesn&#39;t match the name vm105", "value=\"ct102\"", "value=\"vm15\"");
+              "What you typed doesn&#39;t match the name vm105",
+              "value=\"ct102\"",
+              "value=\"vm15\"");
       assertThat(ids(answer.body(), "type")).isEqualTo(ids(page, "type"));
       assertThat(site.value(102, "memory")).isEqualTo("512");
     }

@@ -174,7 +174,8 @@ class OwnRightsTest {
           });
       Site.Person mara = mara(site, "/", "PVEAdmin");
       assertThat(mara.get("/guests").body()).contains("/guests/101").doesNotContain("/guests/104");
-      assertThat(mara.get("/guests/100").body()).contains("you don&#39;t have permission to see it");
+      assertThat(mara.get("/guests/100").body())
+          .contains("you don&#39;t have permission to see it");
     }
   }
 }

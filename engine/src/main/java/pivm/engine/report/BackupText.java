@@ -44,7 +44,7 @@ public record BackupText(DateText dates) {
   }
 
   /**
-   * Returns a sentence without a full stop for each kind of gap, and for what isn't known; empty if
+   * Returns a sentence without a full stop for each kind of gap, and for anything unknown; empty if
    * all is well.
    */
   public static List<String> gaps(BackupStatus status) {
@@ -69,7 +69,7 @@ public record BackupText(DateText dates) {
     return gaps;
   }
 
-  /** Like {@link #gaps}, but says so if all is well. */
+  /** Like {@link #gaps}, but also reports that all is well. */
   public static List<String> coverage(BackupStatus status) {
     List<String> gaps = gaps(status);
     return gaps.isEmpty() && !status.guests().isEmpty()

@@ -2,15 +2,15 @@ package pivm.engine.report;
 
 import pivm.engine.rails.Rail;
 
-/** The cause that keeps a change from being made, or a part of the cluster from being compared. */
+/** The reason why a change can't be made, or part of the cluster can't be compared. */
 public enum BlockCause {
   NO_MEMORY("no memory"),
   NO_RIGHT("no right"),
   OFFLINE("offline"),
   LOCKED("locked"),
-  /** A person holds the guest, and can release it. */
+  /** A person has put the guest on hold, and can release it. */
   HOLD("on hold"),
-  /** A person has to decide, such as about a guest that no longer exists. */
+  /** A person has to decide, for example about a guest that no longer exists. */
   DECISION("on hold"),
   WINDOW("waits"),
   /** Its node is out of service. */
@@ -22,7 +22,7 @@ public enum BlockCause {
   /** Another change has to be made first, and is blocked. */
   DEPENDENCY("waits"),
   UNREADABLE("unknown"),
-  /** Any other reason, which the notes give. */
+  /** Any other reason, explained in the notes. */
   OTHER("blocked");
 
   private final String word;

@@ -46,7 +46,7 @@ public enum ChangeImpact {
   }
 
   /**
-   * What happens, behind a name or several: {@code is destroyed}, {@code restart}.
+   * The verb phrase that follows one or more names: {@code is destroyed}, {@code restart}.
    *
    * @param several true after more than one name
    */

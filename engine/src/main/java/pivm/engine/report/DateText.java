@@ -45,8 +45,7 @@ public record DateText(ZoneId zone, Instant now, boolean exact) {
   }
 
   /**
-   * The start of something that continues: {@code 14:02}, {@code yesterday 22:14}, {@code 17 Dec
-   * 09:05}.
+   * The start of something ongoing: {@code 14:02}, {@code yesterday 22:14}, {@code 17 Dec 09:05}.
    */
   public String since(Instant moment) {
     ZonedDateTime local = moment.atZone(zone);

@@ -10,7 +10,7 @@ import pivm.engine.rails.GuestDisk;
 import pivm.proxmox.GuestType;
 
 /**
- * The change that makes room in a full file system of a guest: a disk that is larger by a quarter.
+ * The change that makes room in a full file system of a guest: enlarging its disk by a quarter.
  *
  * @param disks the disks that may hold the file system; usually one
  */
@@ -57,7 +57,7 @@ public record DiskGrowth(ObservedGuest guest, FileSystemUse full, List<GuestDisk
   }
 
   /**
-   * Returns the request that grows the disk, and what makes the file system grow.
+   * Returns the request that grows the disk, and how to enlarge the file system.
    *
    * @param request the command or tool that takes the field after it
    */
@@ -78,7 +78,7 @@ public record DiskGrowth(ObservedGuest guest, FileSystemUse full, List<GuestDisk
         + inside();
   }
 
-  /** Returns what makes the file system grow after its disk. */
+  /** Returns how to enlarge the file system after its disk has grown. */
   public String inside() {
     if (guest.type() == GuestType.LXC) {
       return "The file system grows with it.";

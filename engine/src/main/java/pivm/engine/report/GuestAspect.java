@@ -13,9 +13,9 @@ import pivm.engine.model.manifest.NetworkCard;
 import pivm.engine.rails.SpelledNumbers;
 import pivm.proxmox.config.Subnet;
 
-/** A fact that lists can show for each guest, with the order that suits it. */
+/** A fact that lists can show for each guest, with a suitable sort order. */
 public sealed interface GuestAspect {
-  /** The names that users select them by. */
+  /** The names that users type to select them. */
   List<String> WORDS = List.of("network", "load", "start");
 
   /** Returns the fact about a guest. */
@@ -106,7 +106,7 @@ public sealed interface GuestAspect {
     }
   }
 
-  /** The start at a node's boot, in the order of each node. */
+  /** The boot settings, sorted by each node's start order. */
   record Start() implements GuestAspect {
     @Override
     public String text(ObservedGuest guest) {

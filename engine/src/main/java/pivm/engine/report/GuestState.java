@@ -9,7 +9,7 @@ public enum GuestState {
   BLOCKED("blocked"),
   HELD("held"),
   DIFFERS("differs from git"),
-  /** Could not be compared, such as on a node that is offline. */
+  /** Could not be compared, for example because its node is offline. */
   UNKNOWN("not checked"),
   FOREIGN("not in git");
 
@@ -23,7 +23,7 @@ public enum GuestState {
     return text;
   }
 
-  /** The text behind a number of guests: 1 {@code differs from git}, 2 {@code differ from git}. */
+  /** The text after a number of guests: 1 {@code differs from git}, 2 {@code differ from git}. */
   public String text(int guests) {
     boolean plural = guests != 1;
     return switch (this) {

@@ -65,7 +65,7 @@ public final class GuestStates {
     return NameList.some(names, SHOWN).replace(LineWrapper.TIE, ' ');
   }
 
-  /** Null for what stays as it is. */
+  /** Null for anything that stays unchanged. */
   private static @Nullable GuestState state(PlanGroup.Category category) {
     return switch (category) {
       case APPROVAL, TOGETHER -> GuestState.APPROVAL;

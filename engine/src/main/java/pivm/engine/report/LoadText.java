@@ -77,13 +77,14 @@ public record LoadText(DateText dates, UnaryOperator<String> path) {
   }
 
   /**
-   * Returns a node's shortage now, such as {@code waits for disks 45 % of the time since 09:10}.
+   * Returns a node's current shortage, such as {@code waits for disks 45 % of the time since
+   * 09:10}.
    */
   public @Nullable String shortage(NodeLoad load) {
     return shortage(load.series(), "disks");
   }
 
-  /** The same for a guest. */
+  /** Variant for a guest. */
   public @Nullable String shortage(GuestLoad load) {
     return shortage(load.series(), "its disk");
   }

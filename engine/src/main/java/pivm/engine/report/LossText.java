@@ -40,7 +40,10 @@ final class LossText {
     return losses.sentences;
   }
 
-  /** The way back for data that is lost although the guest stays, such as by a rollback. */
+  /**
+   * Describes how to recover data that is lost although the guest remains, for example in a
+   * rollback.
+   */
   static String recovery(Preflight check, DateText dates) {
     var losses = new LossText(check, dates);
     losses.backup();

@@ -107,7 +107,7 @@ public final class MetricsText {
         status.in(GuestBackup.State.UNKNOWN).size());
   }
 
-  /** Reports if a newer commit is waiting to be applied. */
+  /** Reports whether a newer commit is waiting to be applied. */
   public void behind(boolean behind) {
     gauge("pivm_git_behind", "Whether a newer commit is waiting to be applied", behind ? 1 : 0);
   }

@@ -58,8 +58,8 @@ public record OutageText(DateText dates) {
   }
 
   /**
-   * Describes the outage after which most guests fail that are set up to come back; null if there
-   * is none.
+   * Describes the outage that leaves the most guests down although they are set up to come back;
+   * null if there is none.
    */
   public static @Nullable String risk(OutageForecast forecast) {
     return forecast.all().stream()

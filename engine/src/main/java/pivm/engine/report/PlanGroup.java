@@ -85,7 +85,7 @@ public record PlanGroup(Category category, List<Line> lines) {
       return impact != null ? impact.word() : cause != null ? cause.word() : "";
     }
 
-    /** What happens, behind the names: {@code is destroyed}, {@code restart}. */
+    /** The verb phrase that follows the names: {@code is destroyed}, {@code restart}. */
     public String predicate() {
       boolean several = vmids.size() > 1;
       if (impact != null) {

@@ -40,7 +40,10 @@ public final class PlanMarkdown {
         report.unknown().stream()
             .map(one -> PrintableText.markdown(one.subject() + ": " + one.reason()))
             .toList());
-    list(text, "Not in any manifest", report.foreign().stream().map(PrintableText::markdown).toList());
+    list(
+        text,
+        "Not in any manifest",
+        report.foreign().stream().map(PrintableText::markdown).toList());
     return text.toString();
   }
 

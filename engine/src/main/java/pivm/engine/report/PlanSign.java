@@ -1,6 +1,9 @@
 package pivm.engine.report;
 
-/** The sign in front of a line of a plan. It repeats the word for people who only glance at it. */
+/**
+ * The sign in front of a line of a plan. It conveys the same as the word, for readers who only
+ * skim.
+ */
 public enum PlanSign {
   ADDS("+"),
   CHANGES("~"),

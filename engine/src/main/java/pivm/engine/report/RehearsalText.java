@@ -84,7 +84,7 @@ public final class RehearsalText {
         + ".";
   }
 
-  /** Returns the last words of failed tasks and guests, each after an empty line and a heading. */
+  /** Returns the last output of failed tasks and guests, each after an empty line and a heading. */
   public static List<String> output(
       Collection<RehearsalResult> results, Map<Integer, String> names) {
     List<String> lines = new ArrayList<>();

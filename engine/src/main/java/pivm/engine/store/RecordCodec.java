@@ -123,21 +123,21 @@ public record RecordCodec(
     }
   }
 
-  /** The same codec, with other names for some members. */
+  /** Returns a copy with other names for some members. */
   public RecordCodec withNames(Map<String, String> more) {
     var all = new HashMap<>(names);
     all.putAll(more);
     return new RecordCodec(all, flat, spellings);
   }
 
-  /** The same codec, with the members of some records among those of the containing record. */
+  /** Returns a copy that inlines the members of some records into the containing record. */
   public RecordCodec withFlat(Class<?>... more) {
     var all = new HashSet<>(flat);
     all.addAll(List.of(more));
     return new RecordCodec(names, all, spellings);
   }
 
-  /** The same codec, with spellings that replace earlier ones of the same types. */
+  /** Returns a copy with spellings that replace earlier ones of the same types. */
   public RecordCodec with(Spelling<?>... more) {
     return new RecordCodec(
         names, flat, Stream.concat(Stream.of(more), spellings.stream()).toList());

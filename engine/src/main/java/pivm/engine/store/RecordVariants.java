@@ -5,7 +5,10 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import pivm.proxmox.json.Json;
 
-/** Converts the records of a sealed type, which a word tells apart: {@code {"do": "start"}}. */
+/**
+ * Converts the records of a sealed type, which are distinguished by a word: {@code {"do":
+ * "start"}}.
+ */
 public final class RecordVariants<T> {
   private final Class<T> type;
   private final RecordCodec codec;

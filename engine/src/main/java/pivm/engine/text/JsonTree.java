@@ -79,7 +79,7 @@ public sealed interface JsonTree {
     };
   }
 
-  /** Returns the value as an integer, also if it is written as a string; null if it isn't one. */
+  /** Returns the value as an integer, even if it is written as a string; null if it isn't one. */
   default @Nullable Long wholeNumber() {
     return WholeNumber.of(this);
   }

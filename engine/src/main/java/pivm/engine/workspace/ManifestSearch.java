@@ -149,7 +149,7 @@ record ManifestSearch(Workspace site, ResourceKind<?> kind, boolean alone) {
             .noneMatch(other -> isOf(other, file));
   }
 
-  /** A manifest of guests may have a name as plain as {@code pools.json}. */
+  /** A guest manifest may have an ordinary name such as {@code pools.json}. */
   private boolean isOf(ResourceKind<?> other, Path file) {
     return !ResourceKinds.COLLECTIONS.contains(other)
         || other.equals(ResourceKinds.recognize("", ManifestFile.text(site, file)));

@@ -13,7 +13,7 @@ final class AgentLimiter {
   private final Semaphore room =
       new Semaphore(2 * Runtime.getRuntime().availableProcessors(), true);
 
-  /** Waits for a place; returns true if there was one. {@link #leave} frees it. */
+  /** Waits for a free slot; returns true if it got one. {@link #leave} frees it. */
   boolean enter() throws InterruptedException {
     return room.tryAcquire(PATIENCE_SECONDS, TimeUnit.SECONDS);
   }

@@ -177,7 +177,7 @@ record ClusterRings(List<ManagedCluster> before, Duration rest, String version) 
             + new DateText(ZoneId.systemDefault(), now, false).moment(last.since().plus(rest));
   }
 
-  /** Returns why the change stops here. A broken guest may show it only after a while. */
+  /** Returns why the change stops here. A guest may only turn out to be broken after a while. */
   private String ill(Instant now) throws InterruptedException {
     for (ManagedCluster ring : before) {
       var caller = new ManagerCaller(new Actor.Timer("rings"), version, NetworkConfirmation.NOBODY);

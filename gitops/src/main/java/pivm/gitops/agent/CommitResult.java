@@ -87,7 +87,7 @@ record CommitResult(
     return new AgentState.Left(guests, resources);
   }
 
-  /** Returns the questions to people, without the declined ones. */
+  /** Returns the questions that need a person, without the declined ones. */
   List<Question> questions() {
     return now.reviewed().choices().stream().filter(one -> declined(one).isEmpty()).toList();
   }

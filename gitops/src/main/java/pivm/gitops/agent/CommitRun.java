@@ -116,8 +116,8 @@ record CommitRun(
   }
 
   /**
-   * Waits for the maintenance window. The commit is already in force, so that people can see its
-   * plan, approve it, or apply it at once.
+   * Waits for the maintenance window. The commit is already the active one, so that people can see
+   * its plan, approve it, or apply it at once.
    */
   private AgentState schedule(
       CommitTree tree, CommitDifference delta, AgentState state, WindowState window)
@@ -206,7 +206,7 @@ record CommitRun(
 
   /**
    * Applies approved changes separately. Later additions may need a question about all of them
-   * together, which must not delay what is approved already.
+   * together, which must not delay what is already approved.
    */
   private void approvedFirst(ClusterManager manager, CommitDifference delta, ShutdownSignal ending)
       throws InterruptedException {

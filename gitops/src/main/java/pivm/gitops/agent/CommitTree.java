@@ -51,7 +51,7 @@ record CommitTree(Commit commit, Path folder, Workspace site) {
     return declared(NewerKeys.of(site));
   }
 
-  /** Returns the collections of which it declares anything. */
+  /** Returns the collections for which it declares anything. */
   List<ResourceKind<DesiredObjects>> declaredCollections() {
     return ResourceKinds.COLLECTIONS.stream()
         .filter(kind -> !ManifestFile.of(site, kind).read(KnownKeys.builtIn()).value().isEmpty())

@@ -18,7 +18,7 @@ import pivm.gitops.git.Commit;
 import pivm.gitops.git.GitException;
 import pivm.gitops.git.RepositoryMirror;
 
-/** The manifests in force on a cluster that follows git. */
+/** The active manifests on a cluster that follows git. */
 public final class FollowedManifests {
   private static final int SHORTEST = 7;
 

@@ -108,7 +108,7 @@ public final class GitAgents {
     }
   }
 
-  /** Runs until it is asked to end, then ends active runs in order. */
+  /** Runs until it is asked to end, then stops active runs gracefully. */
   public void run() throws InterruptedException {
     while (!ending.asked()) {
       keepUp();

@@ -111,7 +111,7 @@ public record MergePreview(
     }
   }
 
-  /** Tries a merge's changes of some guests on copies. */
+  /** Tests a merge's changes to some guests on copies. */
   public TrialReport tryOut(Commit after, SortedSet<Integer> guests)
       throws GitException, InterruptedException {
     try (ClusterManager manager = ClusterManager.open(tree(after).site(), caller(after))) {

@@ -5,7 +5,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.run.follow.StopSignal;
 
-/** Asks an agent to end: immediately while it waits, and in order during a run. */
+/** Asks an agent to end: immediately while it waits, and gracefully during a run. */
 public final class ShutdownSignal {
   private boolean asked;
   private @Nullable StopSignal run;

@@ -26,15 +26,15 @@ public record SyncStatus(
     DIFFERS,
     /** It waits for the maintenance window. */
     SCHEDULED,
-    /** A rail, a lock or the window delays a part of it; PIVM tries again. */
+    /** A rail, a lock or the window delays part of it; PIVM tries again. */
     WAITS,
-    /** A part of it failed; PIVM tries again. */
+    /** Part of it failed; PIVM tries again. */
     FAILED,
     /** The newest commit is not applied and needs a correction. */
     REFUSED,
     /** The git server or the cluster is unreachable; PIVM tries again. */
     UNREACHABLE,
-    /** A person works manually and has suspended the agent. */
+    /** A person has suspended the agent to make manual changes. */
     SUSPENDED
   }
 

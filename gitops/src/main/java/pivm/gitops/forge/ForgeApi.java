@@ -35,7 +35,7 @@ final class ForgeApi {
   private static final int MOST_PAGES = 20;
   private static final DateTimeFormatter CLOCK = DateTimeFormatter.ofPattern("HH:mm");
 
-  /** The end of a server's rate limit, by its address. Clients that ignore the limit are banned. */
+  /** When each server's rate limit ends, by address. Clients that ignore the limit are banned. */
   private static final Map<String, Instant> PAUSES = new ConcurrentHashMap<>();
 
   private static final Duration UNKNOWN_PAUSE = Duration.ofMinutes(1);

@@ -38,7 +38,7 @@ final class GitHub extends PullForge {
     return Map.of("Authorization", "Bearer " + token, "X-GitHub-Api-Version", "2022-11-28");
   }
 
-  /** Returns true if the server is a GitHub; the public one is recognised by its name. */
+  /** Returns true if the server runs GitHub; github.com is recognised by its name. */
   static boolean answersAt(String web) throws GitException, InterruptedException {
     return web.equals(PUBLIC)
         || new ForgeApi(api(web), Map.of()).get("/meta").body().asObject().has("installed_version");

@@ -18,7 +18,7 @@ final class Gitea extends PullForge {
     return URI.create(web + "/api/v1");
   }
 
-  /** Returns true if the server is a Gitea or Forgejo. */
+  /** Returns true if the server runs Gitea or Forgejo. */
   static boolean answersAt(String web) throws GitException, InterruptedException {
     ForgeApi.Answer version = new ForgeApi(api(web), Map.of()).get("/version");
     return version.done() && version.body().asObject().text("version") != null;

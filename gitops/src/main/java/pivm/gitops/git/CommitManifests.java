@@ -19,7 +19,7 @@ import java.util.stream.Stream;
 public final class CommitManifests {
   private static final String SETTINGS = "variables.json";
 
-  /** A folder that every folder of manifests has. */
+  /** A folder that every manifest folder contains. */
   private static final String GUESTS = "compute/guest";
 
   private static final long LARGEST_MANIFEST = 64 << 20;

@@ -88,7 +88,7 @@ public final class FileHistory {
   }
 
   /**
-   * Finds the commit since which the file has a value.
+   * Finds the commit that gave the file its current value.
    *
    * @param value its current value
    * @param reader finds it in a version of the file; null if it isn't there
@@ -171,7 +171,7 @@ public final class FileHistory {
   }
 
   /**
-   * Returns the last change of the lines: its {@code commit}, {@code filename}, {@code previous}.
+   * Returns the last change to the lines: its {@code commit}, {@code filename}, {@code previous}.
    */
   private Map<String, String> blame(Version version, FieldSource lines)
       throws GitException, InterruptedException {

@@ -16,8 +16,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Creates commits in a copy of a repository, and pushes them to branches of their own. The login is
- * not the one for reading.
+ * Creates commits in a copy of a repository, and pushes them to separate branches. It uses a
+ * different login than for reading.
  *
  * @param address to push to
  * @param access the credentials

@@ -176,7 +176,10 @@ public final class RepositoryMirror {
     return new GitException(GitException.Kind.MISSING, reason + (asked.done() ? instead : ""));
   }
 
-  /** Selects the most useful line of git's messages, and derives from it if a retry makes sense. */
+  /**
+   * Selects the most useful line of git's messages, and uses it to decide whether a retry makes
+   * sense.
+   */
   static GitException refused(String errors, String branch) {
     return refused(errors, branch, "read it");
   }

@@ -29,7 +29,7 @@ public record ApprovalNeed(Needs needs, String why) {
   private static final String FEATURES = "options.features";
 
   /**
-   * The fields of a new guest that an assistant may set without a person. Other fields give
+   * The fields of a new guest that an assistant may set without approval. Other fields give
    * permanent permissions, run commands, or give access to the guest.
    */
   private static final Set<String> OF_NEW =
@@ -53,8 +53,8 @@ public record ApprovalNeed(Needs needs, String why) {
           "options.description");
 
   /**
-   * The fields of an existing guest that an assistant may set without a person. Fields that could
-   * cut it off are missing, as are changes that can't be undone, such as a larger disk.
+   * The fields of an existing guest that an assistant may set without approval. Fields that could
+   * cut it off are excluded, as are changes that can't be undone, such as a larger disk.
    */
   private static final Set<String> OF_EXISTING =
       Set.of(
@@ -81,7 +81,7 @@ public record ApprovalNeed(Needs needs, String why) {
           "revert_network",
           "undo");
 
-  /** GiB of new disks that a plan may use without a person. */
+  /** GiB of new disks that a plan may use without approval. */
   private static final int MOST_DISK = 100;
 
   private static final Pattern SIZE = Pattern.compile("storage=[^:]*:(\\d{1,9}).*");
@@ -139,7 +139,7 @@ public record ApprovalNeed(Needs needs, String why) {
     return kept.approved() && asks(draft);
   }
 
-  /** Returns why no approval could allow the plan to an assistant; null if it can be approved. */
+  /** Returns why no approval could let an assistant apply the plan; null if it can be approved. */
   public static @Nullable String outside(AssistantPolicy policy, PlanDraft draft) {
     Proposal proposal = draft.proposal();
     return outside(policy, draft.resolved(), proposal == null ? null : proposal.planned());
@@ -228,7 +228,7 @@ public record ApprovalNeed(Needs needs, String why) {
         : null;
   }
 
-  /** Returns true if it undoes a run other than one that an assistant did without a person. */
+  /** Returns true if it undoes a run other than one that an assistant applied without approval. */
   private static boolean undoesPeople(Json.Obj resolved, PlanRecords records) {
     return resolved.text("task", "").equals("undo")
         && records.all().stream()

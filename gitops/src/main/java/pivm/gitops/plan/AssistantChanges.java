@@ -12,7 +12,7 @@ import pivm.engine.kinds.guest.GuestChoice;
 import pivm.engine.model.manifest.edit.ManifestChange;
 import pivm.proxmox.json.Json;
 
-/** Translates the changes that assistants request into changes of manifests. */
+/** Translates the changes that assistants request into manifest changes. */
 final class AssistantChanges {
 
   /**

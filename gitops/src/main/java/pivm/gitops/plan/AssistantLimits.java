@@ -24,8 +24,8 @@ import pivm.engine.store.RecordCodec;
 import pivm.proxmox.json.Json;
 
 /**
- * Limits the objects that assistants may change, independently of the approval. An empty set is no
- * limit. If pools or tags are given, only guests may be changed, unless kinds are given too.
+ * Limits the objects that assistants may change, independently of the approval. An empty set means
+ * no limit. If pools or tags are given, only guests may be changed, unless kinds are given too.
  *
  * @param kinds as in the tools: {@code guest}, {@code image}, {@code network}, {@code
  *     container_updates}, {@code host_updates}
@@ -40,7 +40,9 @@ public record AssistantLimits(
   public static final List<String> KINDS =
       ResourceKinds.ALL.stream().map(kind -> kind.entry()).toList();
 
-  /** More plans in an hour without a person are probably a loop, or a manipulated assistant. */
+  /**
+   * More unapproved plans per hour than this probably indicate a loop or a manipulated assistant.
+   */
   private static final int USUAL = 20;
 
   private static final Set<String> OF_GUESTS = Set.of("guest", "container_updates");

@@ -43,7 +43,7 @@ public record AssistantPolicy(Mode mode, boolean stopped, boolean hasRead, Assis
     return CODEC.read(USUAL, store.read(DOCUMENT).asObject());
   }
 
-  /** Modes of later versions allow the least. */
+  /** Unknown modes from later versions get the fewest permissions. */
   private static Mode mode(Json word) {
     for (Mode one : Mode.values()) {
       if (one.word().equals(word.asText())) {

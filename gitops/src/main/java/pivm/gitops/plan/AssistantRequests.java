@@ -85,7 +85,7 @@ final class AssistantRequests {
     return GuestChoice.plain(List.of(change.text("id", "").split(",")));
   }
 
-  /** Returns true if guests are destroyed, which needs a plan of its own. */
+  /** Returns true if guests are destroyed, which needs a separate plan. */
   static boolean removes(Json.Obj resolved) {
     List<Json.Obj> changes = resolved.get("changes").objects();
     long removed =

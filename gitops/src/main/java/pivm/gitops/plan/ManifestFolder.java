@@ -27,7 +27,7 @@ import pivm.engine.workspace.GuestManifests;
 import pivm.engine.workspace.StateFolder;
 import pivm.engine.workspace.Workspace;
 
-/** A workspace's folder of manifests, and copies of it for planning changes. */
+/** A workspace's manifest folder, and copies of it for planning changes. */
 record ManifestFolder(Workspace site, Path root) {
   private static final String SETTINGS = "variables.json";
   private static final long LARGEST = 4 << 20;

@@ -87,8 +87,8 @@ public final class PlanDraft implements AutoCloseable {
   }
 
   /**
-   * Plans a kept request for a person who approves it. It is planned as its assistant's, since the
-   * safety rails ask more about those than about a person's own plans.
+   * Plans a stored request for the person who approves it. It is planned on behalf of its
+   * assistant, because the safety rails are stricter for assistants than for a person's own plans.
    *
    * @param site the workspace with the manifests
    * @throws PivmException if it can't be declared or planned
@@ -214,7 +214,7 @@ public final class PlanDraft implements AutoCloseable {
     return !manager.declared().of(ResourceKinds.IMAGES).images().isEmpty();
   }
 
-  /** The settings for updates of hosts, as the request leaves them. */
+  /** The host update settings after the request. */
   public HostUpdates hostUpdates() {
     return manager.declared().of(ResourceKinds.HOST_UPDATES);
   }

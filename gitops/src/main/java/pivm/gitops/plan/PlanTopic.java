@@ -63,7 +63,7 @@ public final class PlanTopic {
         String.join("; ", titles) + (resolved.flag("one_by_one") ? ", one by one" : ""));
   }
 
-  /** Keeps an assistant's plan; it replaces open ones about the same. */
+  /** Stores an assistant's plan; it replaces open plans on the same topic. */
   public static PlanRecord keep(PlanRecords records, PlanRecord plan, Instant now) {
     return records.keep(plan, older -> isReplaced(older, plan), now);
   }

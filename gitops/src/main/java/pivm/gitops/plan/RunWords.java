@@ -63,8 +63,8 @@ record RunWords(State state, String run, String told, boolean untouched) {
   }
 
   /**
-   * Adds the results of a rehearsal. The reason for a failure may quote the guest, so it isn't
-   * told.
+   * Adds the results of a rehearsal. The reason for a failure may quote the guest, so it is
+   * omitted.
    */
   RunWords withRehearsals(Request.Rehearse request, Store store, Instant since) {
     String results =

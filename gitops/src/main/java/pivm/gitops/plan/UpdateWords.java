@@ -15,7 +15,8 @@ import pivm.proxmox.GuestType;
 import pivm.proxmox.json.Json;
 
 /**
- * Sums up an update in numbers. Names of packages and reasons come from guests, so are left out.
+ * Summarizes an update in numbers. Package names and reasons come from guests, so they are left
+ * out.
  */
 final class UpdateWords {
   private static final int MOST_NAMED = 12;

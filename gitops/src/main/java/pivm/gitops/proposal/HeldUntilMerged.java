@@ -9,7 +9,7 @@ import pivm.engine.rails.Actor;
 import pivm.engine.rails.Hold;
 
 /**
- * Guests that a person has changed against git. The agent leaves them alone until the change is
+ * Guests that a person has changed contrary to git. The agent leaves them alone until the change is
  * merged.
  *
  * @param entries empty if none of the guests is declared
@@ -17,7 +17,7 @@ import pivm.engine.rails.Hold;
  */
 public record HeldUntilMerged(List<DesiredGuest> entries, String done) {
 
-  /** Holds the declared ones of the guests. */
+  /** Puts the declared guests among these on hold. */
   public static HeldUntilMerged hold(
       ClusterManager manager, Actor by, Hold.Cause cause, String done, SortedSet<Integer> guests) {
     // An empty selection would mean all guests.

@@ -115,7 +115,9 @@ record MergeEffects(
     }
   }
 
-  /** Returns null if another run is in the way. Guests' output stays out of comments. */
+  /**
+   * Returns null if another run is in the way. Output from guests is never included in comments.
+   */
   private @Nullable Answer tried(MergePreview cluster, Commit merged, PlanningResult planned)
       throws GitException, InterruptedException {
     Answer plan = planned(planned);

@@ -34,8 +34,8 @@ import pivm.gitops.proposal.MergeEffects.Answer;
 import pivm.proxmox.TimeSource;
 
 /**
- * Comments on each open pull request what a merge would do, and updates the comment when either
- * side changes. It polls the forge, so no webhook is needed.
+ * Posts the effect of a merge on each open pull request, and updates the comment when either side
+ * changes. It polls the forge, so no webhook is needed.
  */
 public final class PlanComments {
   /** Limit for one pass; the remaining requests follow in later passes. */
@@ -158,8 +158,8 @@ public final class PlanComments {
   }
 
   /**
-   * Returns true if neither side has changed since there was nothing to comment. The result
-   * expires, because some forges don't list edited comments as changes.
+   * Returns true if neither side has changed since the last check found nothing to comment on. The
+   * result expires, because some forges don't list edited comments as changes.
    */
   private boolean isSettled(String place, Pull pull, Commit base) {
     Settled known = settled.get(place + pull.number());

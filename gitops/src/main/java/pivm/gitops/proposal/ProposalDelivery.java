@@ -95,7 +95,7 @@ public record ProposalDelivery(OutgoingCommits outgoing, String into, @Nullable 
     }
   }
 
-  /** Sends a commit as a branch of its own, and opens a pull request. */
+  /** Sends a commit as a separate branch, and opens a pull request. */
   Proposals.Sent send(Commit commit, String branch, String text)
       throws GitException, InterruptedException {
     String opens = outgoing.send(commit, branch);

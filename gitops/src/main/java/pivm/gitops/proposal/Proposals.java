@@ -78,8 +78,7 @@ public interface Proposals {
       throws InterruptedException;
 
   /**
-   * Describes a commit that was fetched before, by its id or the start of it; null if it is
-   * unknown.
+   * Describes a commit that was fetched before, by its id or an id prefix; null if it is unknown.
    */
   GuestReasons.@Nullable Origin commit(String id) throws InterruptedException;
 

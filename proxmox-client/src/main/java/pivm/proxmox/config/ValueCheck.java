@@ -58,7 +58,7 @@ public final class ValueCheck {
     return null;
   }
 
-  /** Variant for a value that is no property string, such as a parameter of a call. */
+  /** Variant for a value that is not a property string, such as a parameter of a call. */
   public static @Nullable String problem(ValueConstraint constraint, String value) {
     if (constraint.kind() == ValueKind.BOOLEAN && BooleanText.parse(value) == null) {
       return "is '" + value + "', which is neither true nor false";

@@ -101,7 +101,7 @@ public enum FaultKind {
     }
   };
 
-  /** The time for which a strained guest's statistics already show the load. */
+  /** How long an overloaded guest's statistics already show the load. */
   private static final Duration STRAINED = Duration.ofMinutes(40);
 
   private final String word;

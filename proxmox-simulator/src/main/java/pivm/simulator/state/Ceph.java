@@ -49,7 +49,7 @@ public final class Ceph {
   }
 
   /**
-   * Returns Ceph for a call of the API.
+   * Returns Ceph for an API call.
    *
    * @throws ApiError if Ceph is not installed
    */

@@ -92,7 +92,7 @@ public final class Guest {
     return known;
   }
 
-  /** Replaces the system by the one in a backup. */
+  /** Replaces the system with the one in a backup. */
   public void restored(Volume backup) {
     ContainerSystem saved = backup.savedSystem;
     system = saved == null ? null : saved.copy();

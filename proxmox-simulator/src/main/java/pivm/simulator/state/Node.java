@@ -245,7 +245,7 @@ public final class Node {
     return network.inUse().interfaces();
   }
 
-  /** Bridges that were made with {@code ip link}, and are in no configuration. */
+  /** Bridges that were created with {@code ip link}, and aren't in any configuration. */
   public Set<String> temporaryBridges() {
     return temporaryBridges;
   }

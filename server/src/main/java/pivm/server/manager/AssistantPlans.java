@@ -79,8 +79,8 @@ record AssistantPlans(ManagerFactory managers, String version) {
   }
 
   /**
-   * True if a person may see a plan: they have to see every guest that it names, or all guests if
-   * it names none.
+   * True if a person may see a plan: they have to see every guest that it affects, or all guests if
+   * it affects none.
    */
   static boolean sees(AccessRights rights, PlanRecord kept) {
     if (rights.hasBelow("/vms", "VM.Audit")) {
@@ -223,7 +223,7 @@ record AssistantPlans(ManagerFactory managers, String version) {
             .toList();
   }
 
-  /** Returns the names that have to be typed, since data of these guests is lost. */
+  /** Returns the names that have to be typed, because these guests lose data. */
   private static List<String> lost(@Nullable Proposal proposal) {
     return proposal == null
         ? List.of()

@@ -41,7 +41,7 @@ final class ClusterCache {
   /** The maximum age of data that a person is waiting for. */
   static final Duration AT_ONCE = Duration.ofSeconds(2);
 
-  /** For data that takes a request for each guest. */
+  /** For data that needs one request per guest. */
   static final Duration SLOWLY = Duration.ofMinutes(10);
 
   /** Up to this age a page shows the previous observation while the cluster is read again. */
@@ -50,11 +50,11 @@ final class ClusterCache {
   /** Time that a page waits for a new reading before it shows the last one. */
   private static final Duration PATIENCE = Duration.ofSeconds(5);
 
-  /** The same for a large cluster. The rest of a second is left for building the page. */
+  /** The same wait for a large cluster. It leaves the rest of a second for building the page. */
   private static final Duration SOON = Duration.ofMillis(400);
 
   /**
-   * The number of guests from which only those are read again that seem to have changed, since
+   * Above this number of guests, only those that seem to have changed are read again, because
    * reading all of them takes seconds.
    */
   static final int MANY = 1000;
@@ -105,7 +105,7 @@ final class ClusterCache {
     }
   }
 
-  /** Reads something of the cluster. */
+  /** Reads some data from the cluster. */
   interface Reading<T> {
     T read(ClusterManager manager) throws InterruptedException;
   }
@@ -225,7 +225,7 @@ final class ClusterCache {
   }
 
   /**
-   * Returns the present value; null if there is none yet. An old one is renewed in the background,
+   * Returns the current value; null if there is none yet. An old one is renewed in the background,
    * and open pages are updated then.
    */
   <T> @Nullable T meanwhile(Object key, Duration fresh, Reading<T> reading) {

@@ -22,7 +22,7 @@ import pivm.proxmox.json.Json;
 import pivm.server.service.ServiceUnavailable;
 
 /**
- * Checks regularly that a cluster is reachable, by a cheap request, so that an outage is noticed
+ * Checks regularly that a cluster is reachable, with a cheap request, so that an outage is noticed
  * before a page waits for a whole observation.
  */
 final class ClusterProbe {

@@ -27,7 +27,7 @@ import pivm.server.service.SearchResult;
 import pivm.server.service.SearchResult.Other;
 import pivm.server.service.StateCount;
 
-/** Finds guests, nodes and runs by words. */
+/** Finds guests, nodes and runs by search terms. */
 final class ClusterSearch {
   private static final int MOST_RUNS = 8;
 
@@ -39,7 +39,7 @@ final class ClusterSearch {
 
   private static final Pattern SET = Pattern.compile("\\bip6?=([0-9A-Fa-f][0-9A-Fa-f.:]*)");
 
-  /** Those that need a person come first. */
+  /** Guests that need attention come first. */
   static final List<GuestState> ORDER =
       List.of(
           GuestState.APPROVAL,
@@ -86,7 +86,7 @@ final class ClusterSearch {
         words.isEmpty() || search.state() != null ? List.of() : others(rights, words));
   }
 
-  /** Shows their nodes; on a single node a map has no use. */
+  /** Shows their nodes; a map is pointless for a single node. */
   private static List<NodeView> map(
       GuestOverview fleet, AccessRights rights, List<GuestLine> found) {
     if (found.stream().map(GuestLine::node).distinct().count() < 2) {

@@ -75,7 +75,7 @@ final class DeclaredFields {
     return new Field("state", now, List.of("", "running", "stopped"));
   }
 
-  /** Returns the name in an entry for a key of Proxmox. */
+  /** Returns the entry's field name for a Proxmox key. */
   private static String name(String key, boolean container) {
     if (key.equals(container ? "rootfs" : "scsi0")) {
       return "storage";

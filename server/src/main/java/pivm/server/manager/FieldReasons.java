@@ -19,7 +19,7 @@ import pivm.server.service.ReasonsView;
 /** Looks up the reasons for a guest's values. A long history doesn't delay the guest's page. */
 final class FieldReasons {
 
-  /** The reasons hold until a value or the commit changes. */
+  /** The reasons stay valid until a value or the commit changes. */
   private record Question(int vmid, List<Field> fields, String commit) {}
 
   static ReasonsView of(

@@ -54,7 +54,7 @@ import pivm.server.service.RequestResult;
 import pivm.server.service.RunLine;
 import pivm.server.service.ServiceUnavailable;
 
-/** The page of a guest, and holds. */
+/** Serves a guest's page, and manages holds. */
 final class GuestApi implements GuestService {
   private static final Duration FRESH = Duration.ofSeconds(30);
   private static final int MOST_RUNS = 20;

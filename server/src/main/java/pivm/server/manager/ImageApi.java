@@ -33,7 +33,7 @@ final class ImageApi {
     this.time = time;
   }
 
-  /** Finds images by some words. Old lists are renewed in the background. */
+  /** Finds images by search terms. Old lists are renewed in the background. */
   List<Other> find(AccessRights rights, Predicate<String> fits) {
     var inventory = latest.view().planned().inventory();
     List<ImageState> seen =

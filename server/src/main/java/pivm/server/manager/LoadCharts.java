@@ -168,7 +168,7 @@ final class LoadCharts {
     return charts;
   }
 
-  /** Proxmox records no disk traffic of nodes. */
+  /** Proxmox records no disk traffic for nodes. */
   private List<Chart> ofNode(long memory) {
     List<Chart> charts = waits("Waits for disks");
     charts.add(share("CPU", "of its cores", LoadFigure.CPU));

@@ -3,7 +3,7 @@ package pivm.server.manager;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.rails.Actor;
 
-/** Opens the cluster's manager for who acts, with the manifests that count now. */
+/** Opens the cluster's manager for the acting user, with the current manifests. */
 @FunctionalInterface
 public interface ManagerFactory {
   ClusterManager open(Actor actor) throws InterruptedException;

@@ -123,7 +123,10 @@ record OverviewBuilder(
             : "Until that is fixed, the cluster follows commit " + applied.substring(0, 7) + ".";
   }
 
-  /** Returns the messages, the most severe first; at least that everything is in sync. */
+  /**
+   * Returns the messages, the most severe first; if there are none, one saying that everything is
+   * in sync.
+   */
   ClusterHeadline headline() {
     ClusterCache.View view = fleet.view();
     List<GuestLine> guests = fleet.listed(rights);

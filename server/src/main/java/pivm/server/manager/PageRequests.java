@@ -28,7 +28,7 @@ import pivm.server.service.AccessRefused;
 import pivm.server.service.MaintenanceChoices;
 import pivm.server.service.PageRequest;
 
-/** Translates requests of the page into those of the engine, and checks who may make them. */
+/** Translates page requests into engine requests, and checks who may make them. */
 final class PageRequests {
   private static final LocalTime MORNING = LocalTime.of(8, 0);
   private static final Duration LONGEST = Duration.ofDays(90);

@@ -29,7 +29,7 @@ import pivm.server.service.PlanView.Part;
 import pivm.server.service.QuestionAnswer;
 import pivm.server.service.RequestResult;
 
-/** Shows plans, and has them run as people answer them. */
+/** Shows plans, and runs them once users have answered their questions. */
 final class PlanApi implements PlanService {
   private static final String CHANGED =
       "The plan has changed since it was shown. Nothing was done; review it again.";
@@ -63,7 +63,7 @@ final class PlanApi implements PlanService {
         .toList();
   }
 
-  /** Counts the changes that questions are about: a guest counts once, as on the map. */
+  /** Counts the changes that the questions cover: a guest counts once, as on the map. */
   static int changes(List<Question> questions) {
     return (int)
         questions.stream()
@@ -264,7 +264,10 @@ final class PlanApi implements PlanService {
     return "";
   }
 
-  /** True if the form approves a question: with the guest's name where its data is lost. */
+  /**
+   * True if the form approves a question, which requires the guest's name if its data would be
+   * lost.
+   */
   private static boolean isGiven(QuestionAnswer said, Question asked) {
     return !asked.takesName() || asked.isApprovedBy(said.typed());
   }

@@ -94,7 +94,7 @@ final class PlanSheet {
     return judge;
   }
 
-  /** Checks the rights for the answered plan: a backup takes a right too. */
+  /** Checks the rights for the answered plan: a backup needs a privilege too. */
   PermissionCheck judge(PlanningResult answered) {
     return PermissionCheck.of(answered.request(), rights);
   }

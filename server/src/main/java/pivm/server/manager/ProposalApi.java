@@ -40,7 +40,7 @@ import pivm.server.service.ProposalsView.Proposed;
 import pivm.server.service.RequestResult;
 import pivm.server.service.SearchResult.Other;
 
-/** Changes of what git declares: proposed here, merged by people. */
+/** Handles changes to the manifests in git, which are proposed here and merged by people. */
 final class ProposalApi implements ProposalService {
   private static final Duration FRESH = Duration.ofMinutes(1);
   private static final int LONGEST_TITLE = 100;
@@ -70,7 +70,7 @@ final class ProposalApi implements ProposalService {
     return proposals != null;
   }
 
-  /** Everyone who could change a guest in Proxmox may propose a change of its declaration. */
+  /** Everyone who could change a guest in Proxmox may propose a change to its declaration. */
   static boolean may(AccessRights rights, int vmid) {
     return rights.everything()
         || (GuestOverview.sees(rights, vmid)
@@ -175,7 +175,7 @@ final class ProposalApi implements ProposalService {
     }
   }
 
-  /** Opens a proposal for a change that was made on the cluster already. */
+  /** Opens a proposal for a change that was already made on the cluster. */
   void propose(List<? extends ManifestChange> changes, String title, Actor by)
       throws InterruptedException {
     Proposals service = service();
@@ -261,7 +261,9 @@ final class ProposalApi implements ProposalService {
         .orElseThrow(() ->
             new AccessRefused(
                 false,
-                "Guest " + vmid + " isn't waiting to be created, or you don't have VM.Allocate for it. Nothing was proposed."));
+                "Guest "
+                    + vmid
+                    + " isn't waiting to be created, or you don't have VM.Allocate for it. Nothing was proposed."));
   }
 
   private static List<String> placed(GuestOverview fleet, List<String> fields) {

@@ -102,7 +102,7 @@ final class RunBoard implements RunEventListener {
     going = true;
   }
 
-  /** Prefers values over a word, and a word over nothing. */
+  /** Prefers a description with values, then a single word, then none. */
   private static String aim(PlanGroup.Line line) {
     boolean lost = line.sign() == PlanSign.DESTROYS;
     return lost || line.what().isEmpty() ? line.word() : line.what();

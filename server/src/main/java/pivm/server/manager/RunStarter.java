@@ -123,7 +123,7 @@ final class RunStarter {
     }
   }
 
-  /** Git still declares what was undone, so the next commit would do it again. */
+  /** Git still declares what was undone, so the next commit would reapply it. */
   private void proposeUndone(ClusterManager manager, Actor person, ApplyOutcome outcome)
       throws InterruptedException {
     List<EntryEdit> edits = outcome.proposal().edits();

@@ -21,7 +21,7 @@ import pivm.server.service.UpdatesView;
 import pivm.server.service.UpdatesView.Node;
 import pivm.server.service.UpdatesView.Result;
 
-/** Updates of nodes and containers: what waits, and how the last ones ended. */
+/** The pending updates of nodes and containers, and the results of the last ones. */
 final class UpdateApi {
   private static final Duration FRESH = Duration.ofMinutes(2);
 

@@ -32,7 +32,7 @@ import pivm.server.service.LoginResult;
 import pivm.server.service.RequestResult;
 import pivm.server.service.ServiceUnavailable;
 
-/** Asks Proxmox for the identity and the rights of users. There are no other users. */
+/** Asks Proxmox for the identity and the rights of users. PIVM has no users of its own. */
 final class UserLookup {
   /** The time after which a right revoked in Proxmox is no longer valid here. */
   private static final Duration FRESH = Duration.ofSeconds(30);
@@ -50,7 +50,7 @@ final class UserLookup {
   private final ClusterCache latest;
   private final Map<String, Known> known = new ConcurrentHashMap<>();
 
-  /** Cached rights, which pages can still use while Proxmox can't be asked. */
+  /** Cached rights, which pages can still use while Proxmox is unreachable. */
   private record Known(AccessRights rights, Instant at) {}
 
   /**

@@ -19,7 +19,7 @@ import pivm.gitops.agent.AgentState;
 import pivm.gitops.proposal.Proposals;
 import pivm.server.service.Overview.Wait;
 
-/** Lists what waits for a person or for a later time, for the start page. */
+/** Lists changes that are waiting for a person or for a later time, for the start page. */
 record WaitingChanges(GuestOverview fleet, AccessRights rights) {
   private static final int MOST_PROPOSALS = 3;
   private static final int MOST_WAITS = 8;

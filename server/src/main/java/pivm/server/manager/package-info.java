@@ -1,6 +1,6 @@
 /**
- * Serves the web pages of a cluster: reads its state, checks the user's permissions and has plans
- * applied.
+ * Serves the web pages of a cluster: reads its state, checks the user's permissions and applies
+ * plans.
  */
 @NullMarked
 package pivm.server.manager;

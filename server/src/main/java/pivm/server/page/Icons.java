@@ -2,7 +2,7 @@ package pivm.server.page;
 
 import pivm.engine.report.GuestState;
 
-/** Icons. Each one is shown next to a text. */
+/** Icons, each shown next to a text label. */
 final class Icons {
   static final Html LOGO =
       new Html(

@@ -62,7 +62,7 @@ final class LoadTable {
             : Html.of("<path class=\"began\" d=\"M{} -6V46\"/>", mark.at() * WIDTH / 1000));
   }
 
-  /** Draws a column for each value, joined where values follow each other. */
+  /** Draws a column for each value, joining consecutive ones. */
   private static String area(List<Integer> values, int from, int to) {
     var path = new StringBuilder();
     double step = (double) WIDTH / values.size();

@@ -13,7 +13,7 @@ import pivm.server.service.Overview;
 
 /** The page on which a node is emptied, shown as empty, or brought back. */
 public final class MaintenancePage {
-  /** The start of the name of a guest's choice, which its VMID follows. */
+  /** The prefix of the form field for a guest's choice, followed by its VMID. */
   public static final String CHOICE = "shutdown-";
 
   public static Html of(MaintenanceView seen, PageFrame frame) {

@@ -7,7 +7,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import pivm.server.page.NodeMap.Pin;
 
-/** Places numbers on a node: one on each large guest, and a shared one for small guests. */
+/** Places number labels on a node: one on each large guest, and a shared one for small guests. */
 final class NodePins {
   private static final double LARGE = 40;
   private static final double WIDE = 90;

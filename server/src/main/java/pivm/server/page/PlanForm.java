@@ -156,7 +156,7 @@ final class PlanForm {
         backup(question, filled));
   }
 
-  /** Names what the typed names approve, as the tally counts it. */
+  /** Describes what the typed names approve, in the same terms as the summary. */
   private static String typed(List<Question> questions) {
     List<Lost> lost =
         questions.stream().map(Question::lost).filter(one -> one != Lost.NONE).distinct().toList();

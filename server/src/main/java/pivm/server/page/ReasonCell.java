@@ -19,7 +19,7 @@ import pivm.server.service.ReasonsView.Why;
 record ReasonCell(GuestView seen, Field field, @Nullable Why why) {
   private static final int SHORT_RUN = 4;
 
-  /** The first line explains the current value; the small ones add who and how. */
+  /** The first line explains the current value; the smaller lines add who set it and how. */
   Html text() {
     if (why == null) {
       return Html.NONE;
@@ -60,7 +60,7 @@ record ReasonCell(GuestView seen, Field field, @Nullable Why why) {
         Html.when(!why.place().isEmpty(), Html.of("<small>{}</small>", declared)));
   }
 
-  /** Returns the time since which the field has its value; empty if it isn't known. */
+  /** Returns when the field got its current value; empty if it isn't known. */
   String since() {
     Editor editor = editor();
     Instant at =

@@ -113,8 +113,8 @@ public final class RunPage {
   }
 
   /**
-   * Returns one line for each skipped guest. A step's own reason is more useful than that it
-   * depends on another one.
+   * Returns one line for each skipped guest. A step's own reason is more useful than the fact that
+   * it depends on another step.
    */
   private static List<Html> left(List<StepView> steps) {
     Map<String, StepView> reasons = new LinkedHashMap<>();

@@ -5,7 +5,8 @@ import java.util.List;
 import pivm.server.service.Overview.NodeView;
 
 /**
- * Draws a cluster as a row of its nodes, each as high as its memory and filled as far as allocated.
+ * Draws a cluster as a row of its nodes, each as high as its memory and filled to show the
+ * allocated share.
  */
 final class Skyline {
 

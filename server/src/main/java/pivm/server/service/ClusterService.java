@@ -6,7 +6,7 @@ import java.util.List;
  * The operations of the web page on one cluster. Each call needs the user's own Proxmox ticket and
  * has that user's permissions.
  *
- * <p>A subject with several operations is an interface of its own, returned by a method without
+ * <p>A subject with several operations is a separate interface, returned by a method without
  * parameters. Calls to it reach the manager in the same way.
  */
 public interface ClusterService {

@@ -3,7 +3,7 @@ package pivm.server.service;
 import java.util.List;
 
 /**
- * A change of a manifest entry. It is proposed, and takes effect after the merge.
+ * A change to a manifest entry. It is proposed, and takes effect after the merge.
  *
  * @param fields as typed: {@code memory=2048}; {@code memory=} removes the field. Only for {@link
  *     Kind#SET}, {@link Kind#ADD} and {@link Kind#PLACE}

@@ -44,7 +44,7 @@ public record LoadView(
    * @param week without values if it could not be read
    */
   public record Chart(String title, String now, String note, Span hour, Span day, Span week) {
-    /** True if the figure shows a shortage that continues. */
+    /** True if the figure shows an ongoing shortage. */
     public boolean unusual() {
       return day.since() >= 0;
     }

@@ -17,7 +17,7 @@ public record LoginResult(
     return new LoginResult(visitor, false, false, "");
   }
 
-  /** Returns the result of a login that failed for another reason than wrong credentials. */
+  /** Returns the result of a login that failed for a reason other than wrong credentials. */
   public static LoginResult refused(String why) {
     return new LoginResult(null, false, false, why);
   }

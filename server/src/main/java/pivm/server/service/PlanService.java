@@ -2,7 +2,7 @@ package pivm.server.service;
 
 import java.util.List;
 
-/** Shows the plans of a cluster and takes the answers to them. */
+/** Shows the plans of a cluster and accepts the answers to their questions. */
 public interface PlanService {
 
   /** Returns the plan for a request. */

@@ -109,7 +109,7 @@ public record PlanView(
   /** The free memory of a node before and after a change, in percent. */
   public record Room(String node, int before, int after) {}
 
-  /** The data of a guest that an approval gives up. */
+  /** The guest data that is lost if the user approves. */
   public enum Lost {
     NONE,
     /** The guest itself. */

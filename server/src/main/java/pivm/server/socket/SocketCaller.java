@@ -39,7 +39,7 @@ public final class SocketCaller implements InvocationHandler {
     return api.cast(Proxy.newProxyInstance(api.getClassLoader(), new Class<?>[] {api}, this));
   }
 
-  /** An interface whose calls another process answers. */
+  /** An interface whose calls are answered by another process. */
   public static <T> T of(Path path, Class<T> api) {
     return of(path, api, "");
   }

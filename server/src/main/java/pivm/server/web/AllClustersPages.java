@@ -50,8 +50,8 @@ record AllClustersPages(List<String> names, Function<String, PageRoutes> routes,
     SortedMap<String, ClusterStanding> all = new TreeMap<>(replies.given());
     replies
         .silent()
-        .forEach(
-            name -> all.put(name, ClusterStanding.unseen(Group.UNREACHABLE, "It isn't responding")));
+        .forEach(name ->
+            all.put(name, ClusterStanding.unseen(Group.UNREACHABLE, "It isn't responding")));
     replies.closed().forEach(name -> all.put(name, ClusterStanding.unseen(Group.LOGGED_OUT, "")));
     return ClustersPage.of(all, query.text("only"), now);
   }

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 import pivm.server.service.AccessRefused;
 import pivm.server.service.AssistantService;
 
-/** The address that AI clients speak to. Browsers of other sites are kept out as from pages. */
+/** The endpoint for AI clients. Cross-site browser requests are rejected, as they are for pages. */
 final class AssistantRoute {
   static final String PATH = "/mcp";
   private static final String BEARER = "Bearer ";

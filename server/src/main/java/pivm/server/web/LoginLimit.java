@@ -15,7 +15,7 @@ import pivm.proxmox.TimeSource;
  * lock out a user at another address.
  */
 final class LoginLimit {
-  /** Allows for a few typing errors. */
+  /** Allows for a few typos. */
   private static final int FREE = 4;
 
   /** Many failed attempts with different names from one address also count as guessing. */

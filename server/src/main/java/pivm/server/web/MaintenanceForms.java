@@ -14,7 +14,7 @@ import pivm.server.service.MaintenanceView;
 import pivm.server.service.PageRequest;
 import pivm.server.service.RequestResult;
 
-/** Serves {@code /nodes/NAME/empty} and {@code /nodes/NAME/back}, and takes their forms. */
+/** Serves {@code /nodes/NAME/empty} and {@code /nodes/NAME/back}, and handles their forms. */
 record MaintenanceForms(ClusterService service) {
   private static final Pattern PATH = Pattern.compile("/nodes/([^/]+)/(empty|back)");
 

@@ -26,7 +26,7 @@ import pivm.server.service.PageHeader;
 import pivm.server.service.ServiceUnavailable;
 import pivm.server.web.LoginSessions.Session;
 
-/** Finds the page that is asked for, for the person who asks. */
+/** Finds the requested page for the current user. */
 final class PageRoutes extends Handler.Abstract {
   private static final Map<String, String> FILES =
       Map.of(

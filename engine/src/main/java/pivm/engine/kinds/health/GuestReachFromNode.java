@@ -58,7 +58,8 @@ record GuestReachFromNode(NodeShell nodes, String node) implements GuestReach {
     try {
       NodeShell.Result result = asked(command);
       if (result.exitCode() == ContainerShell.NO_SSH) {
-        throw new ContainerShell.Unavailable("can't reach " + node + ": " + result.errors().strip());
+        throw new ContainerShell.Unavailable(
+            "can't reach " + node + ": " + result.errors().strip());
       }
       if (!result.ok()) {
         throw new IOException(reason(result));

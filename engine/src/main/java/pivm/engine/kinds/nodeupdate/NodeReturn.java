@@ -153,7 +153,8 @@ final class NodeReturn {
   private void start(int vmid, boolean checked) {
     Guest guest = node.find(vmid);
     if (guest != null && !Collections.disjoint(order.needs(vmid), notStarted)) {
-      problems.add(guest.subject() + " was not started, because a guest it depends on hasn't started");
+      problems.add(
+          guest.subject() + " was not started, because a guest it depends on hasn't started");
       return;
     }
     String problem = null;

@@ -95,7 +95,10 @@ final class StoppedGuests {
               .toList();
       if (!left.isEmpty()) {
         warnings.add(
-            "warning: " + fate.guest().subject() + " is shut down, but is needed by " + names(left));
+            "warning: "
+                + fate.guest().subject()
+                + " is shut down, but is needed by "
+                + names(left));
       }
     }
     return warnings;

@@ -188,7 +188,8 @@ final class PowerPlan {
             .toList();
     if (!early.isEmpty()) {
       notes.add(
-          "because of onboot, these may start before the guests they depend on: " + PowerWaves.names(early));
+          "because of onboot, these may start before the guests they depend on: "
+              + PowerWaves.names(early));
     }
   }
 

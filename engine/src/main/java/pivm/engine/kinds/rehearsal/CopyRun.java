@@ -93,7 +93,10 @@ final class CopyRun {
     if (!name.equals(original.name())
         && !GuestIdentity.of(member.type(), saved, name).equals(GuestIdentity.of(original))) {
       throw new NotTried(
-          "its latest backup is from " + plain(name) + ", an earlier guest with this VMID; create a new one: pivm guest backup " + member.vmid());
+          "its latest backup is from "
+              + plain(name)
+              + ", an earlier guest with this VMID; create a new one: pivm guest backup "
+              + member.vmid());
     }
     made = new GuestCopy(saved, storage);
     lacking = made.lacking();

@@ -75,7 +75,19 @@ final class BackupSteps {
         done.add(backup.id());
         removeOlder(make.older(), done, first);
         String how =
-            " is backed up to " + make.operation().storage() + " first (" + make.operation().mode() + " mode: " + make.disturbance() + "; at most " + SpelledNumbers.size(make.bytes()) + " of " + SpelledNumbers.size(make.available()) + " free" + lastDuration() + ")";
+            " is backed up to "
+                + make.operation().storage()
+                + " first ("
+                + make.operation().mode()
+                + " mode: "
+                + make.disturbance()
+                + "; at most "
+                + SpelledNumbers.size(make.bytes())
+                + " of "
+                + SpelledNumbers.size(make.available())
+                + " free"
+                + lastDuration()
+                + ")";
         made.allowed(
             first,
             why + "; " + vmid + how + removalNote(make.older()) + edit.hint(),

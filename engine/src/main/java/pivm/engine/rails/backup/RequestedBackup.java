@@ -8,7 +8,7 @@ import pivm.engine.model.inventory.Storage;
 import pivm.engine.model.plan.Operation;
 import pivm.engine.model.settings.RailPolicy;
 
-/** Chooses the storage and mode of a backup that a user asks for. */
+/** Chooses the storage and mode of a backup requested by a user. */
 public final class RequestedBackup {
 
   /** The notes of such a backup. */

@@ -11,7 +11,7 @@ import pivm.engine.rails.SpelledNumbers;
 import pivm.proxmox.config.GuestConfig;
 
 /**
- * Checks if Proxmox can take a snapshot without RAM of a guest, and which volumes prevent it.
+ * Checks if Proxmox can take a snapshot of a guest (without RAM), and which volumes prevent it.
  *
  * <p>Based on {@code volume_has_feature} of the storage plugins in pve-storage (src/PVE/Storage)
  * and {@code has_feature} in qemu-server (src/PVE/QemuConfig.pm) and pve-container

@@ -10,7 +10,7 @@ import pivm.engine.model.inventory.PowerState;
 import pivm.proxmox.GuestType;
 
 /**
- * The fate of each guest that runs on a node when the node is emptied.
+ * What happens to each running guest when its node is emptied.
  *
  * @param fates by VMID
  */
@@ -19,16 +19,16 @@ public record Evacuation(String node, List<Fate> fates) {
     fates = List.copyOf(fates);
   }
 
-  /** The ways in which a guest leaves the node, or doesn't. */
+  /** The possible ways for a guest to leave the node or stay on it. */
   public enum Way {
     MOVES,
     /** HA's maintenance mode moves it, to a node of HA's choice. */
     BY_HA,
     SHUT_DOWN,
     STAYS,
-    /** It can't move, and nobody has said what to do instead. */
+    /** It can't move, and no alternative was chosen. */
     UNDECIDED,
-    /** It can't move, and what was chosen instead is forbidden or impossible. */
+    /** It can't move, and the chosen alternative is forbidden or impossible. */
     REFUSES
   }
 
@@ -77,7 +77,7 @@ public record Evacuation(String node, List<Fate> fates) {
     return obstacles;
   }
 
-  /** The fate of a guest that moves to a node. */
+  /** The decision for a guest that moves to another node. */
   public static Fate move(ObservedGuest guest, Way way, String target, Inventory inventory) {
     long disks = MoveTargets.copied(guest, inventory).values().stream().mapToLong(one -> one).sum();
     FileSystemUse root = guest.root();

@@ -31,7 +31,7 @@ public record EvacuationPlanner(
     boolean haMaintenance,
     Map<Integer, String> bound) {
 
-  /** HA's guests leave first. Large guests are the hardest to place. */
+  /** HA-managed guests leave first, then large ones, which are the hardest to place. */
   private static final Comparator<ObservedGuest> ORDER =
       Comparator.comparing((ObservedGuest guest) -> !guest.byHa())
           .thenComparingLong(guest -> -guest.maxMemory())
@@ -120,7 +120,7 @@ public record EvacuationPlanner(
         guest, Way.REFUSES, "", reason.isEmpty() ? more : reason + ". Also, " + more, 0);
   }
 
-  /** True if HA may only run the guest on its present node. */
+  /** True if HA may only run the guest on its current node. */
   private boolean confined(ObservedGuest guest) {
     String service = OperationCalls.serviceId(guest.type(), guest.vmid());
     return inventory.cluster().haRules().values().stream()

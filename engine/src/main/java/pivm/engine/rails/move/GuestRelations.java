@@ -7,7 +7,7 @@ import pivm.engine.model.manifest.GuestSelector;
 import pivm.engine.model.manifest.StartOrder;
 
 /**
- * The declarations that tie guests to each other.
+ * The declarations that relate guests to each other.
  *
  * @param groups each selects guests that stand in for each other
  */

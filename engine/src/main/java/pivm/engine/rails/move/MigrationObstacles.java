@@ -18,7 +18,7 @@ import pivm.proxmox.config.BooleanText;
 import pivm.proxmox.config.GuestConfig;
 
 /**
- * Finds the reasons in a guest's configuration for which Proxmox would refuse to migrate it.
+ * Finds the settings in a guest's configuration that would make Proxmox refuse to migrate it.
  *
  * <p>VMs: based on qemu-server, src/PVE/QemuMigrate.pm {@code prepare} and {@code
  * scan_local_volumes}, src/PVE/QemuServer.pm {@code check_storage_availability}. Volumes on local

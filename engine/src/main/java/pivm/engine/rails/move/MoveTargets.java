@@ -19,8 +19,8 @@ import pivm.engine.rails.GuestDisk;
 import pivm.proxmox.config.GuestConfig;
 
 /**
- * Chooses nodes for guests that leave theirs, and counts the memory and disk space that earlier
- * choices take. Guests of one group, such as {@code web-1} and {@code web-2}, are kept apart.
+ * Chooses nodes for guests that have to move, and tracks the memory and disk space used by earlier
+ * choices. Guests of one group, such as {@code web-1} and {@code web-2}, are kept apart.
  */
 public final class MoveTargets {
   /** The share of a storage, in percent, that copied disks must leave free. */
@@ -166,9 +166,9 @@ public final class MoveTargets {
   }
 
   /**
-   * HA refuses a node that a strict or a separating rule excludes. Outside of its maintenance mode,
-   * it also returns a guest to a node of higher priority (pve-ha-manager, src/PVE/HA/Manager.pm
-   * {@code select_service_node}).
+   * HA refuses a node that a strict rule or a negative affinity rule excludes. Outside of its
+   * maintenance mode, it also returns a guest to a node of higher priority (pve-ha-manager,
+   * src/PVE/HA/Manager.pm {@code select_service_node}).
    */
   private @Nullable String ruleAgainst(ObservedGuest guest, String target) {
     String service = OperationCalls.serviceId(guest.type(), guest.vmid());

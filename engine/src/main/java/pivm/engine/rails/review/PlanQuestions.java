@@ -196,7 +196,7 @@ final class PlanQuestions {
     return ShownContent.of(plan, asked, inserted);
   }
 
-  /** Checks if a question is answered, and updates the verdicts that it is about. */
+  /** Checks if a question is answered, and updates the verdicts that it covers. */
   private void ask(Question question, Rail rail) {
     List<Answer> answers = answersTo(question).toList();
     Answer valid =

@@ -242,10 +242,7 @@ public final class RailChecks {
             found.unused(),
             some(vmids) + (vmids.size() == 1 ? " is " : " are ") + found.state()));
     if (free.isEmpty() && !told(Rail.EXISTENCE)) {
-      add(
-          Rail.EXISTENCE,
-          true,
-          CountedNouns.of(vmids().size(), "guest exists", "guests exist"));
+      add(Rail.EXISTENCE, true, CountedNouns.of(vmids().size(), "guest exists", "guests exist"));
     }
   }
 
@@ -279,7 +276,7 @@ public final class RailChecks {
                     + " not readable"));
   }
 
-  /** Adds the free memory of each node on which guests take more. */
+  /** Adds the free memory of each node on which guests need more. */
   private void memory() {
     List<String> free = new ArrayList<>();
     boolean hidden = false;
@@ -388,7 +385,8 @@ public final class RailChecks {
           "PIVM may do "
               + (request.inventory().rights().everything()
                   ? "everything on this cluster"
-                  : "everything that " + CountedNouns.of(steps.size(), "step requires", "steps require")));
+                  : "everything that "
+                      + CountedNouns.of(steps.size(), "step requires", "steps require")));
     }
   }
 }

@@ -89,7 +89,7 @@ public final class ReviewedPlan {
     return blockedSteps;
   }
 
-  /** Returns the unanswered questions. Steps that they aren't about can run. */
+  /** Returns the unanswered questions. Steps that they don't cover can run. */
   public List<Question> openConfirmations() {
     return open.stream().filter(one -> !blockedSteps.containsAll(one.steps())).toList();
   }

@@ -106,7 +106,7 @@ public final class DestructiveActions {
   }
 
   /**
-   * Describes the end of a guest that doesn't shut down in time; empty if it keeps running. HA
+   * Describes what happens to a guest that doesn't shut down in time; empty if it keeps running. HA
    * powers a VM off (pve-ha-manager, src/PVE/HA/Resources/PVEVM.pm {@code shutdown}), and a
    * container's reboot kills it (pve-container, src/PVE/LXC.pm {@code vm_reboot}).
    */

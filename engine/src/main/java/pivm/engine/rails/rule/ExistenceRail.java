@@ -29,7 +29,7 @@ import pivm.proxmox.GuestType;
 /** Rail 1: a step can't create a guest that exists, or change one that doesn't. */
 public final class ExistenceRail implements RailRule {
 
-  /** Finds the VMID in the name of a guest's volume, also after a base image and a folder. */
+  /** Finds the VMID in the name of a guest's volume, even after a base image and a folder. */
   private static final Pattern OWNER =
       Pattern.compile("(?:^|[:/])(?:vm|subvol|base|basevol)-(\\d+)-[^/]*$");
 
@@ -128,7 +128,7 @@ public final class ExistenceRail implements RailRule {
     return storages(step, node, before);
   }
 
-  /** A guest that is restored from its own backup is the one that jobs and HA mean. */
+  /** A guest that is restored from its own backup is still the one that jobs and HA refer to. */
   private static boolean returnsToItsJobs(Step step) {
     if (!(step.operation() instanceof Operation.Create create) || !create.restores()) {
       return false;
@@ -160,7 +160,15 @@ public final class ExistenceRail implements RailRule {
                 Rail.DECISION,
                 step.id(),
                 step.vmid()
-                    + " is " + what + "; inspect it, then remove it (pvesm free " + left + "), create the guest and keep the volume (pivm guest recreate " + step.vmid() + "), or remove the guest from the manifest (pivm guest remove " + step.vmid() + ")");
+                    + " is "
+                    + what
+                    + "; inspect it, then remove it (pvesm free "
+                    + left
+                    + "), create the guest and keep the volume (pivm guest recreate "
+                    + step.vmid()
+                    + "), or remove the guest from the manifest (pivm guest remove "
+                    + step.vmid()
+                    + ")");
       }
     }
     return allowed(

@@ -11,7 +11,7 @@ import pivm.engine.rails.RailRule;
 import pivm.engine.rails.ReviewRequest;
 import pivm.engine.rails.Verdict;
 
-/** Blocks changes of guests that are on hold. */
+/** Blocks changes to guests that are on hold. */
 public final class HoldRail implements RailRule {
 
   @Override

@@ -16,7 +16,7 @@ import pivm.engine.run.history.JournalRecord;
 import pivm.proxmox.config.RedactedValue;
 
 /**
- * The last change of a guest's field, as far as PIVM's history and Proxmox's records show it.
+ * The last change to a guest's field, as far as PIVM's history and Proxmox's records show it.
  *
  * @param run the last run that set the field, or all fields of the guest; null if there is none
  * @param manual a later change without PIVM; null if none is known

@@ -17,7 +17,7 @@ import pivm.engine.run.history.JournalRecord;
 import pivm.engine.run.history.Run;
 
 /**
- * A change of a guest by a run of PIVM.
+ * A change to a guest, made by a PIVM run.
  *
  * @param whole {@code created} or {@code rolled back} if it affected all fields; otherwise empty
  * @param fields the known new values by field, as in the journal
@@ -43,7 +43,7 @@ public record OwnChange(
     return all;
   }
 
-  /** Returns the changes of a guest by one run, oldest first. */
+  /** Returns one run's changes to a guest, oldest first. */
   public static List<OwnChange> of(Run run, int vmid) {
     Map<String, List<FieldChange>> changing = new HashMap<>();
     for (JournalRecord one : run.records()) {
@@ -96,7 +96,7 @@ public record OwnChange(
             .orElse(null);
   }
 
-  /** Returns the tasks in Proxmox of runs. */
+  /** Returns the Proxmox tasks of runs. */
   static Set<String> tasks(List<OwnChange> changes) {
     var tasks = new HashSet<String>();
     changes.forEach(one -> one.run().steps().forEach(step -> tasks.addAll(step.upids())));

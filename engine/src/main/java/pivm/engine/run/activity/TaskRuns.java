@@ -14,7 +14,7 @@ import pivm.proxmox.Upid;
 
 /** Finds the run of PIVM that made a change. */
 public final class TaskRuns {
-  /** A UPID has whole seconds. */
+  /** The time in a UPID has a resolution of one second. */
   private static final Duration SLACK = Duration.ofSeconds(2);
 
   private final Map<String, Run> byTask = new HashMap<>();

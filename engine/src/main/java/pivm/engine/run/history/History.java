@@ -38,8 +38,8 @@ public final class History {
   }
 
   /**
-   * Returns the name for a new run. It must have a unique end, because users refer to runs by the
-   * last characters, and the same plan may be run twice.
+   * Returns the name for a new run. It must have a unique suffix, because users refer to runs by
+   * the last characters, and the same plan may be run twice.
    *
    * @param plan the id of the plan
    */
@@ -84,7 +84,7 @@ public final class History {
             .iterator();
   }
 
-  /** Finds a run by its name or an unambiguous end of it. */
+  /** Finds a run by its name or an unambiguous suffix. */
   public Optional<Run> run(String id) {
     List<String> names = store.journals();
     List<String> matches = names.stream().filter(name -> name.endsWith(id)).toList();

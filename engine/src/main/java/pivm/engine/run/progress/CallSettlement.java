@@ -20,7 +20,7 @@ public sealed interface CallSettlement {
   /** The result can't be determined; the call must not be repeated. */
   record Unclear(String evidence) implements CallSettlement {}
 
-  /** A required node is unreachable; try again later. */
+  /** A required node is unreachable; the caller should try again later. */
   record OutOfReach(String evidence) implements CallSettlement {}
 
   /** The name in journals. */

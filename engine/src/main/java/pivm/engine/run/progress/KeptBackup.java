@@ -32,8 +32,8 @@ public final class KeptBackup {
   }
 
   /**
-   * Returns a note for a backup that only an administrator removes: its volume and the way to
-   * restore it.
+   * Returns a note for a backup that only an administrator removes: its volume and how to restore
+   * it.
    *
    * @return null for a backup that PIVM replaces automatically, or if the line doesn't name one
    */

@@ -84,7 +84,8 @@ class GuestReachFromNodeTest {
     assertThat(network.get("127.0.0.1", port(), "/")).isEqualTo(200);
     assertThat(network.get("127.0.0.1", port(), "/other")).isEqualTo(404);
     assertThatThrownBy(() -> network.connect("127.0.0.1", 1)).hasMessage("Connection refused");
-    assertThatThrownBy(() -> network.connect("$(id)", 1)).hasMessageContaining("is not a valid address");
+    assertThatThrownBy(() -> network.connect("$(id)", 1))
+        .hasMessageContaining("is not a valid address");
   }
 
   @Test

@@ -9,8 +9,8 @@ import pivm.simulator.state.Guest;
 import pivm.simulator.state.Storage;
 
 /**
- * {@code …/rrddata}: statistics of the past, which vary with the time of day. Guests that run now
- * have run all the time; the others have only constant values.
+ * {@code …/rrddata}: historical statistics, which vary with the time of day. Guests that are
+ * running now count as having always run; the others have only constant values.
  */
 public final class History {
 

@@ -10,7 +10,7 @@ import pivm.simulator.state.Guest;
 import pivm.simulator.state.HaResource;
 import pivm.simulator.state.Node;
 
-/** Nodes that lose power with their guests, and what HA and the next boot make of it. */
+/** Simulates nodes that lose power with their guests, and how HA and the next boot react. */
 public final class PowerLoss {
   private static final Duration WATCHDOG = Duration.ofMinutes(1);
   private static final Duration FENCING = Duration.ofMinutes(2);

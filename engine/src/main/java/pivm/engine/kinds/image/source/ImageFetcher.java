@@ -139,7 +139,8 @@ public final class ImageFetcher {
       throws IOException, InterruptedException {
     URI address = WebAddresses.parse(wanted.url());
     if (address == null) {
-      throw new WebException(WebAddresses.shown(wanted.url()) + " is not a valid address", true, null);
+      throw new WebException(
+          WebAddresses.shown(wanted.url()) + " is not a valid address", true, null);
     }
     String mark = entry.partMark();
     long have = mark == null ? 0 : received(entry);
