@@ -57,7 +57,7 @@ class MapPageTest {
           .containsPattern("href=\"/guests/100\">lxc 100 ct100</a>: its disk is 100 % full")
           .containsPattern(
               "href=\"/outages#pve-\\d\">If pve-\\d fails</a>: \\d guests? stays? down")
-          .contains("Updates</a>: pending on 0 of 3 nodes")
+          .contains("Updates</a>: none pending on 3 nodes")
           .doesNotContain("Images</a>:", "Networks</a>:");
       Site.Person viewer = site.new Person();
       viewer.login("viewer@pve", "viewer");

@@ -52,7 +52,7 @@ public final class ClusterApi implements ClusterService, AutoCloseable {
   private final OtherClusters neighbours;
   private final UserLookup visitors;
   private final ClusterCache latest;
-  private final RunBoard board = new RunBoard(changes);
+  private final RunBoard board;
   private final ClusterIndex index;
   private final RunStarter starter;
   private final MaintenanceTimer timer;
@@ -88,6 +88,7 @@ public final class ClusterApi implements ClusterService, AutoCloseable {
       OtherClusters neighbours) {
     this.version = version;
     this.neighbours = neighbours;
+    this.board = new RunBoard(changes, time);
     this.latest = new ClusterCache(managers, time, changes);
     this.visitors = new UserLookup(nodes, time, neighbours, managers, latest);
     this.index = new ClusterIndex(latest, new SideReadings(latest, time, changes));
@@ -234,8 +235,8 @@ public final class ClusterApi implements ClusterService, AutoCloseable {
         new Overview.Facts(
             new ClusterRisks(fleet, rights).all(),
             OutageApi.may(rights),
-            OutageApi.facts(fleet.view(), rights, index.side()),
-            new ManagedKinds(images, networks, updates)
+            OutageApi.facts(fleet.view(), rights, past.last(rights), index.side()),
+            new ManagedKinds(networks, updates)
                 .facts(fleet.view(), rights, past.last(rights), index.side()));
     return new OverviewBuilder(fleet, past, rights, latest.asOf())
         .overview(

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.SequencedMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.image.ImageState;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.model.inventory.AccessRights;
@@ -47,6 +48,17 @@ final class ImageApi {
             .filter(fits)
             .map(name -> new Other("Image", name, "/images"))
             .toList();
+  }
+
+  /** Returns the declared images without their users, whom only all configurations would tell. */
+  static List<Image> declared(ClusterManager manager, Inventory inventory, AccessRights rights)
+      throws InterruptedException {
+    return manager.declared().of(ResourceKinds.IMAGES).images().isEmpty()
+        ? List.of()
+        : joined(
+            manager.images(inventory).stream()
+                .filter(one -> sees(rights, one) && one.state() != ImageState.State.OBSOLETE)
+                .toList());
   }
 
   private Seen seen(ClusterManager manager, Inventory inventory) throws InterruptedException {

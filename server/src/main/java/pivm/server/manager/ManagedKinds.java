@@ -1,14 +1,15 @@
 package pivm.server.manager;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.PivmException;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.image.ImageState;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.model.inventory.AccessRights;
+import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.report.GuestState;
 import pivm.proxmox.ProxmoxException;
@@ -21,7 +22,7 @@ import pivm.server.service.ServiceUnavailable;
 import pivm.server.service.UpdatesView;
 
 /** Summarizes the pages of images, networks and updates in a line each, for the start page. */
-record ManagedKinds(ImageApi images, NetworkApi networks, UpdateApi updates) {
+record ManagedKinds(NetworkApi networks, UpdateApi updates) {
   /**
    * Leaves out the kinds of which nothing is declared, or visible to the user.
    *
@@ -33,14 +34,15 @@ record ManagedKinds(ImageApi images, NetworkApi networks, UpdateApi updates) {
         side.last(
             view,
             List.of(ManagedKinds.class, rights),
-            List.of(view.commit(), run == null ? "" : run),
-            manager -> read(manager, rights));
+            Arrays.asList(view.commit(), run),
+            manager -> read(manager, view.planned().inventory(), rights));
     return facts == null ? List.of() : facts;
   }
 
-  private List<Fact> read(ClusterManager manager, AccessRights rights) {
+  private List<Fact> read(ClusterManager manager, Inventory inventory, AccessRights rights)
+      throws InterruptedException {
     List<Fact> facts = new ArrayList<>();
-    add(facts, "Images", "/images", () -> images(images.images(rights)));
+    add(facts, "Images", "/images", () -> images(ImageApi.declared(manager, inventory, rights)));
     add(
         facts,
         "Networks",
@@ -53,7 +55,9 @@ record ManagedKinds(ImageApi images, NetworkApi networks, UpdateApi updates) {
     return facts;
   }
 
-  private static void add(List<Fact> facts, String kind, String path, Supplier<String> state) {
+  private static void add(
+      List<Fact> facts, String kind, String path, CachedReading.Source<String> state)
+      throws InterruptedException {
     String sentence;
     try {
       sentence = state.get();
@@ -65,13 +69,13 @@ record ManagedKinds(ImageApi images, NetworkApi networks, UpdateApi updates) {
     }
   }
 
-  private static String images(ImagesView seen) {
+  private static String images(List<ImagesView.Image> images) {
     long there =
-        seen.images().stream()
+        images.stream()
             .filter(image ->
                 image.spots().stream().allMatch(spot -> spot.state() == ImageState.State.PRESENT))
             .count();
-    return seen.images().isEmpty() ? "" : there + " of " + seen.images().size() + " up to date";
+    return images.isEmpty() ? "" : there + " of " + images.size() + " up to date";
   }
 
   private static String networks(NetworksView seen) {
@@ -93,7 +97,9 @@ record ManagedKinds(ImageApi images, NetworkApi networks, UpdateApi updates) {
     long known = seen.nodes().stream().filter(UpdatesView.Node::known).count();
     long pending = seen.nodes().stream().filter(node -> !node.packages().isEmpty()).count();
     if (known > 0) {
-      parts.add("pending on " + pending + " of " + CountedNouns.of(known, "node"));
+      parts.add(
+          (pending == 0 ? "none pending on " : "pending on " + pending + " of ")
+              + CountedNouns.of(known, "node"));
     }
     if (known > 0 && known < seen.nodes().size()) {
       parts.add("unknown on " + (seen.nodes().size() - known));

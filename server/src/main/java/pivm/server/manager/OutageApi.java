@@ -2,6 +2,8 @@ package pivm.server.manager;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
@@ -9,6 +11,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.model.inventory.AccessRights;
+import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.outage.GuestOutcome;
 import pivm.engine.model.outage.Outage;
 import pivm.engine.model.outage.OutageForecast;
@@ -20,12 +23,14 @@ import pivm.server.service.OutagesView.NamedGuest;
 import pivm.server.service.OutagesView.OutcomeRow;
 import pivm.server.service.OutagesView.Prediction;
 import pivm.server.service.Overview.Fact;
+import pivm.server.service.RunLine;
 
 /** Predicts outages from the observation that the other pages show. */
 record OutageApi(ClusterCache latest) {
   private static final String KEY = "outages";
   private static final Duration FRESH = Duration.ofMinutes(1);
   private static final int MOST_NAMES = 30;
+  private static final int MOST_READ = 300;
 
   /** Proxmox requires this to read votes and HA rules. */
   static boolean may(AccessRights rights) {
@@ -66,17 +71,27 @@ record OutageApi(ClusterCache latest) {
   /**
    * Returns the worst failure of a node and the power cut, in a sentence each.
    *
+   * @param run the last run; null if there is none
    * @return empty before the first forecast, or if the user may not see it
    */
-  static List<Fact> facts(ClusterCache.View view, AccessRights rights, SideReadings side) {
-    if (!may(rights)) {
+  static List<Fact> facts(
+      ClusterCache.View view, AccessRights rights, @Nullable RunLine run, SideReadings side) {
+    Collection<ObservedGuest> guests = view.planned().inventory().guests().values();
+    // A forecast reads the missing configurations, which isn't worth thousands of calls here.
+    if (!may(rights)
+        || guests.stream().filter(guest -> guest.config() == null).count() > MOST_READ) {
       return List.of();
     }
+    int running =
+        guests.stream()
+            .filter(ObservedGuest::running)
+            .mapToInt(guest -> Objects.hash(guest.vmid(), guest.node()))
+            .reduce(0, (all, one) -> 31 * all + one);
     List<Fact> facts =
         side.last(
             view,
             List.of(KEY, rights),
-            view.dates().now(),
+            Arrays.asList(running, run),
             manager -> facts(visible(read(manager, view), rights)));
     return facts == null ? List.of() : facts;
   }

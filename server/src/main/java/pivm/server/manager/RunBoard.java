@@ -27,6 +27,7 @@ import pivm.engine.run.follow.StopSignal;
 import pivm.engine.run.progress.RunEvent;
 import pivm.engine.run.progress.RunEventListener;
 import pivm.engine.run.progress.StepResult;
+import pivm.proxmox.TimeSource;
 import pivm.server.service.ChangeCounter;
 import pivm.server.service.RunView;
 import pivm.server.service.RunView.StepView;
@@ -37,6 +38,7 @@ final class RunBoard implements RunEventListener {
   private static final String UNTOUCHED = "Nothing has run yet";
 
   private final ChangeCounter changes;
+  private final TimeSource time;
   private final Map<String, Step> steps = new LinkedHashMap<>();
   private final Map<String, Operation> operations = new HashMap<>();
   private final Map<Integer, String> aims = new HashMap<>();
@@ -71,8 +73,9 @@ final class RunBoard implements RunEventListener {
     }
   }
 
-  RunBoard(ChangeCounter changes) {
+  RunBoard(ChangeCounter changes, TimeSource time) {
     this.changes = changes;
+    this.time = time;
   }
 
   /** True if nothing was run, or refused, since this process started. */
@@ -254,7 +257,7 @@ final class RunBoard implements RunEventListener {
         run,
         answer.isEmpty() ? "The run has started" : answer,
         going,
-        since(latest),
+        since(going && !run.isEmpty() ? time.now() : latest),
         List.copyOf(remarks),
         all,
         null);

@@ -42,7 +42,9 @@ public final class MapPage {
     List<Html> facts =
         List.of(
             risks(seen.facts().dangers()),
-            Html.of("<section><h2>Last run</h2><p>{}</p></section>", last(seen.last())),
+            Html.when(
+                seen.running() == null,
+                Html.of("<section><h2>Last run</h2><p>{}</p></section>", last(seen.last()))),
             seen.window().isEmpty()
                 ? Html.NONE
                 : Html.of(

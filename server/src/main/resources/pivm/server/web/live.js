@@ -68,4 +68,6 @@ if (content) {
   if (navigator.locks) listenInTurn();
   else listen();
   document.addEventListener("visibilitychange", () => missed && update());
+  // What the page waits for may have arrived before it listened.
+  if (document.querySelector("[role=status]")) setTimeout(update, 1500);
 }
