@@ -105,7 +105,8 @@ public final class MapPage {
     String checked = "Checked " + MomentText.past(seen.checked()) + ".";
     return seen.commit() != null
         ? Html.of("<p>Newest commit: {}. {}</p>", CommitText.of(seen.commit()), checked)
-        : paragraph((Objects.requireNonNullElse(seen.git(), "") + " " + checked).strip());
+        : Html.of(
+            "{}{}", paragraph(Objects.requireNonNullElse(seen.git(), "")), paragraph(checked));
   }
 
   /** Leads from the headline about a failed node to its guests. */
