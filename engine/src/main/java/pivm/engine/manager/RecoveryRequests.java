@@ -12,6 +12,7 @@ import java.util.function.BiFunction;
 import java.util.function.Function;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.collection.live.CollectionsUndo;
+import pivm.engine.kinds.guest.MannerSteps;
 import pivm.engine.kinds.guest.restore.BackupPlanner;
 import pivm.engine.kinds.guest.restore.CopyPlanner;
 import pivm.engine.kinds.guest.restore.RecreationPlanner;
@@ -31,6 +32,7 @@ import pivm.engine.model.manifest.Origin;
 import pivm.engine.model.manifest.edit.EntryEdit;
 import pivm.engine.model.plan.Plan;
 import pivm.engine.model.plan.Planner;
+import pivm.engine.model.plan.RunManner;
 import pivm.engine.model.plan.UndoRemainder;
 import pivm.engine.model.settings.SettingKeys;
 import pivm.engine.observe.ObservationRequest;
@@ -152,7 +154,8 @@ record RecoveryRequests(
                             all,
                             pipeline.options(),
                             NewerKeys.of(site)));
-                    return undone.get().plan();
+                    return new MannerSteps(new RunManner(changes.wentOneByOne(), false), all, then)
+                        .in(undone.get().plan());
                   };
               var whole =
                   CollectionsUndo.of(

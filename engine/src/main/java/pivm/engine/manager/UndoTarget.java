@@ -11,6 +11,7 @@ import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.kinds.guest.GuestChoice;
 import pivm.engine.model.plan.DoneToGuest;
+import pivm.engine.model.plan.HealthOperation;
 import pivm.engine.model.plan.UndoRemainder;
 import pivm.engine.model.plan.Work;
 import pivm.engine.run.history.History;
@@ -143,7 +144,11 @@ final class UndoTarget {
     }
     var some = new TreeMap<>(all.guests());
     some.keySet().retainAll(request.guests());
-    return new RunChanges(some, List.of(), List.of());
+    List<Work> checks =
+        all.wentOneByOne()
+            ? all.works().stream().filter(HealthOperation.class::isInstance).toList()
+            : List.of();
+    return new RunChanges(some, List.of(), checks);
   }
 
   /** Changes to nodes, images and the content of containers are not undone here. */
