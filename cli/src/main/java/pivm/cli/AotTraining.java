@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import pivm.cli.terminal.CommandEnvironment;
 import pivm.cli.terminal.TemporaryFolders;
 import pivm.cli.terminal.Terminal;
@@ -23,6 +24,8 @@ import pivm.simulator.Simulation;
  * {@code mcp} has its own cache, because it uses more libraries.
  */
 final class AotTraining {
+private static final String FILES = "pve";
+
 
   public static void main(String[] args) throws Exception {
     Path folder = Files.createTempDirectory("pivm-training-");
@@ -37,12 +40,14 @@ final class AotTraining {
         run(folder, Map.of(), QUICK);
       } else {
         run(folder, Map.of(), PLAIN);
-        withCluster(folder);
-      }
+        withCluster(folder, environment -> {
+ run(folder, environment, CONNECTED);
+ run(folder, environment, onNode(folder.resolve(FILES).toString()));
+}); }
     } finally {
       TemporaryFolders.delete(folder);
     }
-    // the simulator's threads must not delay the build
+    // Threads that commands have left must not delay the build.
     System.exit(0);
   }
 
@@ -79,41 +84,36 @@ final class AotTraining {
   }
 
   private static void assistant(Path folder) throws IOException {
+    withCluster(folder, environment -> run(folder, environment, List.of(List.of("mcp")), CLIENT));
+  }
+
+  /**
+   * Runs commands against a simulated cluster. It has a process of its own, because everything in a
+   * cache is loaded at each start.
+   */
+  private static void withCluster(Path folder, Consumer<Map<String, String>> commands)
+      throws IOException {
     declare(folder, "[]\n");
-    // The simulator runs in a separate process, because everything in the cache is loaded at each
-    // start.
     Process cluster =
         new ProcessBuilder(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-cp",
-                System.getProperty("java.class.path"),
-                Main.class.getName(),
-                "sim",
-                "--json",
-                "--listen",
-                "127.0.0.1:0")
+                "-cp", System.getProperty("java.class.path"), Main.class.getName(),
+                "sim", "--json", "--listen", "127.0.0.1:0", "--speed", "50",
+                "--files", folder.resolve(FILES).toString())
             .redirectError(ProcessBuilder.Redirect.DISCARD)
             .start();
     try (var said = cluster.inputReader(StandardCharsets.UTF_8)) {
       Json.Obj told = JsonText.read(String.valueOf(said.readLine())).asObject();
-      Map<String, String> environment =
+      commands.accept(
           Map.of(
               "PIVM_ENDPOINT", told.text("endpoint", ""),
               "PIVM_TOKEN", told.text("token", ""),
               "PIVM_FINGERPRINT", told.text("fingerprint", ""),
-              "PIVM_SETUP_STATE_DIR", folder.resolve("state").toString());
-      run(folder, environment, List.of(List.of("mcp")), CLIENT);
+              "PIVM_SETUP_STATE_DIR", folder.resolve("state").toString()));
     } finally {
       cluster.destroy();
+      cluster.onExit().join();
     }
-  }
-
-  private static Map<String, String> environment(Simulation simulation, Path folder) {
-    return Map.of(
-        "PIVM_ENDPOINT", simulation.endpoint(),
-        "PIVM_TOKEN", simulation.token(),
-        "PIVM_FINGERPRINT", simulation.fingerprint(),
-        "PIVM_SETUP_STATE_DIR", folder.resolve("state").toString());
   }
 
   /** Commands that use only a small part of PIVM. */
@@ -153,17 +153,6 @@ final class AotTraining {
     return List.of(
         List.of("drift", "--detailed-exitcode", "--quiet", "--pmxcfs", files),
         List.of("apply", "guests", "--yes", "--quiet", "--pmxcfs", files));
-  }
-
-  private static void withCluster(Path folder) throws IOException {
-    declare(folder, "[]\n");
-    var options = Simulation.Options.standard().withSpeed(50);
-    try (Simulation simulation = Simulation.start(options)) {
-      Map<String, String> environment = environment(simulation, folder);
-      run(folder, environment, CONNECTED);
-      Path files = simulation.clusterFilesystem(folder.resolve("pve"));
-      run(folder, environment, onNode(files.toString()));
-    }
   }
 
   private static void run(Path folder, Map<String, String> environment, List<List<String>> lines) {

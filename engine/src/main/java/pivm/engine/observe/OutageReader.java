@@ -15,6 +15,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.inventory.PowerState;
 import pivm.engine.model.inventory.Storage;
 import pivm.engine.model.inventory.UnreadPart;
 import pivm.engine.model.outage.OutageFacts;
@@ -57,6 +58,20 @@ public final class OutageReader {
     inventory.nodes().keySet().stream()
         .filter(node -> !inventory.online(node))
         .forEach(node -> unread.add(new UnreadPart("guests on " + node, "the node is offline")));
+    if (!inventory.cluster().haSeen()) {
+      unread.add(
+          new UnreadPart(
+              "guests that HA recovers, and nodes that it resets",
+              "the HA resources could not be read"));
+    }
+    inventory.guests().values().stream()
+        .filter(guest -> guest.power() == PowerState.UNKNOWN && inventory.online(guest.node()))
+        .map(ObservedGuest::node)
+        .distinct()
+        .forEach(node ->
+            unread.add(
+                new UnreadPart(
+                    "guests on " + node, "the node doesn't report whether all of them run")));
     var images = new TreeSet<String>();
     var mappings = new TreeSet<String>();
     for (ObservedGuest guest : inventory.guests().values()) {

@@ -257,4 +257,13 @@ public final class ProjectedCluster {
     String key = type == GuestType.QEMU ? "name" : "hostname";
     return settings.get(key) instanceof Setting.Value(String name) ? name : otherwise;
   }
+
+  /** Returns true if the plan restores the step's guest from a backup. */
+  public boolean isRestored(Step step) {
+    return plan().steps().stream()
+        .anyMatch(one ->
+            one.operation() instanceof Operation.Create create
+                && create.vmid() == step.vmid()
+                && create.restores());
+  }
 }

@@ -86,6 +86,13 @@ public record OutageText(DateText dates) {
     if (!outage.fenced().isEmpty()) {
       lines.add("HA then resets " + String.join(", ", outage.fenced()) + " as well.");
     }
+    if (outage.node() != null
+        && outage.with(Fate.STARTS).stream().anyMatch(one -> one.dataFrom() == null)) {
+      lines.add(
+          "Not checked: whether shared storages, such as Ceph, keep working without "
+              + outage.node()
+              + ".");
+    }
     if (outage.estimated()) {
       lines.add("The target nodes are an estimate: HA may choose others that its rules allow.");
     }

@@ -365,10 +365,10 @@ public final class Pipeline {
         preflights.computeIfPresent(create.vmid(), (_, known) -> known.keepingAll());
       }
     }
-    RestartTimes.last(new History(around.store()), new TreeSet<>(preflights.keySet()))
-        .forEach((vmid, last) ->
-            preflights.computeIfPresent(vmid, (_, known) -> known.withLastDown(last)));
     if (!preflights.isEmpty()) {
+      RestartTimes.last(new History(around.store()), new TreeSet<>(preflights.keySet()))
+          .forEach((vmid, last) ->
+              preflights.computeIfPresent(vmid, (_, known) -> known.withLastDown(last)));
       new RehearsalRecords(around.store())
           .of(preflights.keySet(), inventory, around.observer(), around.proxmox())
           .forEach((vmid, last) ->

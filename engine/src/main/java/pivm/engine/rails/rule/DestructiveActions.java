@@ -56,7 +56,13 @@ public final class DestructiveActions {
     ProjectedGuest guest = before.guest(step.vmid());
     boolean running = guest == null || guest.running();
     return switch (step.operation()) {
-      case Operation.Destroy _ -> obvious(Kind.DESTROY, "destroy with its disks", "");
+      case Operation.Destroy _ ->
+          obvious(
+              Kind.DESTROY,
+              before.isRestored(step)
+                  ? "replace its disks with a backup"
+                  : "destroy with its disks",
+              "");
       case Operation.Create create when create.overwrites() ->
           one(Kind.DESTROY, "overwrite with a backup");
       case Operation.Stop _ -> running ? one(Kind.STOP, "power off immediately") : List.of();

@@ -100,6 +100,7 @@ final class OutageForecastTest {
         .containsExactly(
             "If n1 fails: 4 guests stay down, 1 doesn't fit, 1 is uncertain, 1 starts elsewhere.",
             "Quorum: 2 of 3 votes are left without n1, which is enough.",
+            "Not checked: whether shared storages, such as Ceph, keep working without n1.",
             "  stays down: db (its disk is on the local storage local-lvm)",
             "  stays down: wiki (not managed by HA)",
             "  stays down: mail (its disk on tank has no replica on n2)",
@@ -218,5 +219,14 @@ final class OutageForecastTest {
             Map.entry(100, Cause.MEMORY),
             Map.entry(101, Cause.STOPPED_NOW),
             Map.entry(103, Cause.PENDING));
+  }
+
+  @Test
+  void unreadableHaResourcesAreNamedEvenIfQuorumIsLost() {
+    OutageLab lab = new OutageLab(2).vm(100, "n2", "ceph", HA, true);
+    answering(
+        lab, Map.of("/cluster/ha/resources", SimResponse.empty(403, "Permission check failed")));
+    assertThat(lab.forecast().unread())
+        .anyMatch(one -> one.subject().contains("nodes that it resets"));
   }
 }
