@@ -125,9 +125,9 @@ record ChangesTool(ToolContext scene) {
       return now.minus(words.endsWith("h") ? Duration.ofHours(number) : Duration.ofDays(number));
     }
     if (words.matches("\\d{1,3}w")) {
-  return now.minus(Duration.ofDays(7 * Long.parseLong(words.substring(0, words.length() - 1))));
-}
-if (words.matches("\\d{1,4}m")) {
+      return now.minus(Duration.ofDays(7 * Long.parseLong(words.substring(0, words.length() - 1))));
+    }
+    if (words.matches("\\d{1,4}m")) {
       return now.minus(Duration.ofMinutes(Long.parseLong(words.substring(0, words.length() - 1))));
     }
     LocalDate today = now.atZone(ZoneId.systemDefault()).toLocalDate();

@@ -17,15 +17,13 @@ import pivm.engine.workspace.GuestManifests;
 import pivm.engine.workspace.SafeFile;
 import pivm.proxmox.json.Json;
 import pivm.proxmox.json.JsonText;
-import pivm.simulator.Simulation;
 
 /**
  * Runs typical commands during the build, to create AOT caches with the classes that they load.
  * {@code mcp} has its own cache, because it uses more libraries.
  */
 final class AotTraining {
-private static final String FILES = "pve";
-
+  private static final String FILES = "pve";
 
   public static void main(String[] args) throws Exception {
     Path folder = Files.createTempDirectory("pivm-training-");
@@ -40,10 +38,13 @@ private static final String FILES = "pve";
         run(folder, Map.of(), QUICK);
       } else {
         run(folder, Map.of(), PLAIN);
-        withCluster(folder, environment -> {
- run(folder, environment, CONNECTED);
- run(folder, environment, onNode(folder.resolve(FILES).toString()));
-}); }
+        withCluster(
+            folder,
+            environment -> {
+              run(folder, environment, CONNECTED);
+              run(folder, environment, onNode(folder.resolve(FILES).toString()));
+            });
+      }
     } finally {
       TemporaryFolders.delete(folder);
     }
@@ -97,9 +98,17 @@ private static final String FILES = "pve";
     Process cluster =
         new ProcessBuilder(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-cp", System.getProperty("java.class.path"), Main.class.getName(),
-                "sim", "--json", "--listen", "127.0.0.1:0", "--speed", "50",
-                "--files", folder.resolve(FILES).toString())
+                "-cp",
+                System.getProperty("java.class.path"),
+                Main.class.getName(),
+                "sim",
+                "--json",
+                "--listen",
+                "127.0.0.1:0",
+                "--speed",
+                "50",
+                "--files",
+                folder.resolve(FILES).toString())
             .redirectError(ProcessBuilder.Redirect.DISCARD)
             .start();
     try (var said = cluster.inputReader(StandardCharsets.UTF_8)) {
