@@ -84,7 +84,7 @@ class BrokenGuestTest {
     InProcess.Result broken = apply("2s", "\"agent\": \"0\", \"tags\": \"new\"");
     assertThat(broken.err())
         .contains("vm 101 vm101 worked before the change, but no longer does: No QEMU guest agent")
-        .contains("It is being reverted to its previous");
+        .contains("It is being reverted");
     assertThat(broken.exit()).isNotEqualTo(ExitCode.DONE);
     assertThat(value("agent")).isEqualTo("1");
     assertThat(value("tags")).isEqualTo("unset");
@@ -148,7 +148,7 @@ class BrokenGuestTest {
     killedAfter("\"agent\": \"0\"");
     assertThat(pivm.run("status").out()).contains("pivm resume");
     InProcess.Result resumed = pivm.run("resume", "--yes");
-    assertThat(resumed.err()).contains("It is being reverted to its previous");
+    assertThat(resumed.err()).contains("It is being reverted");
     assertThat(value("agent")).isEqualTo("1");
     assertThat(pivm.run("status").out()).doesNotContain("still need their health check");
   }

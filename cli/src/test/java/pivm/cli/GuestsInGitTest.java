@@ -80,7 +80,7 @@ class GuestsInGitTest extends GitScene {
         run(ExitCode.DONE, "guest", "add", "web-1", "--image", "debian-13", "memory=256");
     assertThat(proposed.out()).contains("+", "web-1", "Proposed as branch pivm/add-web-1-");
     assertThat(run(ExitCode.FAILED, "guest", "add", "100", "memory=256").err())
-        .contains("Guest 100 is in ", " already", "pivm guest set 100");
+        .contains("Guest 100 is already in ", "pivm guest set 100");
     merge(proposed);
     assertThat(run(ExitCode.DONE, "gitops", "run", "--once").out()).contains("web-1 created");
   }
