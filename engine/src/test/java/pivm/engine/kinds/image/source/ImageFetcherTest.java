@@ -4,82 +4,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.ByteArrayOutputStream;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.Random;
 import java.util.zip.GZIPOutputStream;
-import javax.net.ssl.HttpsURLConnection;
-import javax.net.ssl.SSLContext;
-import javax.net.ssl.SSLSocketFactory;
-import javax.net.ssl.TrustManager;
-import javax.net.ssl.X509TrustManager;
-import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import pivm.engine.kinds.image.Compression;
 import pivm.engine.model.manifest.Checksum;
-import pivm.proxmox.TimeSource;
 import pivm.simulator.mirror.Behaviour;
-import pivm.simulator.mirror.Mirror;
-import pivm.simulator.state.Certificate;
 
-class ImageFetcherTest {
-  private static final byte[] CONTENT = content(3_000_000);
-
-  @TempDir Path state;
-  private final Mirror mirror = Mirror.start(Mirror.Look.NGINX);
-  private final List<String> log = new ArrayList<>();
-
-  private static byte[] content(int length) {
-    var bytes = new byte[length];
-    new Random(7).nextBytes(bytes);
-    return bytes;
-  }
-
-  @AfterEach
-  void close() {
-    mirror.close();
-  }
-
-  /** A clock that never waits. */
-  private static final class Hurried implements TimeSource {
-    @Override
-    public java.time.Instant now() {
-      return java.time.Instant.now();
-    }
-
-    @Override
-    public void sleep(Duration duration) {}
-  }
-
-  private ImageFetcher fetcher() {
-    var web = new WebClient(Map.of(), "test", Duration.ofSeconds(2), Duration.ofSeconds(1));
-    return new ImageFetcher(web, new ImageCache(state.resolve("images/cache")), new Hurried());
-  }
-
-  private ImageFetcher.Wanted wanted(String path, @Nullable Checksum checksum) {
-    String name = Compression.of(path).without(path.substring(1));
-    return new ImageFetcher.Wanted(
-        mirror.url(path), name, Compression.of(path), checksum, null, null);
-  }
-
-  private FetchedFile fetch(String path, @Nullable Checksum checksum) throws Exception {
-    return fetcher().fetch(wanted(path, checksum), TransferProgress.silent(), log::add);
-  }
-
-  private static Checksum sha256(byte[] content) {
-    return new Checksum("sha256", Mirror.sha256(content));
-  }
-
+class ImageFetcherTest extends FetcherScene {
   @Test
   void aFileIsFetchedVerifiedAndKept() throws Exception {
     mirror.put("/a.iso", CONTENT);
@@ -120,17 +58,6 @@ class ImageFetcherTest {
     mirror.behave("/a.iso", new Behaviour.Honest());
     assertThat(fetch("/a.iso", sha256(CONTENT)).file()).hasBinaryContent(CONTENT);
     assertThat(mirror.requests()).noneMatch(line -> line.contains("bytes="));
-  }
-
-  private void afterABoot() throws IOException {
-    try (var files = Files.newDirectoryStream(state.resolve("images/cache"), "*.json")) {
-      for (Path facts : files) {
-        String before = Files.readString(facts);
-        String after = before.replaceFirst("(\"boot\": ?)\"[^\"]+\"", "$1\"another\"");
-        assertThat(after).isNotEqualTo(before);
-        Files.writeString(facts, after);
-      }
-    }
   }
 
   @Test
@@ -212,121 +139,6 @@ class ImageFetcherTest {
         .hasMessageContaining("is not the expected file")
         .hasMessageContaining("nothing was stored");
     assertThat(files()).isEmpty();
-  }
-
-  private List<String> files() {
-    try (var all = Files.list(state.resolve("images/cache"))) {
-      return all.map(file -> file.getFileName().toString()).toList();
-    } catch (IOException none) {
-      return List.of();
-    }
-  }
-
-  @Test
-  void aServerThatLiesAboutTheLengthIsNotBelieved() {
-    mirror.put("/a.iso", CONTENT, new Behaviour.WrongLength(CONTENT.length + 10));
-    assertThatThrownBy(() -> fetch("/a.iso", null))
-        .isInstanceOf(WebException.class)
-        .hasMessageContaining("ended after 3000000 of 3000010 bytes");
-  }
-
-  @Test
-  void aPageInsteadOfAnImageIsRefused() {
-    mirror.put("/a.iso", CONTENT, new Behaviour.LoginPage());
-    assertThatThrownBy(() -> fetch("/a.iso", null)).hasMessageContaining("is a web page");
-    mirror.put("/b.iso", "\n<!DOCTYPE html><html>log in</html>");
-    assertThatThrownBy(() -> fetch("/b.iso", null)).hasMessageContaining("is a web page");
-  }
-
-  @Test
-  void aFileWithoutEndIsLeftWhenItIsLongerThanSaid() {
-    mirror.put("/a.iso", CONTENT, new Behaviour.Endless());
-    var wanted =
-        new ImageFetcher.Wanted(
-            mirror.url("/a.iso"), "a.iso", Compression.NONE, null, null, 1_000_000L);
-    assertThatThrownBy(() -> fetcher().fetch(wanted, TransferProgress.silent(), log::add))
-        .hasMessageContaining("is larger than the announced 1000000 bytes");
-  }
-
-  @Test
-  void aFileWithoutLengthEndsWithTheConnection() throws Exception {
-    mirror.put("/a.iso", CONTENT, new Behaviour.WithoutLength());
-    assertThat(fetch("/a.iso", sha256(CONTENT)).file()).hasBinaryContent(CONTENT);
-  }
-
-  @Test
-  void aServerThatSaysNothingIsGivenUp() {
-    mirror.put("/a.iso", CONTENT, new Behaviour.Silent());
-    assertThatThrownBy(() -> fetch("/a.iso", null)).hasMessageContaining("did not respond in time");
-  }
-
-  @Test
-  void otherAddressesAreFollowedButNotInCirclesNorOffTheWeb() throws Exception {
-    mirror.put("/b.iso", CONTENT);
-    mirror.put("/a.iso", CONTENT, new Behaviour.Elsewhere(302, "/b.iso"));
-    assertThat(fetch("/a.iso", null).file()).hasBinaryContent(CONTENT);
-    mirror.put("/c.iso", CONTENT, new Behaviour.Elsewhere(302, "/d.iso"));
-    mirror.put("/d.iso", CONTENT, new Behaviour.Elsewhere(302, "/c.iso"));
-    assertThatThrownBy(() -> fetch("/c.iso", null)).hasMessageContaining("in a loop");
-    mirror.put("/e.iso", CONTENT, new Behaviour.Elsewhere(302, "file:///etc/passwd"));
-    assertThatThrownBy(() -> fetch("/e.iso", null)).hasMessageContaining("not a web address");
-  }
-
-  /** Uses a self-signed certificate; everything else is as on the web. */
-  @Test
-  void anEncryptedAddressThatLeadsToAnUnencryptedOneIsFollowedOnlyWithAChecksum() throws Exception {
-    SSLSocketFactory usual = HttpsURLConnection.getDefaultSSLSocketFactory();
-    SSLContext server = Certificate.selfSigned("mirror.example").context();
-    SSLContext client = SSLContext.getInstance("TLS");
-    client.init(null, new TrustManager[] {new Trusting()}, null);
-    HttpsURLConnection.setDefaultSSLSocketFactory(client.getSocketFactory());
-    try (Mirror encrypted =
-        Mirror.startEncrypted(Mirror.Look.NGINX, server.getServerSocketFactory())) {
-      mirror.put("/a.iso", CONTENT);
-      encrypted.put("/a.iso", CONTENT, new Behaviour.Elsewhere(302, mirror.url("/a.iso")));
-      encrypted.put("/b.iso", CONTENT);
-      assertThat(encrypted.url("/a.iso")).startsWith("https://");
-      assertThatThrownBy(() -> fetch(encrypted, "/a.iso", null))
-          .hasMessageContaining("redirects to an unencrypted address")
-          .hasMessageContaining("set a checksum");
-      assertThat(mirror.requests()).isEmpty();
-      assertThat(fetch(encrypted, "/a.iso", sha256(CONTENT)).file()).hasBinaryContent(CONTENT);
-      assertThat(fetch(encrypted, "/b.iso", null).file()).hasBinaryContent(CONTENT);
-    } finally {
-      HttpsURLConnection.setDefaultSSLSocketFactory(usual);
-    }
-  }
-
-  @Test
-  void aCertificateThatNobodyVouchesForIsRefused() throws Exception {
-    SSLContext server = Certificate.selfSigned("mirror.example").context();
-    try (Mirror encrypted =
-        Mirror.startEncrypted(Mirror.Look.NGINX, server.getServerSocketFactory())) {
-      encrypted.put("/a.iso", CONTENT);
-      assertThatThrownBy(() -> fetch(encrypted, "/a.iso", sha256(CONTENT)))
-          .hasMessageContaining("the connection can't be trusted");
-    }
-  }
-
-  private FetchedFile fetch(Mirror from, String path, @Nullable Checksum checksum)
-      throws Exception {
-    var wanted =
-        new ImageFetcher.Wanted(
-            from.url(path), path.substring(1), Compression.NONE, checksum, null, null);
-    return fetcher().fetch(wanted, TransferProgress.silent(), log::add);
-  }
-
-  private static final class Trusting implements X509TrustManager {
-    @Override
-    public void checkClientTrusted(X509Certificate[] chain, String type) {}
-
-    @Override
-    public void checkServerTrusted(X509Certificate[] chain, String type) {}
-
-    @Override
-    public X509Certificate[] getAcceptedIssuers() {
-      return new X509Certificate[0];
-    }
   }
 
   /** Writing to {@code /dev/full} fails like on a full disk. */
