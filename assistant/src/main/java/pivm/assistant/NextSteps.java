@@ -138,8 +138,7 @@ record NextSteps(Workspace site) {
         on
             ? timer + " is enabled here. A changed schedule takes effect when root runs: pivm setup"
             : timer
-                + " is not enabled on this machine, so nothing here runs the schedule. To"
-                + " enable it, run as root on a node: pivm setup && systemctl enable --now "
+                + " is off here, so the schedule won't run. To enable it, as root on a node: pivm setup && systemctl enable --now "
                 + timer);
   }
 }

@@ -386,7 +386,7 @@ class ServedAssistantsTest {
         .contains("needs: right", "PVEAuditor");
     String ops = token("ops@pve", Duration.ofDays(1));
     assertThat(tool(ops, "cluster_status", "{}")).contains("| pve-1 |");
-    assertThat(tool(ops, "plan_task", start)).contains("needs: right", "ops@pve isn't allowed to");
+    assertThat(tool(ops, "plan_task", start)).contains("needs: right", "ops@pve may not");
     String adopt = "{'changes': [{'action': 'update_git', 'kind': 'guest', 'id': '102'}]}";
     assertThat(tool(ops, "plan_change", adopt))
         .contains("needs: right", "ops@pve isn't allowed to");

@@ -171,7 +171,7 @@ class ChosenChangesTest {
       Site.Person mara = site.new Person();
       mara.login("mara@pve", "mara");
       String page = mara.get("/plan").body();
-      assertThat(page).contains("1 change needs your approval", "You don&#39;t have permission to");
+      assertThat(page).contains("1 change needs your approval", "You may not");
       String own =
           page.replaceFirst("(?s).*<h3>ct100 .*?name=\"approve\" value=\"([0-9a-f]+)\".*", "$1");
       mara.post("/apply", form(mara) + "&approve=" + own + "&answer=approve");

@@ -40,12 +40,11 @@ class OwnRightsTest {
       Site.Person mara = mara(site, "/vms/101", "PVEVMUser");
       String plan = "/plan?do=apply&of=101";
       String page = mara.get(plan).body();
-      assertThat(page).contains("You don&#39;t have permission to", "VM.Config.Memory");
+      assertThat(page).contains("You may not", "VM.Config.Memory");
       String question = site.root().get(plan).body();
       String name = question.replaceFirst("(?s).*?name=\"(restart-[^\"]+)\".*", "$1");
       HttpResponse<String> answer = mara.post("/apply", mara.answers(plan) + "&" + name + "=now");
-      assertThat(answer.body())
-          .contains("You don&#39;t have permission to", "VM.Config.Memory", "Nothing was done");
+      assertThat(answer.body()).contains("You may not", "VM.Config.Memory", "Nothing was done");
       assertThat(site.value(101, "memory")).isEqualTo("2048");
     }
   }
@@ -69,8 +68,7 @@ class OwnRightsTest {
       String question = site.root().get(plan).body();
       String name = question.replaceFirst("(?s).*?name=\"(restart-[^\"]+)\".*", "$1");
       String form = mara.answers(plan) + "&" + name + "=later&when=window";
-      assertThat(mara.post("/apply", form).body())
-          .contains("You don&#39;t have permission to", "VM.PowerMgmt");
+      assertThat(mara.post("/apply", form).body()).contains("You may not", "VM.PowerMgmt");
     }
   }
 

@@ -142,8 +142,7 @@ class PagesTest {
     Site.Person mara = site.new Person();
     mara.login("mara@pve", "mara");
     String form = mara.answers();
-    assertThat(mara.post("/apply", form).body())
-        .contains("You don&#39;t have permission to", "VM.Backup");
+    assertThat(mara.post("/apply", form).body()).contains("You may not", "VM.Backup");
     assertThat(mara.post("/apply", form.replaceAll("&backup-[^&]*", "")).statusCode())
         .isEqualTo(303);
     awaitMemory(102, "gone");
@@ -268,7 +267,7 @@ class PagesTest {
     assertThat(viewer.get("/guests").body()).contains("ct100").doesNotContain("vm101");
     assertThat(viewer.get("/guests/101").statusCode()).isEqualTo(403);
     HttpResponse<String> refused = viewer.post("/apply", viewer.answers());
-    assertThat(refused.body()).contains("You don&#39;t have permission to", "VM.Config.Memory");
+    assertThat(refused.body()).contains("You may not", "VM.Config.Memory");
     assertThat(site.value(100, "memory")).isEqualTo("512");
   }
 

@@ -88,8 +88,7 @@ abstract class FetcherScene {
     }
   }
 
-  FetchedFile fetch(Mirror from, String path, @Nullable Checksum checksum)
-      throws Exception {
+  FetchedFile fetch(Mirror from, String path, @Nullable Checksum checksum) throws Exception {
     var wanted =
         new ImageFetcher.Wanted(
             from.url(path), path.substring(1), Compression.NONE, checksum, null, null);

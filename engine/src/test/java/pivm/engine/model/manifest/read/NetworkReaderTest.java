@@ -178,7 +178,7 @@ class NetworkReaderTest {
           "iface": "x", "type": "bridge" | iface is 'x'
           "iface": "averyveryverylongname", "type": "bridge" | the kernel's limit is 15
           "iface": "vmbr0", "type": "OVSBridge" | Open vSwitch is left as it is
-          "iface": "vmbr0", "type": "bridge", "ovs_ports": "a" | Open vSwitch is left as it is
+          "iface": "vmbr0", "type": "bridge", "ovs_ports": "a" | Open vSwitch, which PIVM doesn't manage
           "iface": "vmbr0", "type": "bridge", "address": "10.0.0.1" | cidr: ADDRESS/PREFIX
           "iface": "vmbr0", "type": "bridge", "cidr": "fd00::1/64" | write an IPv4 address
           "iface": "vmbr0", "type": "bridge", "cidr": "10.0.0.2/24", "gateway": "10.0.1.1" | not in 10.0.0.2/24
@@ -187,7 +187,7 @@ class NetworkReaderTest {
           "iface": "vmbr0", "type": "bridge", "bridge_ports": "nic0 4x" | which is not a valid interface name
           "iface": "vmbr0", "type": "bridge", "bridge_vlan_aware": "on" | write true or false
           "iface": "vmbr0", "type": "bridge", "bridge_vlan_aware": 0, "bridge_vids": "2-9" | VLAN-aware
-          "iface": "bond0", "type": "bond", "bond_mode": "802.3ad", "bond-primary": "nic0" | active-backup only
+          "iface": "bond0", "type": "bond", "bond_mode": "802.3ad", "bond-primary": "nic0" | only applies to active-backup
           "iface": "bond0", "type": "bond", "bond_mode": "balance-rr", "bond_xmit_hash_policy": "layer2" | balance-xor
           "iface": "bond0", "type": "bond", "slaves": null | slaves is null
           "iface": "vmbr0", "state": "absent", "mtu": 1500 | has no effect when state is absent
