@@ -5,14 +5,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import pivm.engine.ExitCode;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.simulator.Simulation;
+import pivm.simulator.api.call.SimResponse;
 import pivm.simulator.state.ContainerSystem;
 import pivm.simulator.state.ContainerSystem.Trouble;
 
@@ -28,14 +32,6 @@ class UpdateAllTest {
   @Test
   void anUpdateThatANodeEndsGoesOnWithoutPatchingOrRestartingAGuestTwice() throws IOException {
     try (Simulation simulation = Simulation.start(Simulation.Options.standard().withSpeed(200))) {
-      Path infra = folder.resolve("infra");
-      Files.createDirectories(infra.resolve("compute/guest"));
-      Files.createDirectories(infra.resolve("compute/host"));
-      Files.writeString(
-          infra.resolve(ResourceKinds.HOST_UPDATES.path()), "{\"reboot\": \"if-required\"}");
-      Files.writeString(
-          infra.resolve(ResourceKinds.CONTAINER_UPDATES.path()),
-          "{\"reboot\": \"if-required\", \"vms\": [101]}");
       simulation
           .cluster()
           .change(state -> {
@@ -45,7 +41,7 @@ class UpdateAllTest {
             state.node("pve-3").system().trouble(Trouble.FAILS);
             state.changed();
           });
-      InProcess pivm = InProcess.in(infra).with(InProcess.onNode(simulation, folder));
+      InProcess pivm = onNode(simulation, "{\"reboot\": \"if-required\", \"vms\": [101]}");
 
       InProcess.Result first = pivm.run("update", "all", "--yes");
       assertThat(first.exit()).as(first.toString()).isEqualTo(ExitCode.FAILED);
@@ -64,5 +60,54 @@ class UpdateAllTest {
             assertThat(state.nodes()).allMatch(node -> node.boots() == 2);
           });
     }
+  }
+
+  @Test
+  void afterItsOwnNodeHasRestartedItBringsTheGuestsBackAndDoesTheLastRestarts() throws Exception {
+    try (Simulation simulation = Simulation.start(Simulation.Options.standard().withSpeed(200))) {
+      InProcess pivm = onNode(simulation, "{\"reboot\": \"if-required\"}");
+      simulation.cluster().change(state -> system(state, 104).publish("libc6", "2.41-14"));
+      // The node of 104 isn't restarted, so only the last part of the update restarts the
+      // container.
+      var run = new FutureTask<>(() -> pivm.run("update", "all", "--yes", "--stay", "104"));
+      Thread process = Thread.ofPlatform().unstarted(run);
+      simulation
+          .cluster()
+          .intercept((request, answer) -> {
+            SimResponse response = answer.apply(request);
+            if (request.path().endsWith("/nodes/pve-1/status") && request.method().equals("POST")) {
+              process.interrupt();
+            }
+            return response;
+          });
+      process.start();
+      assertThat(run.get().exit()).as(run.get().toString()).isNotEqualTo(ExitCode.DONE);
+      simulation.cluster().advance(Duration.ofMinutes(3));
+      simulation.cluster().change(state -> assertThat(system(state, 104).restart()).isNotNull());
+
+      var atBoot = new HashMap<>(pivm.environment());
+      atBoot.put("PIVM_ACTOR", "timer:pivm-continue.service");
+      InProcess.Result rest = pivm.with(atBoot).run("update", "all", "--continue", "--yes");
+
+      assertThat(rest.exit()).as(rest.toString()).isEqualTo(ExitCode.DONE);
+      simulation
+          .cluster()
+          .change(state -> {
+            assertThat(state.node("pve-1").boots()).isEqualTo(2);
+            assertThat(Objects.requireNonNull(state.findGuest(100)).node()).isEqualTo("pve-1");
+            assertThat(system(state, 104).begun()).isOne();
+            assertThat(system(state, 104).restart()).as(rest.toString()).isNull();
+          });
+    }
+  }
+
+  private InProcess onNode(Simulation simulation, String guestUpdates) throws IOException {
+    Path infra = folder.resolve("infra");
+    Files.createDirectories(infra.resolve("compute/guest"));
+    Files.createDirectories(infra.resolve("compute/host"));
+    Files.writeString(
+        infra.resolve(ResourceKinds.HOST_UPDATES.path()), "{\"reboot\": \"if-required\"}");
+    Files.writeString(infra.resolve(ResourceKinds.CONTAINER_UPDATES.path()), guestUpdates);
+    return InProcess.in(infra).with(InProcess.onNode(simulation, folder));
   }
 }

@@ -52,7 +52,7 @@ public final class PoolLock implements ClusterLock {
   private static final Duration LOOK_EVERY = Duration.ofSeconds(5);
   private static final Duration SOON = Duration.ofSeconds(1);
   private static final int TRIES_TO_SEE = 10;
-  private static final int TRIES_TO_SEIZE = 3;
+
   private static final Pattern HOLDER = Pattern.compile("Holder: ([\\w.@!+, -]{1,120}), mark ");
   private static final Pattern UNTIL = Pattern.compile(", until ([\\d-]+T[\\d:]+Z)");
   private static final SecureRandom DICE = new SecureRandom();
@@ -175,17 +175,7 @@ public final class PoolLock implements ClusterLock {
     // Otherwise the next run with this store would take the lock for one that was left behind.
     PoolLock lock =
         storeLocked ? this : new PoolLock(pools, time, holder, new OwnLocks(null), dice, keeper);
-    try {
-      for (int tries = 0; tries < TRIES_TO_SEIZE; tries++) {
-        Held held = lock.tryToTake(pools.look());
-        if (held != null) {
-          return new SeizedLock(held);
-        }
-      }
-      return NONE;
-    } catch (ProxmoxException unwritable) {
-      return NONE;
-    }
+    return SeizedLock.take(() -> lock.tryToTake(pools.look()));
   }
 
   @Override

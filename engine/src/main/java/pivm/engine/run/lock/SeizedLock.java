@@ -1,7 +1,33 @@
 package pivm.engine.run.lock;
 
+import org.jspecify.annotations.Nullable;
+import pivm.proxmox.ProxmoxException;
+
 /** A lock that keeps other managers out, but whose loss doesn't stop its holder. */
 record SeizedLock(ClusterLock.Held held) implements ClusterLock.Held {
+  private static final int TRIES = 3;
+
+  /** One attempt to take the lock over. */
+  interface Attempt {
+    /** Returns null if another manager was faster. */
+    ClusterLock.@Nullable Held take() throws InterruptedException;
+  }
+
+  /** Returns a lock without any effect if all attempts fail. */
+  static ClusterLock.Held take(Attempt attempt) throws InterruptedException {
+    try {
+      for (int tries = 0; tries < TRIES; tries++) {
+        ClusterLock.Held held = attempt.take();
+        if (held != null) {
+          return new SeizedLock(held);
+        }
+      }
+      return ClusterLock.NONE;
+    } catch (ProxmoxException unwritable) {
+      return ClusterLock.NONE;
+    }
+  }
+
   @Override
   public boolean valid() {
     return true;

@@ -205,6 +205,7 @@ Wants=network-online.target
 [Service]
 Type=oneshot
 Environment=PIVM_ACTOR=timer:pivm-continue.service
+ExecStartPre=-/usr/bin/timeout 600 /bin/sh -c 'while grep -qs "quorate.: 0" /etc/pve/.members; do sleep 2; done'
 ExecStart=/bin/sh $again
 ExecStopPost=/bin/sh -c '[ -e $again ] || { rm -f $units/$goes_on; systemctl --no-block daemon-reload; }'
 TimeoutStartSec=infinity

@@ -2,11 +2,11 @@ package pivm.engine.kinds.nodeupdate;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static pivm.engine.kinds.nodeupdate.MaintainedCluster.container;
+import static pivm.engine.kinds.nodeupdate.MaintainedCluster.done;
 import static pivm.engine.kinds.nodeupdate.MaintainedCluster.nodes;
 import static pivm.engine.kinds.nodeupdate.MaintainedCluster.vm;
 import static pivm.engine.rails.move.StayingGuests.NONE;
 
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,71 +14,23 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeSet;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import pivm.engine.kinds.guest.GuestActionPlanner;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.Storage;
 import pivm.engine.model.plan.Plan;
-import pivm.engine.model.plan.StepStatus;
 import pivm.engine.model.settings.RailPolicy;
-import pivm.engine.rails.Answer;
 import pivm.engine.rails.Question;
 import pivm.engine.rails.Rail;
 import pivm.engine.rails.WindowState;
 import pivm.engine.rails.move.Evacuation;
 import pivm.engine.rails.move.NodePlacement;
-import pivm.engine.rails.move.StayingGuests;
-import pivm.engine.run.progress.StepResult;
-import pivm.proxmox.ApiCall;
-import pivm.proxmox.Proxmox;
 import pivm.proxmox.command.NodeShell;
-import pivm.simulator.SimulatedCluster;
-import pivm.simulator.api.call.SimResponse;
 import pivm.simulator.api.guest.HaApi;
 import pivm.simulator.config.Kind;
 
 /** Takes a node of a simulated cluster out of service, and brings it back. */
-class NodeMaintenanceTest {
-  private static final String NODE = "pve-2";
-  private static final String DEVICE = "hostpci0: 0000:01:00.0\n";
-  private static final String ONBOOT = "onboot: 1\n";
-
-  @TempDir Path state;
-
-  private static SimulatedCluster.Builder three() {
-    return nodes(16, "pve-1", NODE, "pve-3");
-  }
-
-  /** A VM, a container, an HA guest, a VM with a device of its node, and a stopped VM. */
-  private MaintainedCluster usual() {
-    var world =
-        new MaintainedCluster(
-            three()
-                .guest(Kind.QEMU, 201, NODE, vm(201, "db", 2048), true)
-                .guest(Kind.LXC, 202, NODE, container(202, "proxy", 512), true)
-                .guest(Kind.QEMU, 203, NODE, vm(203, "mail", 1024), true)
-                .guest(Kind.QEMU, 204, NODE, vm(204, "router", 1024) + DEVICE + ONBOOT, true)
-                .guest(Kind.QEMU, 205, NODE, vm(205, "old", 1024) + ONBOOT, false),
-            state);
-    world.manage("vm:203");
-    return world;
-  }
-
-  private static StayingGuests off(int vmid) {
-    return NONE.and(vmid, true);
-  }
-
-  private static void done(StepResult result) {
-    assertThat(result.status()).as(result.message()).isEqualTo(StepStatus.DONE);
-  }
-
-  private static String obstacles(MaintenanceForecast forecast) {
-    assertThat(forecast.plan().steps()).isEmpty();
-    return forecast.plan().obstacles().toString();
-  }
-
+class NodeMaintenanceTest extends MaintenanceScene {
   @Test
   void aNodeIsEmptiedAndTheSameGuestsComeBack() throws InterruptedException {
     MaintainedCluster world = usual();
@@ -280,58 +232,6 @@ class NodeMaintenanceTest {
   }
 
   @Test
-  void aNodeIsNotCalledEmptyIfSomebodyHasJustStartedAGuestThere() throws InterruptedException {
-    MaintainedCluster world = usual();
-    done(world.empty(NODE, off(204)));
-    world.cluster.advance(Duration.ofSeconds(15));
-    world.cluster.change(all -> all.startProcess(Objects.requireNonNull(all.findGuest(205))));
-
-    assertThat(world.emptying(NODE, NONE).isSafe()).isFalse();
-  }
-
-  @Test
-  void aFailedMigrationHoldsBackNeitherTheOthersNorTheNextRun() throws InterruptedException {
-    MaintainedCluster world = usual();
-    boolean[] fails = {true};
-    world.cluster.intercept((request, answer) ->
-        fails[0] && request.path().endsWith("/201/migrate")
-            ? new SimResponse(500, "tunnel failed", null, SimResponse.Outcome.ANSWERED)
-            : answer.apply(request));
-
-    assertThat(world.empty(NODE, off(204)).message())
-        .contains("not empty", "vm 201 could not be moved", "tunnel failed");
-    assertThat(world.guests().get(202)).doesNotStartWith(NODE);
-    assertThat(world.guests().get(204)).as("not shut down in vain").startsWith("pve-2 running");
-
-    fails[0] = false;
-    done(world.empty(NODE, NONE));
-    assertThat(world.guests().values()).noneMatch(one -> one.startsWith("pve-2 running"));
-  }
-
-  @Test
-  void aMigrationThatACommandHasRunToItsEndNeedsNoTask() throws InterruptedException {
-    MaintainedCluster world = usual();
-    world.cluster.intercept((request, answer) -> {
-      SimResponse response = answer.apply(request);
-      return request.path().endsWith("/migrate") ? SimResponse.ok(null) : response;
-    });
-
-    done(world.empty(NODE, off(204)));
-    done(world.bringBack(NODE));
-  }
-
-  @Test
-  void theWaitForHaEndsIfItMovesNothing() throws InterruptedException {
-    MaintainedCluster world = usual();
-    // HA ignores the command, as it does while it is disarmed.
-    world.cluster.change(all -> all.node(NODE).maintenance(true));
-
-    assertThat(world.empty(NODE, off(204)).message())
-        .contains("HA has not moved vm 203 away from pve-2");
-    assertThat(world.proxmox.now()).isBefore(MaintainedCluster.START.plus(Duration.ofMinutes(15)));
-  }
-
-  @Test
   void whatAnAdministratorHasSetStaysSet() throws InterruptedException {
     MaintainedCluster world = usual();
     world.cluster.change(all -> {
@@ -393,71 +293,5 @@ class NodeMaintenanceTest {
     assertThat(obstacles(world.emptying(NODE, off(204)))).contains("restart: window", "--window");
     world.window = new WindowState(Duration.ofHours(1), null);
     assertThat(world.emptying(NODE, off(204)).plan().obstacles()).isEmpty();
-  }
-
-  @Test
-  void aGuestThatWasStartedSinceThePlanIsNotRestarted() throws InterruptedException {
-    var world =
-        new MaintainedCluster(
-            three().guest(Kind.LXC, 201, NODE, container(201, "late", 512), false), state);
-    Plan plan = world.emptying(NODE, NONE).plan();
-    world.cluster.change(all -> all.startProcess(Objects.requireNonNull(all.findGuest(201))));
-
-    assertThat(world.run(plan).message())
-        .contains("these guests are still running on pve-2: lxc 201");
-  }
-
-  private static final class Killed extends RuntimeException {}
-
-  /** Kills the manager right after one of its changes has taken effect. */
-  private record Dying(Proxmox proxmox, AtomicInteger left) implements Proxmox {
-    @Override
-    public Answer answer(ApiCall call) {
-      if (left.get() == 0) {
-        throw new Killed();
-      }
-      Answer answer = proxmox.answer(call);
-      if (!call.isRead() && left.decrementAndGet() == 0) {
-        throw new Killed();
-      }
-      return answer;
-    }
-
-    @Override
-    public void close() {}
-  }
-
-  /** The next run follows at once, while the tasks of the killed one are still running. */
-  @Test
-  void afterAKillAtAnyChangeTheNextRunContinuesOrBringsAllBack() throws InterruptedException {
-    int changes = 1;
-    for (boolean killed = true; killed; changes++) {
-      MaintainedCluster world = usual();
-      world.cluster.change(all -> all.ceph().install(Duration.ZERO));
-      SortedMap<Integer, String> before = world.guests();
-      world.connection = new Dying(world.proxmox, new AtomicInteger(changes));
-      boolean emptied = false;
-      try {
-        done(world.empty(NODE, off(204)));
-        emptied = true;
-        done(world.bringBack(NODE));
-        killed = false;
-      } catch (Killed _) {
-        world.connection = world.proxmox;
-      }
-      if (!emptied && changes % 2 == 0 && !world.emptying(NODE, NONE).plan().isEmpty()) {
-        done(world.empty(NODE, NONE));
-        assertThat(world.guests().values()).noneMatch(one -> one.startsWith("pve-2 running"));
-      }
-      if (killed && !world.returning(NODE, NONE).plan().isEmpty()) {
-        done(world.bringBack(NODE));
-      }
-      world.cluster.advance(Duration.ofMinutes(10));
-      String point = "killed after change " + changes;
-      assertThat(world.guests()).as(point).isEqualTo(before);
-      assertThat(world.noout() || world.inHaMaintenance(NODE)).as(point).isFalse();
-      assertThat(world.inventory().cluster().outOfService()).as(point).isEmpty();
-    }
-    assertThat(changes).isGreaterThan(20);
   }
 }
