@@ -1,9 +1,11 @@
 package pivm.engine.manager.pipeline;
 
 import java.time.ZoneId;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.manifest.SecretReader;
 import pivm.engine.model.settings.RailPolicy;
+import pivm.engine.observe.ObservationRequest;
 import pivm.engine.observe.Observer;
 import pivm.engine.rails.Actor;
 import pivm.engine.rails.MaintenanceTime;
@@ -141,11 +143,17 @@ public record PipelineContext(
         limits,
         secrets,
         preflights,
-        (_, _) -> clusterLock.seize(own.locked()),
+        (_, _) -> lacksQuorum() ? ClusterLock.NONE : clusterLock.seize(own.locked()),
         unlocker,
         workers,
         shell,
         time);
+  }
+
+  /** Without quorum, Proxmox takes ten seconds to refuse each write of a lock. */
+  private boolean lacksQuorum() {
+    return Boolean.FALSE.equals(
+        observer.observe(ObservationRequest.of(new TreeSet<>())).cluster().quorate());
   }
 
   /** Adds the identity of the cluster. */

@@ -12,6 +12,8 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Random;
 import java.util.SortedMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -36,28 +38,36 @@ class OddClustersTest {
   private static final int[] NODE_GIB = {4, 8, 16, 16, 32, 128};
 
   @TempDir Path state;
-  private int moved;
-  private int stayed;
+  private final AtomicInteger moved = new AtomicInteger();
+  private final AtomicInteger stayed = new AtomicInteger();
 
   @Test
-  void noRailIsBrokenAndEveryGuestComesBack() throws InterruptedException {
+  void noRailIsBrokenAndEveryGuestComesBack() {
     Long given = Long.getLong("pivm.seed");
     Integer asked = Integer.getInteger("pivm.cases");
     long first = given != null ? given : asked == null ? 1 : System.nanoTime();
     int wanted = given != null ? 1 : asked == null ? 8 : asked;
     int nodes = 0;
     long seed = first;
-    for (; nodes < wanted; seed++) {
-      try {
-        nodes += cluster(seed);
-      } catch (AssertionError | RuntimeException failure) {
-        throw new AssertionError("-Dpivm.seed=" + seed + ": " + failure.getMessage(), failure);
-      }
+    System.out.println("seeds from " + first);
+    while (nodes < wanted) {
+      // A cluster has up to two nodes that leave.
+      long next = seed + Math.ceilDiv(wanted - nodes, 2);
+      nodes += LongStream.range(seed, next).parallel().mapToInt(this::namingSeed).sum();
+      seed = next;
     }
     System.out.printf(
         "%d nodes, seeds %d to %d: %d guests moved, %d couldn't%n",
-        nodes, first, seed - 1, moved, stayed);
-    assertThat(moved + stayed).isPositive();
+        nodes, first, seed - 1, moved.get(), stayed.get());
+    assertThat(moved.get() + stayed.get()).isPositive();
+  }
+
+  private int namingSeed(long seed) {
+    try {
+      return cluster(seed);
+    } catch (AssertionError | RuntimeException | InterruptedException failure) {
+      throw new AssertionError("-Dpivm.seed=" + seed + ": " + failure.getMessage(), failure);
+    }
   }
 
   /** Returns the number of nodes that were taken out of service. */
@@ -103,7 +113,9 @@ class OddClustersTest {
         String name = List.of("web-", "db", "cache-").get(random.nextInt(3)) + i;
         int memory = MEMORY_MIB[random.nextInt(MEMORY_MIB.length)];
         String config =
+            // Small disks, since each simulated second of copying costs calls.
             (vm ? vm(vmid, name, memory) : container(vmid, name, memory))
+                    .replaceFirst("size=\\d+G", "size=1G")
                 + (random.nextInt(8) > 0
                     ? ""
                     : vm ? "hostpci0: 0000:01:00.0\n" : "mp0: /srv/data,mp=/data\n")
@@ -116,8 +128,9 @@ class OddClustersTest {
     }
     var world = new MaintainedCluster(builder, state);
     services.forEach(world::manage);
+    Inventory seen = world.inventory();
     for (String node : names) {
-      long committed = memory(world.inventory(), node).committed();
+      long committed = memory(seen, node).committed();
       long total =
           Math.max((long) NODE_GIB[random.nextInt(NODE_GIB.length)] << 30, committed + (2L << 30));
       world.cluster.change(all -> all.node(node).memory(total));
@@ -135,14 +148,14 @@ class OddClustersTest {
 
   private void empty(MaintainedCluster world, String node, Random random)
       throws InterruptedException {
-    Inventory before = world.inventory();
     StayingGuests chosen = StayingGuests.NONE;
-    for (Evacuation.Fate fate :
-        world.emptying(node, chosen).guests().of(Evacuation.Way.UNDECIDED)) {
-      chosen = chosen.and(fate.guest().vmid(), fate.guest().byHa() || random.nextBoolean());
-      stayed++;
-    }
     MaintenanceForecast forecast = world.emptying(node, chosen);
+    Inventory before = forecast.inventory();
+    for (Evacuation.Fate fate : forecast.guests().of(Evacuation.Way.UNDECIDED)) {
+      chosen = chosen.and(fate.guest().vmid(), fate.guest().byHa() || random.nextBoolean());
+      stayed.incrementAndGet();
+    }
+    forecast = chosen.equals(StayingGuests.NONE) ? forecast : world.emptying(node, chosen);
     if (random.nextBoolean()) {
       world.leaveNoSpareRoom(forecast);
     }
@@ -173,7 +186,7 @@ class OddClustersTest {
         assertThat(world.guests().get(guest.vmid()))
             .doesNotContain(guest.byHa() ? "running" : "stopped onboot");
       } else if (!guest.node().equals(was.node())) {
-        moved++;
+        moved.incrementAndGet();
         assertThat(was.node()).isEqualTo(node);
         assertThat(after.cluster().outOfService()).doesNotContain(guest.node());
         NodeMemory.Known there = memory(after, guest.node());
