@@ -329,11 +329,6 @@ public final class Report {
         UpdatingAll.run(),
         "",
         "");
-    row(
-        "rehearsing the backups of 40 containers with 12 GiB on 4 nodes: simulated time, and peak storage",
-        Rehearsing.run(40),
-        "",
-        "");
   }
 
   /**

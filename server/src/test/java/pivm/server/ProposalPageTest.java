@@ -116,7 +116,7 @@ class ProposalPageTest {
         .contains("nightly", "not declared", "schedule 02:00", "local-lvm");
     String page = "/datacenter/edit?kind=backup-jobs&id=nightly";
     assertThat(root.get(page).body())
-        .contains("Change backup job nightly", "Now 02:00")
+        .contains("Change backup job nightly", "(now 02:00)")
         .doesNotContain("f.script");
     String change = "&what=object&kind=backup-jobs&id=nightly&f.schedule=03:00&was.schedule=";
 

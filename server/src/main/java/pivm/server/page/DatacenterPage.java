@@ -174,7 +174,7 @@ public final class DatacenterPage {
         declared,
         observed.isEmpty() || observed.equals(declared)
             ? field.description()
-            : "Now " + observed + ". " + field.description());
+            : (field.description() + " (now " + observed + ")").strip());
   }
 
   private DatacenterPage() {}

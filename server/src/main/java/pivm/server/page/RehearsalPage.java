@@ -37,9 +37,10 @@ public final class RehearsalPage {
         seen.others() == 0 ? "" : CountedNouns.of(seen.others(), "other guest") + " came back. ",
         result.vmid(),
         seen.name(),
-        seen.lacking().isEmpty()
-            ? advice(result)
-            : Html.all(seen.lacking().stream().map(disk -> lacking(disk, seen)).toList()),
+        Html.of(
+            "{}{}",
+            advice(result),
+            Html.all(seen.lacking().stream().map(disk -> lacking(disk, seen)).toList())),
         Html.when(
             !result.output().isEmpty(),
             Html.of(
@@ -99,7 +100,7 @@ public final class RehearsalPage {
   private static Html lacking(RehearsalView.LackingDisk disk, RehearsalView seen) {
     String loss = "If " + seen.name() + " were lost now, this data would be gone.";
     return Html.of(
-        "<h2>{} isn’t in the backup</h2><p>{}</p>{}",
+        "<h3>{} isn’t in the backup</h3><p>{}</p>{}",
         disk.key() + (disk.size().isEmpty() ? "" : ", " + disk.size() + ","),
         switch (disk.state()) {
           case IMPOSSIBLE ->
