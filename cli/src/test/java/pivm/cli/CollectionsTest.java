@@ -363,7 +363,7 @@ class CollectionsTest {
           backup-jobs | {'id': 'j1', 'vmid': ['web']}                         | 'web', which is not a VMID
           backup-jobs | {'id': 'j1', 'schedule': '02:00', 'vmid': 999}        | would not back up any existing guest
           backup-jobs | {'id': 'j1', 'schedule': '02:00', 'all': 1, 'script': '/x'}    | only root@pam may set script
-          backup-jobs | {'id': 'j1', 'schedule': '02:00', 'all': 1, 'storage ': 'ceph'} | doesn't allow the content type backup
+          backup-jobs | {'id': 'j1', 'schedule': '02:00', 'all': 1, 'storage': 'ceph'}  | doesn't allow the content type backup
           """)
   void thePlanNamesTheProblem(String word, String entries, String message) throws IOException {
     declare(word, entries);
