@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.SequencedMap;
+import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Stream;
@@ -77,9 +78,23 @@ final class ChangeHistory {
     }
   }
 
-  /** Adds a commit, without its message, which is untrusted text. */
-  void add(Commit commit) {
-    add(commit.at(), UntrustedText.value(commit.author()), "commit " + commit.shortId());
+  /**
+   * Adds a commit, without its message, which is untrusted text.
+   *
+   * @param fields the names of those that it changes, by VMID; 0 for others
+   */
+  void add(Commit commit, SortedMap<Integer, SortedSet<String>> fields) {
+    var names = new TreeSet<String>();
+    fields.values().forEach(names::addAll);
+    List<String> guests =
+        fields.keySet().stream().filter(vmid -> vmid > 0).map(String::valueOf).toList();
+    add(
+        commit.at(),
+        UntrustedText.value(commit.author()),
+        "commit "
+            + commit.shortId()
+            + (names.isEmpty() ? "" : " edits " + NameList.some(List.copyOf(names), MOST_NAMED))
+            + (guests.isEmpty() ? "" : " (guests " + NameList.some(guests, MOST_NAMED) + ")"));
   }
 
   /** Adds an applied plan that only changed manifests. */

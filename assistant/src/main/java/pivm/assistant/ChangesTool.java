@@ -8,6 +8,7 @@ import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.manager.PlanRecord;
 import pivm.engine.manager.PlanRecords;
@@ -33,6 +34,9 @@ import pivm.proxmox.json.Json;
 record ChangesTool(ToolContext scene) {
   private static final int MOST_RUNS = 10;
 
+  /** Older commits are listed without their content. */
+  private static final int MOST_DIFFS = 20;
+
   ToolAnswer answer(String since, String find, String cursor) throws InterruptedException {
     Instant from = moment(since.isEmpty() ? "24h" : since);
     if (from == null) {
@@ -57,13 +61,17 @@ record ChangesTool(ToolContext scene) {
             .filter(plan -> plan.resolved().has("changes") && !plan.at().isBefore(from))
             .forEach(history::add);
     List<String> gaps = new ArrayList<>(all.gaps());
-    List<Commit> commits = List.of();
     try {
-      commits = ManifestCommits.since(scene.site(), from);
+      int read = 0;
+      for (Commit commit : ManifestCommits.since(scene.site(), from)) {
+        history.add(
+            commit,
+            read++ < MOST_DIFFS ? ManifestCommits.fields(scene.site(), commit) : new TreeMap<>());
+      }
     } catch (GitException unreadable) {
       gaps.add("commits: " + unreadable.reason());
     }
-    commits.forEach(history::add);
+
     List<String> lines = new ArrayList<>();
     lines.add(
         CountedNouns.of(history.changes().size(), "change")

@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.Snapshot;
 import pivm.engine.model.load.GuestLoad;
+import pivm.engine.model.load.LoadFigure;
 import pivm.engine.model.plan.Change;
 import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.FieldChange;
@@ -81,6 +82,9 @@ record GuestTools(ToolContext scene) {
     List<String> lines = new ArrayList<>();
     lines.add(text.summary(load) + " " + text.figures(load) + files + ".");
     String request = "plan_change, change guest " + guest.vmid() + ":";
+    if (load.shortages().stream().anyMatch(one -> one.figure() == LoadFigure.CPU)) {
+      lines.add("To relieve it: " + request + " cores=N. If its node is busy too: plan_task move.");
+    }
     load.full().stream()
         .map(full -> DiskGrowth.of(guest, full))
         .map(growth ->

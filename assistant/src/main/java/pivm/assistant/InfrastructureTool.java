@@ -19,6 +19,7 @@ import pivm.engine.model.manifest.ContainerUpdates;
 import pivm.engine.model.manifest.HostUpdates;
 import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.report.PlanReport;
+import pivm.gitops.plan.ScheduleNotes;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.config.RedactedValue;
@@ -38,7 +39,7 @@ record InfrastructureTool(ToolContext scene) {
           case "host_updates" -> hosts(id, data);
           default -> objects(Objects.requireNonNull(ClusterCollections.ofEntry(kind)), id, data);
         };
-    lines.addAll(new NextSteps(scene.site()).timer(kind));
+    lines.addAll(new ScheduleNotes(scene.site()).timer(kind));
     return ToolAnswer.of(AnswerPages.of(lines, cursor))
         .with(Json.object().put("kind", kind).put("entries", Json.array(data)).build());
   }
@@ -219,7 +220,7 @@ record InfrastructureTool(ToolContext scene) {
                 + " updated last, "
                 + failed
                 + " of them failed.");
-    lines.add(NextSteps.guests(said));
+    lines.add(ScheduleNotes.guests(said));
     lines.add(
         "Change: plan_change, kind container_updates. Now: plan_task update, all_containers, all_vms.");
     return lines;
@@ -244,7 +245,7 @@ record InfrastructureTool(ToolContext scene) {
       }
     }
     lines.add("These counts may be out of date; planning an update checks again.");
-    lines.add(NextSteps.reboots(said));
+    lines.add(ScheduleNotes.reboots(said));
     lines.add(
         "Change: plan_change, kind host_updates. Now: plan_task update, targets all_nodes, or all with guests.");
     return lines;

@@ -63,7 +63,7 @@ record NetworkSegments(ToolContext scene) {
         + NameList.some(names, MOST_NAMED)
         + (addresses.isEmpty() ? "; no static addresses" : "")
         + (gateways.isEmpty() ? "" : "; gateway " + NameList.some(gateways, 2))
-        + (next == null ? "" : "; no guest is configured with " + next);
+        + (next == null ? "" : "; next address that no guest is configured with: " + next);
   }
 
   /** Returns the IPv4 address after the highest one; null if there is none in its network. */

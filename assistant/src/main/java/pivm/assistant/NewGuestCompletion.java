@@ -69,6 +69,11 @@ record NewGuestCompletion(ToolContext scene, Set<Integer> planned) {
       }
       set.put(text.substring(0, equals), text.substring(equals + 1));
     }
+    String called = set.remove("options.name");
+    if (called != null) {
+      // Guests of assistants are named after their service.
+      set.putIfAbsent(SERVICE, called.toLowerCase(Locale.ROOT));
+    }
     copy(set);
     String id = change.text("id", "");
     int vmid = id.matches("[1-9]\\d{2,8}") ? Integer.parseInt(id) : free();
@@ -100,6 +105,7 @@ record NewGuestCompletion(ToolContext scene, Set<Integer> planned) {
     usual(set, defaults, type);
     set.remove(SERVICE);
     set.remove(IMAGE);
+    partsLast(set);
     List<Json> words = new ArrayList<>();
     set.forEach((name, value) -> words.add(Json.of(name + "=" + value)));
     Json.Builder made =
@@ -141,6 +147,16 @@ record NewGuestCompletion(ToolContext scene, Set<Integer> planned) {
     Matcher purpose = PURPOSE.matcher(name);
     if (purpose.lookingAt()) {
       set.putIfAbsent(SERVICE, purpose.group(1));
+    }
+  }
+
+  /** A default or copied {@code net0} must not overwrite a requested {@code net0.tag}. */
+  private static void partsLast(SequencedMap<String, String> set) {
+    for (Map.Entry<String, String> field : new LinkedHashMap<>(set).entrySet()) {
+      int dot = field.getKey().lastIndexOf('.');
+      if (dot > 0 && set.containsKey(field.getKey().substring(0, dot))) {
+        set.putLast(field.getKey(), field.getValue());
+      }
     }
   }
 

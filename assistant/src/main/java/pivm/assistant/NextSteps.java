@@ -1,22 +1,19 @@
 package pivm.assistant;
 
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import pivm.engine.install.InstallLayout;
-import pivm.engine.install.Systemd;
-import pivm.engine.install.TimerPart;
-import pivm.engine.model.manifest.ContainerUpdates;
-import pivm.engine.model.manifest.HostUpdates;
-import pivm.engine.model.settings.SettingKey;
-import pivm.engine.model.settings.UnitKeys;
+import pivm.engine.manager.Proposal;
+import pivm.engine.manager.Request;
+import pivm.engine.report.NameList;
 import pivm.engine.workspace.Workspace;
 import pivm.gitops.plan.PlanDraft;
+import pivm.gitops.plan.ScheduleNotes;
 import pivm.proxmox.json.Json;
 
 /** Follow-up information and next steps for the user after a plan. */
 record NextSteps(Workspace site) {
+  private static final int MOST_NAMED = 12;
   private static final Set<String> EVERYTHING =
       Set.of("all", "all_nodes", "all_containers", "all_vms");
 
@@ -42,17 +39,25 @@ record NextSteps(Workspace site) {
               + ").");
       if (resolved.list("targets").contains(Json.of("all"))
           && draft.containerUpdates().vms().isEmpty()) {
-        lines.add("For the VMs, make a second plan: plan_task update, all_vms.");
+        lines.add(
+            "For the VMs, make a second plan instead of changing that setting: plan_task update, all_vms.");
       }
     }
-    if (resolved.get("changes").objects().stream()
-        .anyMatch(change -> change.text("kind", "").equals("host_updates"))) {
-      lines.add(reboots(draft.hostUpdates()));
+    Proposal proposal = draft.proposal();
+    if (proposal != null
+        && proposal.request() instanceof Request.Maintenance emptied
+        && task.equals("empty_node")) {
+      List<String> stopped =
+          proposal.planned().inventory().guests().values().stream()
+              .filter(guest -> guest.node().equals(emptied.node()) && !guest.running())
+              .map(GuestListTool::named)
+              .toList();
+      lines.add(
+          stopped.isEmpty()
+              ? "It has no stopped guests."
+              : "Stopped there: " + NameList.some(stopped, MOST_NAMED) + ".");
     }
-    if (resolved.get("changes").objects().stream()
-        .anyMatch(change -> change.text("kind", "").equals("container_updates"))) {
-      lines.add(guests(draft.containerUpdates()));
-    }
+    lines.addAll(new ScheduleNotes(site).effects(draft));
     lines.addAll(always(resolved));
     return lines;
   }
@@ -65,28 +70,6 @@ record NextSteps(Workspace site) {
     }
     lines.addAll(always(resolved));
     return lines;
-  }
-
-  /** Reports whether scheduled updates reboot nodes. */
-  static String reboots(HostUpdates manifest) {
-    if (manifest.reboot() == HostUpdates.Reboot.NEVER) {
-      return "Updates never reboot nodes.";
-    }
-    return (manifest.rebootSaid()
-            ? "Scheduled updates reboot nodes without asking."
-            : "As long as reboot is not set, a node only reboots after a person has approved it.")
-        + " For updates without reboots: reboot=never.";
-  }
-
-  /** Says which guests the schedule updates, and if they restart. */
-  static String guests(ContainerUpdates manifest) {
-    return (manifest.reboot()
-            ? "Guests restart without asking if an update requires it."
-            : "Updates never restart guests.")
-        + " The timer only updates containers. VMs are updated on request"
-        + (manifest.vms().isEmpty()
-            ? "; vms=* includes them in plan_task update, all."
-            : ", also by plan_task update, all.");
   }
 
   private List<String> always(Json.Obj resolved) {
@@ -111,7 +94,7 @@ record NextSteps(Workspace site) {
     resolved.get("changes").objects().stream()
         .map(change -> change.text("kind", ""))
         .distinct()
-        .forEach(kind -> lines.addAll(timer(kind)));
+        .forEach(kind -> lines.addAll(new ScheduleNotes(site).timer(kind)));
     return lines;
   }
 
@@ -119,26 +102,5 @@ record NextSteps(Workspace site) {
     List<Json> targets = resolved.list("targets");
     String first = targets.size() == 1 ? String.valueOf(targets.getFirst().asText()) : "";
     return first.matches("[\\w.-]{1,32}") ? first : "GUEST";
-  }
-
-  /** Reports whether a timer runs a kind's schedule; empty for kinds without updates. */
-  List<String> timer(String kind) {
-    SettingKey key =
-        switch (kind) {
-          case "host_updates" -> UnitKeys.HOST_UP;
-          case "container_updates" -> UnitKeys.LXC_UP;
-          default -> null;
-        };
-    if (key == null) {
-      return List.of();
-    }
-    String timer = UntrustedText.name(site.settings().text(key) + ".timer");
-    boolean on = new TimerPart(Path.of(InstallLayout.UNITS), timer, Systemd.none()).isOn();
-    return List.of(
-        on
-            ? timer + " is enabled here. A changed schedule takes effect when root runs: pivm setup"
-            : timer
-                + " is off here, so the schedule won't run. To enable it, as root on a node: pivm setup && systemctl enable --now "
-                + timer);
   }
 }

@@ -151,6 +151,10 @@ final class PlanTools {
       if (kept == null) {
         return PlanStatus.unknown(id);
       }
+      if (kept.state() == State.STALE) {
+        lines.add("Plan " + kept.id() + " has already ended. " + kept.told());
+        continue;
+      }
       boolean done =
           status.isOwn(kept) && records.expire(kept.id(), "The assistant has withdrawn it.");
       lines.add(

@@ -37,7 +37,10 @@ record RequestCompletion(ToolContext scene, Set<Integer> planned) {
     List<Json> changes = new ArrayList<>();
     for (Json.Obj asked : arguments.get("changes").objects()) {
       String action = asked.text("action", "");
-      if (!asked.text("kind", "").equals("guest")) {
+      if (action.equals("create") && asked.text("kind", "").endsWith("_updates")) {
+        // These settings always exist.
+        changes.add(asked.with("action", Json.of("change")));
+      } else if (!asked.text("kind", "").equals("guest")) {
         changes.add(asked);
       } else if (action.equals("create")) {
         changes.addAll(new NewGuestCompletion(scene, planned).created(named(asked)));

@@ -265,6 +265,12 @@ final class ToolPlanText {
     List<FieldChange> beside = RequestedChanges.beside(resolved, change);
     List<FieldChange> asked = new ArrayList<>(change.fields());
     asked.removeAll(beside);
+    // A node that is emptied doesn't restart; the remarks name the guests that do.
+    asked.replaceAll(field ->
+        change.vmid() == null && field.path().equals("state")
+            ? new FieldChange(
+                field.path(), field.from(), field.to(), ChangeEffect.LIVE, field.why())
+            : field);
     if (isRestore(change)) {
       // The remarks name the backup, and say what is lost.
       asked.clear();

@@ -16,6 +16,7 @@ import pivm.engine.report.PrintableText;
 import pivm.gitops.plan.ApprovalNeed;
 import pivm.gitops.plan.PlanDraft;
 import pivm.gitops.plan.PlanTopic;
+import pivm.gitops.plan.ScheduleNotes;
 
 /** Approves an assistant's plan: the changes to manifests and their effects. */
 final class AssistantApproval {
@@ -57,6 +58,7 @@ final class AssistantApproval {
         proposal.settled().forEach(one -> call.output().line(PrintableText.line(one) + "."));
       }
       draft.lines().forEach(line -> call.output().line("  " + PrintableText.line(line)));
+      new ScheduleNotes(call.workspace()).of(draft).forEach(call.output()::line);
       List<String> lasting = ApprovalNeed.consents(kept.resolved());
       lasting.forEach(one -> call.output().line("Permanent settings: " + PrintableText.line(one)));
       var prompt = new Prompt(call);

@@ -143,6 +143,28 @@ public final class FileHistory {
                     path)));
   }
 
+  /**
+   * Returns the lines of a commit's diff of the file or folder, with enough context for an entry.
+   */
+  public List<String> diff(Commit one) throws GitException, InterruptedException {
+    return read(
+            git,
+            List.of(
+                "show",
+                "--format=",
+                "--no-show-signature",
+                "--no-color",
+                "--no-ext-diff",
+                "--no-textconv",
+                "--first-parent",
+                "-U60",
+                one.id(),
+                "--",
+                path))
+        .lines()
+        .toList();
+  }
+
   private static GitException tooLong() {
     return new GitException(
         GitException.Kind.UNUSABLE, "its lines were edited too often since the value was set");

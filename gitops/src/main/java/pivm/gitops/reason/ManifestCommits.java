@@ -3,6 +3,12 @@ package pivm.gitops.reason;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.settings.GitKeys;
 import pivm.engine.workspace.GuestManifests;
@@ -14,6 +20,9 @@ import pivm.gitops.git.GitException;
 
 /** The commits of the manifests: in the followed repository, or else in the manifests' folder. */
 public final class ManifestCommits {
+  private static final Pattern VMID = Pattern.compile("\"vmid\"\\s*:\\s*\"?(\\d{3,9})");
+  private static final Pattern FIELD = Pattern.compile("\"([a-z][a-z0-9_]{0,23})\"\\s*:");
+
   private ManifestCommits() {}
 
   /**
@@ -25,17 +34,49 @@ public final class ManifestCommits {
    */
   public static List<Commit> since(Workspace site, Instant since)
       throws GitException, InterruptedException {
+    FileHistory history = history(site);
+    return history == null ? List.of() : history.commits(since);
+  }
+
+  /** Returns the names of the fields that a commit changes, by VMID; 0 for all other fields. */
+  public static SortedMap<Integer, SortedSet<String>> fields(Workspace site, Commit commit)
+      throws GitException, InterruptedException {
+    FileHistory history = history(site);
+    return fields(history == null ? List.of() : history.diff(commit));
+  }
+
+  static SortedMap<Integer, SortedSet<String>> fields(List<String> diff) {
+    var fields = new TreeMap<Integer, SortedSet<String>>();
+    int vmid = 0;
+    for (String line : diff) {
+      Matcher entry = VMID.matcher(line);
+      if (entry.find()) {
+        vmid = Integer.parseInt(entry.group(1));
+      } else if (line.startsWith("@@") || line.matches(". *(?:[{\\]]|},? *[{]).*")) {
+        vmid = 0;
+      }
+      Matcher field = FIELD.matcher(line);
+      while (line.matches("[+-].*") && field.find()) {
+        fields.computeIfAbsent(vmid, _ -> new TreeSet<>()).add(field.group(1));
+      }
+    }
+    return fields;
+  }
+
+  /** Returns null if the manifests aren't in git. */
+  private static @Nullable FileHistory history(Workspace site)
+      throws GitException, InterruptedException {
     RepositorySettings followed = followed(site);
     Commit applied = followed == null ? null : applied(followed, GuestManifests.of(site).main());
     if (followed != null && applied != null) {
-      String folder = followed.below().isEmpty() ? "." : followed.below();
-      return FileHistory.of(followed.mirror(), applied, folder).commits(since);
+      return FileHistory.of(
+          followed.mirror(), applied, followed.below().isEmpty() ? "." : followed.below());
     }
     try {
-      return FileHistory.of(site.directory().resolve(".")).commits(since);
+      return FileHistory.of(site.directory().resolve("."));
     } catch (GitException unreadable) {
       if (unreadable.kind() == GitException.Kind.MISSING) {
-        return List.of();
+        return null;
       }
       throw unreadable;
     }

@@ -1,0 +1,4 @@
+@NullMarked
+package pivm.gitops.reason;
+
+import org.jspecify.annotations.NullMarked;
