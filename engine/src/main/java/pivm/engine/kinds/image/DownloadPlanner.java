@@ -189,11 +189,11 @@ final class DownloadPlanner {
     return switch (operation()) {
       case ImageOperation.Transfer _ ->
           file.packed() == Compression.NONE
-              ? "PIVM downloads and uploads it"
-              : "PIVM downloads, unpacks and uploads it";
+              ? "PIVM fetches and uploads it"
+              : "PIVM fetches, unpacks and uploads it";
       case ImageOperation.Pull _ -> "the node pulls it from its registry";
-      case ImageOperation.Template _ -> "the node downloads it from Proxmox's template list";
-      default -> "the node downloads it";
+      case ImageOperation.Template _ -> "the node fetches it from Proxmox's list";
+      default -> "the node fetches it";
     };
   }
 

@@ -115,7 +115,7 @@ final class NetworkChecks {
     NetworkInterface now = before.get(one.name());
     boolean had = now != null && now.settings().containsKey(gateway);
     if (had && after.values().stream().noneMatch(any -> any.settings().containsKey(gateway))) {
-      notes.add(node + " would be left without a default gateway (" + route + ")");
+      notes.add(node + " is left without a default gateway (" + route + ")");
     }
   }
 
@@ -180,7 +180,7 @@ final class NetworkChecks {
     } else if (!Objects.equals(had.setting(key), has.setting(key))) {
       notes.add(
           address
-              + " keeps its address, but with a different prefix: "
+              + " stays where it is, with another prefix: "
               + had.setting(key)
               + " → "
               + has.setting(key));
@@ -279,11 +279,11 @@ final class NetworkChecks {
       under.retainAll(changed);
       if (!under.isEmpty()) {
         notes.add(
-            "corosync link "
+            "corosync's link "
                 + link
-                + " uses "
+                + " runs over "
                 + String.join(", ", under)
-                + ", which will change: "
+                + ", which changes: "
                 + node
                 + " may lose quorum for a moment");
       }

@@ -120,7 +120,7 @@ public final class NetworkPlanner implements KindPlanner {
                 0,
                 locks));
     List<String> notes = new ArrayList<>();
-    notes.add("all interfaces revert to their state before the last confirmed change");
+    notes.add("all interfaces go back to their state before the last confirmed change");
     notes.add(
         "the node reverts automatically unless you confirm within "
             + options.seconds()
@@ -321,7 +321,7 @@ public final class NetworkPlanner implements KindPlanner {
               ChangeAction.CHANGE,
               "pending",
               List.of(),
-              List.of("PIVM's pending changes that are no longer declared will be reverted")));
+              List.of("pending changes by PIVM that are no longer declared are reverted")));
       var stage = new NetworkOperation.Stage(node, List.of(), network.network().fingerprint());
       steps.add(step(node + "/revert", stage, new TreeSet<>()));
     }

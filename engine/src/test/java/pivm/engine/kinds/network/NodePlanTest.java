@@ -113,7 +113,7 @@ class NodePlanTest {
           assertThat(change.subject()).isEqualTo("interface vmbr0");
           assertThat(change.fields()).extracting(FieldChange::path).containsExactly("mtu");
           assertThat(change.notes())
-              .anySatisfy(note -> assertThat(note).contains("corosync link 10.20.0.11"));
+              .anySatisfy(note -> assertThat(note).contains("corosync's link 10.20.0.11"));
         });
   }
 

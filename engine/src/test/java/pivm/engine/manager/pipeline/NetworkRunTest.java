@@ -54,7 +54,7 @@ class NetworkRunTest extends NetworkScene {
   void whatIsAtStakeOnTheNodeIsShownBesideTheQuestionAndRecorded() throws Exception {
     Person person = keeping(BRIDGE);
     assertThat(person.plan().plan().changes().getFirst().notes())
-        .anySatisfy(note -> assertThat(note).startsWith("running guests: "))
+        .anySatisfy(note -> assertThat(note).startsWith("guests that run: "))
         .contains("quorum: 1 of 2 votes are left without pve-02, which is NOT enough");
     person.apply();
     try (Stream<Path> files = Files.walk(state)) {

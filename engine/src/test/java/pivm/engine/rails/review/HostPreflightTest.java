@@ -40,7 +40,7 @@ class HostPreflightTest {
         .containsExactly(
             "up for 3 d 3 h",
             "services: pveproxy, sshd",
-            "running guests: lxc 210 web, vm 310 db",
+            "guests that run: lxc 210 web, vm 310 db",
             "HA brings elsewhere: none",
             "quorum: kept by 2 of 3 votes",
             "held packages: pve-manager",
@@ -48,7 +48,7 @@ class HostPreflightTest {
     assertThat(node(UP, UNREAD, List.of(), false).lines())
         .contains(
             "services: not known: no shell on pve-01",
-            "running guests: none",
+            "guests that run: none",
             "pending network changes: none");
   }
 
