@@ -29,10 +29,14 @@ const { chromium } = require("playwright-core");
   await page.click("button.main");
   // The demo applies a commit after the first login.
   await page.waitForSelector("text=/Newest commit.*More memory/");
-  for (const [name, path, ready] of [["map", "", "h1"], ["plan", "plan", ".verdict"], ["guest", "guests/114", ".why >> text=More memory"]]) {
+  for (const [name, path, ready, height] of [
+    ["map", "", "text=After a power cut", 840],
+    ["plan", "plan", ".item >> text=Retire the old wiki", 1020],
+    ["guest", "guests/114", ".why >> text=More memory", 1060],
+  ]) {
     await page.goto(base + path);
     await page.waitForSelector(ready);
-    await page.screenshot({ path: name + ".png", fullPage: true, clip: { x: 0, y: 0, width: 1400, height: 1060 } });
+    await page.screenshot({ path: name + ".png", fullPage: true, clip: { x: 0, y: 0, width: 1400, height } });
   }
   await browser.close();
 })();

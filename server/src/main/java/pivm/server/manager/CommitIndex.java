@@ -34,9 +34,6 @@ final class CommitIndex {
   private final SideReadings side;
   private volatile @Nullable Proposals repository;
 
-  /** The commits of some guests' changes, as long as these stay the same. */
-  private record Requests(Object basis, Map<Integer, List<Origin>> byGuest) {}
-
   CommitIndex(SideReadings side) {
     this.side = side;
   }
@@ -87,14 +84,10 @@ final class CommitIndex {
     if (view.commit().isEmpty() || fields.isEmpty()) {
       return Map.of();
     }
-    Object basis = List.of(view.commit(), fields);
-    Requests found =
-        side.last(
-            view,
-            Requests.class,
-            basis,
-            manager -> new Requests(basis, find(manager.site(), planned, fields)));
-    return found != null && found.basis().equals(basis) ? found.byGuest() : Map.of();
+    Map<Integer, List<Origin>> found =
+        side.exact(
+            view, List.of(view.commit(), fields), manager -> find(manager.site(), planned, fields));
+    return found == null ? Map.of() : found;
   }
 
   private static List<String> fields(Change change) {

@@ -41,6 +41,20 @@ final class SideReadings {
    */
   <T> @Nullable T last(
       ClusterCache.View view, Object key, Object basis, ClusterCache.Reading<T> source) {
+    return value(view, key, basis, FIRST, source);
+  }
+
+  /** Variant for a value that only holds for its key, and is worth a longer wait. */
+  <T> @Nullable T exact(ClusterCache.View view, Object key, ClusterCache.Reading<T> source) {
+    return value(view, key, key, ClusterCache.AT_ONCE, source);
+  }
+
+  private <T> @Nullable T value(
+      ClusterCache.View view,
+      Object key,
+      Object basis,
+      Duration patience,
+      ClusterCache.Reading<T> source) {
     CachedReading<Based<T>> reading = reading(key);
     Based<T> known = reading.value();
     boolean due =
@@ -57,15 +71,15 @@ final class SideReadings {
                 }
               });
       if (known == null && view.planned().inventory().guests().size() < ClusterCache.MANY) {
-        return first(reading);
+        return first(reading, patience);
       }
     }
     return known == null ? null : known.value();
   }
 
-  private static <T> @Nullable T first(CachedReading<Based<T>> reading) {
+  private static <T> @Nullable T first(CachedReading<Based<T>> reading, Duration patience) {
     try {
-      Based<T> read = reading.awaited(FIRST);
+      Based<T> read = reading.awaited(patience);
       return read == null ? null : read.value();
     } catch (AccessRefused | ServiceUnavailable | ProxmoxException unread) {
       // The page that this part leads to shows the reason.

@@ -102,11 +102,12 @@ public final class MapPage {
   }
 
   private static Html source(Overview seen) {
+    String git = Objects.requireNonNullElse(seen.git(), "");
+    boolean told = (seen.answer() + seen.besides()).contains(git);
     String checked = "Checked " + MomentText.past(seen.checked()) + ".";
     return seen.commit() != null
         ? Html.of("<p>Newest commit: {}. {}</p>", CommitText.of(seen.commit()), checked)
-        : Html.of(
-            "{}{}", paragraph(Objects.requireNonNullElse(seen.git(), "")), paragraph(checked));
+        : Html.of("{}{}", Html.when(!told, paragraph(git)), paragraph(checked));
   }
 
   /** Leads from the headline about a failed node to its guests. */
