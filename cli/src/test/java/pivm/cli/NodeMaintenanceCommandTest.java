@@ -8,11 +8,14 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.LocalTime;
 import java.time.ZoneId;
+import java.util.HashMap;
 import java.util.Objects;
+import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import pivm.cli.terminal.Terminal;
 import pivm.engine.ExitCode;
 import pivm.simulator.Simulation;
 
@@ -90,6 +93,32 @@ class NodeMaintenanceCommandTest {
     assertThat(back.exit()).as(back.toString()).isEqualTo(ExitCode.DONE);
     assertThat(runs(103)).isTrue();
     assertThat(pivm.run("status").out()).doesNotContain("is out of service");
+  }
+
+  @Test
+  void aMaintenanceThatWaitsForItsWindowIsShownAndCanBeCancelledFromElsewhere() throws Exception {
+    var settings = new HashMap<>(pivm.environment());
+    settings.put(
+        "PIVM_RAILS_MAINTENANCE_WINDOW",
+        LocalTime.now(ZoneId.systemDefault()).plusHours(6).getHour() + ":00");
+    var typed =
+        new InProcess(
+            folder, settings, new Terminal(true, true, true, 120, false, false, false), "yes\n");
+    var waiting =
+        new FutureTask<>(
+            () -> typed.run("node", "maintenance", "pve-1", "--shutdown", "103", "--window"));
+    Thread.ofVirtual().start(waiting);
+    String status = "";
+    while (!waiting.isDone() && !status.contains("will be emptied")) {
+      status = pivm.run("status").out();
+    }
+
+    InProcess.Result cancelled = pivm.run("node", "maintenance", "pve-1", "--cancel");
+
+    assertThat(waiting.get().toString()).contains("has been cancelled");
+    assertThat(cancelled.toString()).contains("is cancelled");
+    assertThat(pivm.run("status").out()).doesNotContain("emptied");
+    assertThat(runs(103)).isTrue();
   }
 
   @Test
