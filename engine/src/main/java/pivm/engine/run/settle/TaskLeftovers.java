@@ -143,13 +143,7 @@ public final class TaskLeftovers {
           ? List.of()
           : List.of(
               guest.subject()
-                  + " may be incomplete, so it stays locked; run `"
-                  + guest.type().command()
-                  + " unlock "
-                  + vmid
-                  + "` on "
-                  + guest.node()
-                  + ", then restore it again");
+                  + " may be incomplete, so it stays locked; unlock and restore it again");
     }
 
     private List<String> halfMade(int vmid) {

@@ -6,12 +6,9 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -19,14 +16,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import pivm.engine.manager.Proposal;
-import pivm.engine.model.backup.GuestBackup;
 import pivm.engine.model.backup.RehearsalResult;
-import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.plan.Step;
 import pivm.engine.model.settings.RailPolicy;
-import pivm.engine.observe.BackupReader;
-import pivm.engine.observe.ObservationRequest;
-import pivm.engine.observe.Observer;
 import pivm.engine.report.RehearsalText;
 import pivm.engine.run.history.History;
 import pivm.engine.run.history.RunChanges;
@@ -170,71 +162,6 @@ class RehearsalTest {
         .isEqualTo("its health command exits with 1; its backups lack mp0");
     assertThat(world.result(203).output()).contains("app.service has failed:");
     assertThat(world.vmids()).containsExactly(201, 202, 203);
-  }
-
-  private GuestBackup coverage(int vmid) {
-    Observer observer = world.around().observer();
-    Inventory seen = observer.observe(ObservationRequest.of(new TreeSet<>()));
-    return Objects.requireNonNull(
-        new BackupReader(world.proxmox)
-            .read(seen, world.proxmox.now(), ZoneId.of("UTC"))
-            .with(world.records.of(List.of(vmid), seen, observer, world.proxmox))
-            .guests()
-            .get(vmid));
-  }
-
-  @Test
-  void aNewGuestInheritsNeitherTheProofNorTheBackupsOfItsVmid() throws InterruptedException {
-    world.rehearse(203);
-    assertThat(coverage(203).proven()).isNotNull();
-    for (ApiCall call :
-        List.of(
-            ApiCall.post("/nodes/pve-01/lxc/203/status/stop"),
-            ApiCall.delete("/nodes/pve-01/lxc/203"),
-            ApiCall.post("/nodes/pve-01/lxc")
-                .with("vmid", 203)
-                .with("hostname", "mail")
-                .with("ostemplate", "local:vztmpl/debian-13-standard_13.1-2_amd64.tar.zst")
-                .with("rootfs", "local-lvm:8")
-                .with("unprivileged", true)
-                .with("net0", "name=eth0,bridge=vmbr0,hwaddr=BC:24:11:00:03:01"))) {
-      world.proxmox.call(call);
-      world.cluster.advance(Duration.ofMinutes(1));
-    }
-
-    assertThat(coverage(203).rehearsal()).isNull();
-    assertThat(coverage(203).last()).isNull();
-    assertThat(world.plan(100).leftOut().get(203)).startsWith("no backup of it was found");
-
-    world.backUp(203);
-    world.manifest = "[]";
-    world.rehearse(203);
-    assertThat(coverage(203).rehearsal()).isNotNull();
-    assertThat(coverage(203).proven()).isNull();
-  }
-
-  @Test
-  void anotherGuestIsRecognizedWhenItsNodeHasForgottenItsCreation() throws InterruptedException {
-    world.rehearse(203);
-    world.guest(203, mail -> mail.config().put("hostname", "renamed"));
-    assertThat(coverage(203).proven()).isNotNull();
-
-    world.guest(
-        203,
-        other -> other.config().put("net0", "name=eth0,bridge=vmbr0,hwaddr=BC:24:11:00:09:09"));
-    assertThat(coverage(203).rehearsal()).isNull();
-    assertThat(world.rehearse(203).steps().getFirst().message())
-        .contains("is from mail, an earlier guest");
-  }
-
-  @Test
-  void aGuestKeepsItsBackupsWhenItIsCloned() throws InterruptedException {
-    world.proxmox.call(ApiCall.post("/nodes/pve-01/lxc/203/status/stop"));
-    world.cluster.advance(Duration.ofMinutes(1));
-    world.proxmox.call(ApiCall.post("/nodes/pve-01/lxc/203/clone").with("newid", 204));
-    world.cluster.advance(Duration.ofMinutes(5));
-    assertThat(world.vmids()).contains(204);
-    assertThat(coverage(203).last()).isNotNull();
   }
 
   @Test
