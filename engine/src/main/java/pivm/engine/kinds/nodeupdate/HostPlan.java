@@ -131,7 +131,7 @@ final class HostPlan {
             ChangeAction.CHANGE,
             "asked",
             List.of(),
-            List.of("it has restarted; its guests will return once it is healthy")));
+            List.of("it has restarted: once it is healthy, its guests are brought back")));
     add(node, "undrain", undrain(node), ChangeEffect.NONE);
   }
 
@@ -342,18 +342,17 @@ final class HostPlan {
     } else {
       note(
           notes,
-          "it is not restarted, because these guests keep running on it",
+          "it is not restarted, since these keep running on it",
           guests(node, fate -> fate.way() == Evacuation.Way.STAYS));
     }
     if (facts != null && said != null && lacksSubscription(said, facts)) {
       notes.add(
-          "warning: it uses the enterprise repository, but has no active subscription ("
+          "warning: its package sources name the enterprise repository, and it has no active subscription ("
               + said.subscription()
               + ")");
     }
     if (facts != null && facts.zfsRoot() != null) {
-      notes.add(
-          "its root file system is on ZFS " + facts.zfsRoot() + ", so a snapshot is taken first");
+      notes.add("its root is ZFS " + facts.zfsRoot() + ": it gets a snapshot first");
     }
     String to =
         facts == null

@@ -75,7 +75,7 @@ final class MaintenancePlan {
     list("shut down until it is back", fate -> fate.way() == Way.SHUT_DOWN);
     list("keep running on it", fate -> fate.way() == Way.STAYS);
     if (ceph) {
-      note("Ceph's noout flag stays set until the node is back");
+      note("Ceph's noout is set until it is back");
     }
     var targets = new TreeMap<String, String>();
     guests.fates().stream()

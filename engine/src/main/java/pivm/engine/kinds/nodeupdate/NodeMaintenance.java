@@ -141,8 +141,7 @@ public record NodeMaintenance(
             && guests.fates().stream().allMatch(fate -> fate.way() == Way.STAYS);
     if (usesHa && !ha) {
       plan.note(
-          "warning: HA can still place guests on it, since HA maintenance mode requires"
-              + " root on a node");
+          "warning: HA can still place guests on it, since HA's maintenance mode takes root on a node");
     }
     checkWindow(terms, plan);
     Plan made =

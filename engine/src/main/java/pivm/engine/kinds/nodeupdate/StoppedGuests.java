@@ -64,7 +64,7 @@ final class StoppedGuests {
         notes.add(
             "pending changes of "
                 + guest.subject()
-                + " take effect: "
+                + " become active: "
                 + String.join(", ", changes));
       }
     }

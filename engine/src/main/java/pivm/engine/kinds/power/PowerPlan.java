@@ -142,11 +142,11 @@ final class PowerPlan {
                 waves
                     .duration(guest -> Math.min(times.seconds(guest), limit.applyAsInt(guest)))
                     .plus(before))
-            + " until the nodes start to power off ("
+            + " until the nodes begin to power off ("
             + times.basis(guests)
             + ")");
     notes.add(
-        "a guest that doesn't shut down in time is powered off; at worst, this takes "
+        "a guest that doesn't shut down in time is powered off; if none does, it takes "
             + SpelledNumbers.passed(waves.duration(limit::applyAsInt).plus(before)));
     return plan(ChangeAction.STOP, "running", "off");
   }
@@ -160,7 +160,7 @@ final class PowerPlan {
     }
     switch (arming) {
       case ARMED -> notes.add("HA is disarmed first");
-      case DISARMING, DISARMED -> notes.add("HA is already disarmed");
+      case DISARMING, DISARMED -> notes.add("HA is disarmed already");
       case FROZEN -> {
         if (unattended) {
           notes.add("warning: HA is frozen, so its guests are stopped by their nodes");
@@ -228,11 +228,11 @@ final class PowerPlan {
             + (first.isEmpty() ? "" : String.join(", ", first) + ", then ")
             + String.join(", then ", last));
     if (own != null) {
-      notes.add("PIVM runs in " + own.subject() + ", which is shut down by its node");
+      notes.add("PIVM runs in " + own.subject() + ", which its node shuts down");
     }
     inventory.nodes().keySet().stream()
         .filter(node -> !online.contains(node))
-        .forEach(node -> notes.add("node " + node + " is offline and is skipped"));
+        .forEach(node -> notes.add("node " + node + " is offline, and left as it is"));
   }
 
   private void warnOfPending(ObservedGuest guest) {
@@ -269,7 +269,7 @@ final class PowerPlan {
           List.of(),
           0,
           new TreeSet<>());
-      notes.add("waits until Ceph is available");
+      notes.add("waits until Ceph serves its data");
     }
     PowerWaves waves = PowerWaves.toStart(guests, needs);
     Set<Integer> starting = guests.stream().map(ObservedGuest::vmid).collect(Collectors.toSet());
@@ -309,7 +309,7 @@ final class PowerPlan {
       notes.add(
           "takes about "
               + SpelledNumbers.passed(takes)
-              + ", plus the time that guests need to boot ("
+              + ", without the time in which guests boot ("
               + times.basis(guests)
               + ")");
     }

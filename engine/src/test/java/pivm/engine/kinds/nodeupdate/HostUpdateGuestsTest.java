@@ -79,7 +79,7 @@ class HostUpdateGuestsTest extends HostUpdateScene {
     pending(config -> config.putPending("cores", "2"));
 
     assertThat(plan(SHUT_DOWN, null, "pve-01").plan().changes().getFirst().notes())
-        .contains("pending changes of vm 201 vm201 take effect: cores none → 2");
+        .contains("pending changes of vm 201 vm201 become active: cores none → 2");
   }
 
   @Test

@@ -77,7 +77,7 @@ class HostUpdateRefusalTest extends HostUpdateScene {
     PlanningResult planned = plan(AGREED, null, "pve-01");
     assertThat(planned.reviewed().blocked()).isFalse();
     assertThat(planned.plan().changes().getFirst().notes())
-        .anySatisfy(note -> assertThat(note).startsWith("warning: it uses"));
+        .anySatisfy(note -> assertThat(note).startsWith("warning: its package sources name"));
   }
 
   @Test
