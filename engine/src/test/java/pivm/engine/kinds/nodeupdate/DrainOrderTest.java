@@ -7,6 +7,7 @@ import static pivm.engine.kinds.nodeupdate.MaintainedCluster.vm;
 
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.SortedMap;
@@ -132,17 +133,23 @@ class DrainOrderTest {
   /** The node's statistics show the memory of arriving guests before they list them as running. */
   @Test
   void guestsThatExactlyFitAreNotCountedTwice() throws InterruptedException {
-    MaintainedCluster world =
-        world(
-            nodes(8, "pve-1", NODE)
-                .guest(Kind.LXC, 201, NODE, container(201, "web-3", 2048), true)
-                .guest(Kind.LXC, 202, NODE, container(202, "web-1", 512), true)
-                .guest(Kind.LXC, 203, NODE, container(203, "web-2", 512), true));
-    world.leaveNoSpareRoom(world.emptying(NODE, StayingGuests.NONE));
+    List<String> waits = new ArrayList<>();
+    // The statistics are updated every ten seconds.
+    for (int second = 0; second < 10; second += 2) {
+      MaintainedCluster world =
+          world(
+              nodes(8, "pve-1", NODE)
+                  .guest(Kind.LXC, 201, NODE, container(201, "big", 2048), true)
+                  .guest(Kind.LXC, 202, NODE, container(202, "web-1", 512), true)
+                  .guest(Kind.LXC, 203, NODE, container(203, "web-2", 512), true));
+      world.leaveNoSpareRoom(world.emptying(NODE, StayingGuests.NONE));
+      world.cluster.advance(Duration.ofSeconds(second));
 
-    awayAndBack(world);
+      MaintainedCluster.done(world.empty(NODE, StayingGuests.NONE));
+      waits.addAll(world.waits);
+    }
 
-    assertThat(world.waits).contains("for the nodes to report their free memory");
+    assertThat(waits).contains("for the nodes to report their free memory");
   }
 
   @Test
