@@ -29,6 +29,7 @@ final class Serving implements AutoCloseable {
   private static final int WARM = 300;
   private static final int ASKED = 300;
   private static final int CHANGES = 6;
+  private static final int FIRST_TRIES = 120;
 
   private final Simulation simulation;
   private final AtomicLong calls = new AtomicLong();
@@ -118,6 +119,13 @@ final class Serving implements AutoCloseable {
 
   /** Returns the 95th percentile of the response time in milliseconds. */
   double slowest(String... paths) throws IOException, InterruptedException {
+    // On a busy machine, the first observation takes longer than a page waits.
+    for (int i = 0;
+        i < FIRST_TRIES
+            && browser.send(request(paths[0]), BodyHandlers.discarding()).statusCode() != 200;
+        i++) {
+      Thread.sleep(1000);
+    }
     var times = new ArrayList<Double>();
     for (int i = 0; i < WARM + ASKED; i++) {
       long began = System.nanoTime();
