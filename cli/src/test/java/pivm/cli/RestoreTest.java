@@ -76,7 +76,7 @@ class RestoreTest {
     set(102, "onboot", "1");
     set(102, "protection", "1");
     assertThat(done("guest", "backup", "102", "--yes"))
-        .contains("It lacks mp0", "local:backup/vzdump-lxc-102-");
+        .contains("It doesn't contain mp0", "local:backup/vzdump-lxc-102-");
     Map<String, String> before = config(102);
 
     assertThat(done("guest", "restore", "102", "--as", "900", "--yes"))
@@ -203,7 +203,7 @@ class RestoreTest {
     assertThat(config(101)).isEqualTo(before);
 
     assertThat(confirmed("guest", "restore", "101", "--to", "pve-1", "--live"))
-        .contains("Guest 101 is restored, and running");
+        .contains("Guest 101 was restored, and is running");
     assertThat(this.<String>guest(101, one -> one.node() + " " + one.isRunning()))
         .isEqualTo("pve-1 true");
     assertThat(config(101).get("net0")).isEqualTo(before.get("net0"));

@@ -62,7 +62,7 @@ public final class GuestRestoreCommand implements Command {
         call.say(
             "Guest "
                 + vmid
-                + " was restored, and "
+                + " was restored, and is "
                 + state
                 + ". Next: "
                 + (declared
