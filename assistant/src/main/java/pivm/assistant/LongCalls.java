@@ -22,9 +22,9 @@ final class LongCalls {
 
   private final TimeSource time;
   private final Duration patience;
-  private final Map<String, Going> late = new ConcurrentHashMap<>();
+  private final Map<String, PendingCall> late = new ConcurrentHashMap<>();
 
-  private record Going(FutureTask<ToolAnswer> work, Instant since) {}
+  private record PendingCall(FutureTask<ToolAnswer> work, Instant since) {}
 
   /**
    * @param patience how long a client waits for an answer
@@ -41,13 +41,13 @@ final class LongCalls {
    * @return null if it is still running
    */
   @Nullable ToolAnswer answer(String about, Callable<ToolAnswer> call) throws InterruptedException {
-    Going known = late.remove(about);
+    PendingCall known = late.remove(about);
     boolean fresh = known != null && known.since().plus(FRESH).isAfter(time.now());
-    Going going = known != null && fresh ? known : begin(about, call);
+    PendingCall going = known != null && fresh ? known : begin(about, call);
     try {
       return going.work().get(patience.toMillis(), TimeUnit.MILLISECONDS);
     } catch (TimeoutException tooLong) {
-      late.put(about, new Going(going.work(), time.now()));
+      late.put(about, new PendingCall(going.work(), time.now()));
       return null;
     } catch (InterruptedException cancelled) {
       going.work().cancel(true);
@@ -62,9 +62,9 @@ final class LongCalls {
     }
   }
 
-  private Going begin(String about, Callable<ToolAnswer> call) {
+  private PendingCall begin(String about, Callable<ToolAnswer> call) {
     var work = new FutureTask<>(call);
     Thread.ofPlatform().daemon().name(about).start(work);
-    return new Going(work, time.now());
+    return new PendingCall(work, time.now());
   }
 }

@@ -89,7 +89,7 @@ final class Applying {
   private Result apply(int containers) throws InterruptedException {
     var pipeline = new Pipeline(around);
     PlanningResult planned =
-        pipeline.plan(Samples.desired(manifest(containers)), Pipeline.Consents.none());
+        pipeline.plan(Samples.desired(manifest(containers)), Pipeline.ReviewInput.none());
     List<Answer> given =
         planned.reviewed().openConfirmations().stream()
             .map(question -> Answer.now(question))

@@ -177,7 +177,7 @@ final class Patching {
                 new DesiredState(List.of()),
                 prepared.guests(),
                 prepared::plan,
-                Pipeline.Consents.about(prepared.guests()));
+                Pipeline.ReviewInput.about(prepared.guests()));
     long began = around.time().now().getEpochSecond();
     var took = new AtomicReference<Double>();
     try (PlanApplier application = PlanApplier.begin(around, "benchmark")) {

@@ -166,7 +166,7 @@ final class UpdatingAll {
                 prepared.guests(),
                 (inventory, entries) ->
                     WholeUpdate.together(prepared.plan(inventory, entries), hosts),
-                Pipeline.Consents.about(prepared.guests()));
+                Pipeline.ReviewInput.about(prepared.guests()));
     try (PlanApplier application = PlanApplier.begin(around, "benchmark")) {
       RunResult result = application.run(planned, new StopSignal(), RunEventListener.none());
       if (!result.succeeded() || prepared.guests().size() != GUESTS || !prepared.left().isEmpty()) {

@@ -20,7 +20,7 @@ import pivm.cli.install.UninstallCommand;
 import pivm.cli.install.VersionCommand;
 import pivm.cli.manifests.ManifestCommands;
 import pivm.cli.nodes.ImageCommands;
-import pivm.cli.nodes.LookCommands;
+import pivm.cli.nodes.InspectionCommands;
 import pivm.cli.nodes.NetworkCommands;
 import pivm.cli.nodes.PowerCommands;
 import pivm.cli.nodes.UpdateCommands;
@@ -38,7 +38,7 @@ final class Commands {
         new CommandCatalogue.Section("AI assistants", assistants()),
         new CommandCatalogue.Section("Updates", UpdateCommands.entries()),
         new CommandCatalogue.Section("Power cuts", PowerCommands.entries()),
-        new CommandCatalogue.Section("Status and history", LookCommands.entries()),
+        new CommandCatalogue.Section("Status and history", InspectionCommands.entries()),
         new CommandCatalogue.Section(
             "Manifests", ManifestCommands.entries(new FollowedRepository())),
         new CommandCatalogue.Section("Guests", GuestCommands.entries(new FollowedRepository())),

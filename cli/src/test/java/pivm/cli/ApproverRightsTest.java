@@ -64,7 +64,7 @@ class ApproverRightsTest {
       manager
           .approvals()
           .approve(manager.plan(Request.Reconcile.of(ResourceKinds.GUESTS)), List.of());
-      assertThat(manager.consents().approvals()).isNotEmpty();
+      assertThat(manager.answers().approvals()).isNotEmpty();
     }
   }
 
@@ -128,8 +128,8 @@ class ApproverRightsTest {
 
     @Override
     public void begins(Proposal agreed) {
-      List<Answer> all = manager.consents().approvals();
-      manager.consents().forget(all.stream().map(Answer::question).toList());
+      List<Answer> all = manager.answers().approvals();
+      manager.answers().forget(all.stream().map(Answer::question).toList());
     }
 
     @Override

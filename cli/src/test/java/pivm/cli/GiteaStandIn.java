@@ -2,9 +2,7 @@ package pivm.cli;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
@@ -12,7 +10,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
-import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -157,7 +154,9 @@ final class GiteaStandIn implements AutoCloseable {
       return Answer.refused(401, "invalid username, password or token");
     }
     if (path.equals("/api/v1/user")) {
-      return who == null ? Answer.refused(401, "token is required") : new Answer(200, person(who));
+      return who == null
+          ? Answer.refused(401, "token is required")
+          : new Answer(200, GiteaJson.person(who));
     }
     if (!path.startsWith(API) || (hidden && who == null)) {
       return Answer.refused(404, "not found");
@@ -179,7 +178,7 @@ final class GiteaStandIn implements AutoCloseable {
       return permission(parts[2], String.valueOf(who), role);
     }
     return switch (call) {
-      case "GET " -> new Answer(200, repository(role));
+      case "GET " -> new Answer(200, GiteaJson.repository(address(), hidden, role));
       case "GET /branches/main" -> new Answer(200, branch(role));
       case "GET /assignees" ->
           new Answer(
@@ -187,7 +186,7 @@ final class GiteaStandIn implements AutoCloseable {
               Json.array(
                   people.entrySet().stream()
                       .filter(one -> one.getValue() != Role.READ)
-                      .<Json>map(one -> person(one.getKey()))
+                      .<Json>map(one -> GiteaJson.person(one.getKey()))
                       .toList()));
       case "GET /pulls" -> new Answer(200, Json.array(List.copyOf(open(address))));
       case "POST /pulls" -> open(String.valueOf(who), body);
@@ -223,26 +222,6 @@ final class GiteaStandIn implements AutoCloseable {
                     "permission",
                     held == Role.ADMIN ? "owner" : held.name().toLowerCase(Locale.ROOT))
                 .build());
-  }
-
-  static Json.Obj person(String login) {
-    return Json.object().put("login", login).put("username", login).build();
-  }
-
-  private Json.Obj repository(Role role) {
-    return Json.object()
-        .put("full_name", NAME.substring(1))
-        .put("private", hidden)
-        .put("html_url", address() + NAME)
-        .put("default_branch", "main")
-        .put(
-            "permissions",
-            Json.object()
-                .put("admin", role == Role.ADMIN)
-                .put("push", role != Role.READ)
-                .put("pull", true)
-                .build())
-        .build();
   }
 
   private Json.Obj branch(Role role) throws IOException, InterruptedException {
@@ -303,7 +282,7 @@ final class GiteaStandIn implements AutoCloseable {
             .put("title", title)
             .put("state", "open")
             .put("draft", false)
-            .put("user", person(who))
+            .put("user", GiteaJson.person(who))
             .put("html_url", address() + NAME + "/pulls/" + number)
             .put(
                 "head",
@@ -341,7 +320,7 @@ final class GiteaStandIn implements AutoCloseable {
         Json.object()
             .put("id", id)
             .put("pull_request_url", address() + NAME + "/pulls/" + pull)
-            .put("user", person(who))
+            .put("user", GiteaJson.person(who))
             .put("body", text)
             .put("created_at", "2026-12-17T08:34:31Z")
             .put("updated_at", "2026-12-17T08:34:31Z")
@@ -380,7 +359,7 @@ final class GiteaStandIn implements AutoCloseable {
             .put("context", body.text("context", ""))
             .put("description", body.text("description", ""))
             .put("target_url", body.text("target_url", ""))
-            .put("creator", person(who))
+            .put("creator", GiteaJson.person(who))
             .build();
     statuses.add(status.with("commit", Json.of(commit)));
     return new Answer(201, status);
@@ -388,7 +367,7 @@ final class GiteaStandIn implements AutoCloseable {
 
   /** Runs git's HTTP server for users with read or write access. */
   private void serve(HttpExchange exchange) throws IOException, InterruptedException {
-    String who = login(exchange.getRequestHeaders().getFirst("Authorization"));
+    String who = GitHttpBackend.login(exchange.getRequestHeaders().getFirst("Authorization"));
     boolean writes = exchange.getRequestURI().toString().contains("git-receive-pack");
     Role role = who == null ? null : people.get(who);
     boolean unknown = who == null ? writes || hidden : role == null;
@@ -403,62 +382,7 @@ final class GiteaStandIn implements AutoCloseable {
     } else if (!guarded) {
       Files.deleteIfExists(guard);
     }
-    backend(exchange, String.valueOf(who));
-  }
-
-  private static @Nullable String login(@Nullable String basic) {
-    if (basic == null) {
-      return null;
-    }
-    String[] parts =
-        new String(
-                Base64.getDecoder().decode(basic.replaceFirst("^Basic ", "")),
-                StandardCharsets.UTF_8)
-            .split(":", 2);
-    return parts[1];
-  }
-
-  private void backend(HttpExchange exchange, String who) throws IOException {
-    var builder = new ProcessBuilder("git", "http-backend");
-    Map<String, String> cgi = builder.environment();
-    String query = exchange.getRequestURI().getRawQuery();
-    cgi.put("GIT_PROJECT_ROOT", root.toString());
-    cgi.put("GIT_HTTP_EXPORT_ALL", "1");
-    cgi.put("REMOTE_USER", who);
-    cgi.put("REQUEST_METHOD", exchange.getRequestMethod());
-    cgi.put("PATH_INFO", exchange.getRequestURI().getPath());
-    cgi.put("QUERY_STRING", query == null ? "" : query);
-    for (String header : List.of("Content-Type", "Content-Encoding")) {
-      String value = exchange.getRequestHeaders().getFirst(header);
-      String name = header.replace("Content-", "").toUpperCase(Locale.ROOT);
-      cgi.put(
-          name.equals("TYPE") ? "CONTENT_TYPE" : "HTTP_CONTENT_ENCODING",
-          value == null ? "" : value);
-    }
-    Process process = builder.start();
-    try (var input = process.getOutputStream()) {
-      exchange.getRequestBody().transferTo(input);
-    }
-    InputStream output = process.getInputStream();
-    int status = 200;
-    for (String line = line(output); !line.isEmpty(); line = line(output)) {
-      String[] header = line.split(": ", 2);
-      if (header[0].equals("Status")) {
-        status = Integer.parseInt(header[1].substring(0, 3));
-      } else {
-        exchange.getResponseHeaders().set(header[0], header[1]);
-      }
-    }
-    exchange.sendResponseHeaders(status, 0);
-    output.transferTo(exchange.getResponseBody());
-  }
-
-  private static String line(InputStream stream) throws IOException {
-    var line = new ByteArrayOutputStream();
-    for (int one = stream.read(); one >= 0 && one != '\n'; one = stream.read()) {
-      line.write(one);
-    }
-    return line.toString(StandardCharsets.UTF_8).strip();
+    new GitHttpBackend(root).serve(exchange, String.valueOf(who));
   }
 
   @Override

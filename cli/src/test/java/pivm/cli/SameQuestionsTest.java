@@ -43,8 +43,8 @@ import pivm.server.manager.ClusterApi;
 import pivm.server.service.AssistantPlan;
 import pivm.server.service.LoggedInUser;
 import pivm.server.service.PageRequest;
+import pivm.server.service.PlanService.Submission;
 import pivm.server.service.PlanView;
-import pivm.server.service.QuestionAnswer;
 import pivm.simulator.Simulation;
 
 /** The same loss takes the same answer at the terminal, on the page and for an assistant's plan. */
@@ -173,8 +173,7 @@ class SameQuestionsTest {
     assertThat(page.answerAssistant(visitor, plan, seen, List.of("yes"), false).sentence())
         .contains("Type the name ct102");
     PlanView shown = page.plans().plan(visitor, PageRequest.ALL);
-    var ticked =
-        new QuestionAnswer(shown.questions().getFirst().id(), Answer.When.NOW, "yes", false);
+    var ticked = new Submission(shown.questions().getFirst().id(), Answer.When.NOW, "yes", false);
     assertThat(
             page.plans()
                 .apply(visitor, PageRequest.ALL, shown.id(), List.of(ticked), false)
@@ -210,9 +209,9 @@ class SameQuestionsTest {
               () -> theirs.approveOmissions(new TreeSet<>(List.of(102))));
       assertThat(refused)
           .allSatisfy(one -> assertThatThrownBy(one).isInstanceOf(IllegalArgumentException.class));
-      assertThat(person.consents().answers()).isEmpty();
+      assertThat(person.answers().answers()).isEmpty();
       person.approvals().approve(asked, named, now);
-      assertThat(person.consents().approvals()).hasSize(1);
+      assertThat(person.answers().approvals()).hasSize(1);
     }
   }
 }

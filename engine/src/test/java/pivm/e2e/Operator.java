@@ -65,7 +65,7 @@ final class Operator {
   }
 
   PlanningResult plan(String manifest) throws InterruptedException {
-    return pipeline.plan(read(manifest), Pipeline.Consents.none());
+    return pipeline.plan(read(manifest), Pipeline.ReviewInput.none());
   }
 
   /** Applies a manifest and checks that the next plan is empty. */
@@ -104,7 +104,7 @@ final class Operator {
           assertThat(guest).as("guest %s", vmid).isNotNull();
           return action.plan(Objects.requireNonNull(guest), inventory);
         },
-        Pipeline.Consents.about(named));
+        Pipeline.ReviewInput.about(named));
   }
 
   List<Snapshot> snapshots(int vmid) throws InterruptedException {

@@ -116,7 +116,7 @@ class BackupsPageTest {
               "7 other guests came back",
               "do=rehearse&amp;of=107");
 
-      Site.Person mara = guestOnly(site);
+      Visitor mara = guestOnly(site);
       assertThat(mara.get("/backups/107").body()).doesNotContain("dovecot", "vm107");
       assertThat(mara.get("/backups/100").body()).doesNotContain("dovecot");
       assertThat(mara.get("/datacenter").body()).doesNotContain("nightly", "local-lvm");
@@ -126,7 +126,7 @@ class BackupsPageTest {
     }
   }
 
-  private static Site.Person guestOnly(Site site) throws Exception {
+  private static Visitor guestOnly(Site site) throws Exception {
     site.simulation
         .cluster()
         .change(cluster -> {
@@ -135,7 +135,7 @@ class BackupsPageTest {
               .access()
               .grant(new Access.Entry("/vms/100", "user", "mara@pve", "PVEAuditor", true));
         });
-    Site.Person mara = site.new Person();
+    Visitor mara = new Visitor(site);
     assertThat(mara.login("mara@pve", "mara").statusCode()).isEqualTo(303);
     return mara;
   }
@@ -149,7 +149,7 @@ class BackupsPageTest {
       site.lookAnew();
       assertThat(guestOnly(site).get("/plan").body()).doesNotContain("vault", "local-lvm");
 
-      Site.Person root = site.root();
+      Visitor root = site.root();
       assertThat(root.get("/plan").body()).contains("vault", "local-lvm");
       HttpResponse<String> begun = root.post("/apply", root.answers("/plan"));
       assertThat(begun.statusCode()).as(begun.body()).isEqualTo(303);

@@ -35,7 +35,7 @@ class ChosenChangesTest {
   @TempDir Path folder;
 
   /** The fields that a form needs, without an answer. */
-  private static String form(Site.Person person) throws Exception {
+  private static String form(Visitor person) throws Exception {
     return person.answers().replaceAll("&(approve|type-[^=]*|backup-[^=]*)=[^&]*", "");
   }
 
@@ -62,7 +62,7 @@ class ChosenChangesTest {
   void whatWasChangedManuallyStaysWhateverIsApproved() throws Exception {
     try (var site = new Site(folder, MANY)) {
       site.schedule(102, 105);
-      Site.Person root = site.root();
+      Visitor root = site.root();
       assertThat(root.get("/").body()).contains("Reset to git", "4 guests differ from git");
       String page = root.get("/plan").body();
       assertThat(page)
@@ -86,7 +86,7 @@ class ChosenChangesTest {
   @Test
   void oneOfManyHarmlessChangesIsChosenWithoutTheOthers() throws Exception {
     try (var site = new Site(folder, MANY)) {
-      Site.Person root = site.root();
+      Visitor root = site.root();
       String page = root.get("/plan").body();
       String rename =
           page.replaceFirst("(?s).*<h3>vm103 .*?name=\"approve\" value=\"([0-9a-f]+)\".*", "$1");
@@ -102,7 +102,7 @@ class ChosenChangesTest {
   @Test
   void allPagesCountTheSameChangesAndOneButtonLeadsToThem() throws Exception {
     try (var site = new Site(folder, MANY.replace("640", "8192"))) {
-      Site.Person root = site.root();
+      Visitor root = site.root();
       String badge = "<b title=\"need approval\">6</b>";
       assertThat(root.get("/").body())
           .contains("<h1>6 changes need your approval", "Needs approval <b>6</b>", badge)
@@ -116,7 +116,7 @@ class ChosenChangesTest {
   @Test
   void theMapShowsTheFreeMemoryFromWhichThePlanStarts() throws Exception {
     try (var site = new Site(folder, MEMORY.formatted(100).replace("640", "8192"))) {
-      Site.Person root = site.root();
+      Visitor root = site.root();
       MatchResult planned =
           Pattern.compile("(pve-\\d</a><span class=\"\">\\d+) → ")
               .matcher(root.get("/plan").body())
@@ -130,7 +130,7 @@ class ChosenChangesTest {
   @Test
   void nothingChosenDoesNothing() throws Exception {
     try (var site = new Site(folder, MANY)) {
-      Site.Person root = site.root();
+      Visitor root = site.root();
       assertThat(root.post("/apply", form(root) + "&answer=approve").statusCode()).isEqualTo(409);
       assertThat(site.value(100, "memory")).isEqualTo("512");
     }
@@ -147,7 +147,7 @@ class ChosenChangesTest {
                 .access()
                 .grant(new Access.Entry("/vms/104", "user", "mara@pve", "PVEVMUser", true));
           });
-      Site.Person mara = site.new Person();
+      Visitor mara = new Visitor(site);
       mara.login("mara@pve", "mara");
       String page = mara.get("/plan").body();
       assertThat(page)
@@ -168,7 +168,7 @@ class ChosenChangesTest {
             access.grant(new Access.Entry("/vms", "user", "mara@pve", "PVEAuditor", true));
             access.grant(new Access.Entry("/vms/100", "user", "mara@pve", "PVEVMAdmin", true));
           });
-      Site.Person mara = site.new Person();
+      Visitor mara = new Visitor(site);
       mara.login("mara@pve", "mara");
       String page = mara.get("/plan").body();
       assertThat(page).contains("1 change needs your approval", "You may not");
@@ -183,7 +183,7 @@ class ChosenChangesTest {
   @Test
   void aDeclinedChangeIsAskedAgainOnlyWhenThatIsWithdrawn() throws Exception {
     try (var site = new Site(folder, ABSENT.formatted("lxc", 102))) {
-      Site.Person root = site.root();
+      Visitor root = site.root();
       root.post("/decline", root.form("/plan") + "&question=");
       String page = root.get("/plan").body();
       assertThat(page).contains("Nothing needs your approval", "Declined by root@pam");
@@ -199,7 +199,7 @@ class ChosenChangesTest {
   @Test
   void whatWasFilledInIsThereAgainAfterARefusal() throws Exception {
     try (var site = new Site(folder, MANY)) {
-      Site.Person root = site.root();
+      Visitor root = site.root();
       String page = root.get("/plan").body();
       String right = typed(page, "ct102");
       String wrong = typed(page, "vm105").replaceFirst("=vm105", "=vm15");
@@ -219,7 +219,7 @@ class ChosenChangesTest {
   @Test
   void answersThatCameTooLateAreThereAfterTheLogin() throws Exception {
     try (var site = new Site(folder, ABSENT.formatted("lxc", 102))) {
-      Site.Person root = site.root();
+      Visitor root = site.root();
       String form = form(root) + typed(root.get("/plan").body(), "ct102") + "&answer=approve";
       site.restart();
       HttpResponse<String> late = root.post("/apply", form);

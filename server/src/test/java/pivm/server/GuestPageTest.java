@@ -34,7 +34,7 @@ class GuestPageTest {
 
   @Test
   void whatDiffersStandsBesideWhatIsDeclaredAndIsReset() throws Exception {
-    Site.Person root = site.root();
+    Visitor root = site.root();
     assertThat(root.get("/guests/100").body())
         .contains("ct100: memory differs from git", "<strong>512 MiB</strong><small>git: 640 MiB")
         .contains("Not declared, so not compared:", "Reset to git", "Power off immediately");
@@ -60,7 +60,7 @@ class GuestPageTest {
 
   @Test
   void theMapTellsWhatDiffersSinceWhenAndHowToAnswer() throws Exception {
-    Site.Person root = site.root();
+    Visitor root = site.root();
     assertThat(root.get("/").body())
         .contains("1 guest differs from git", "memory <strong>512 MiB</strong>", "git: 640 MiB")
         .contains(">since ", "user not recorded", "Reset to git", "/guests/100#hold");
@@ -68,7 +68,7 @@ class GuestPageTest {
 
   @Test
   void whoChangedItIsNamedWhereThatIsKnown() throws Exception {
-    Site.Person root = site.root();
+    Visitor root = site.root();
     assertThat(root.get("/guests/100").body()).contains("Proxmox doesn’t record who");
     site.changedBy("jonas@pve");
     site.lookAnew();
@@ -80,7 +80,7 @@ class GuestPageTest {
 
   @Test
   void openPagesHearOfWhatIsChangedByHand() throws Exception {
-    Site.Person root = site.root();
+    Visitor root = site.root();
     assertThat(root.get("/").body()).contains("1 guest differs from git");
     site.simulation
         .cluster()
@@ -96,7 +96,7 @@ class GuestPageTest {
 
   @Test
   void aGuestThatGitWantsRunningStaysOffUntilTheTimeThatWasChosen() throws Exception {
-    Site.Person root = site.root();
+    Visitor root = site.root();
     assertThat(root.get("/guests/100").body())
         .contains("Git declares ct100 as running. Keep it off");
     assertThat(root.order(100, "shutdown", "").body()).contains("choose how long to keep it this");
@@ -121,7 +121,7 @@ class GuestPageTest {
 
   @Test
   void aGuestThatWasPoweredOffIsStartedOnItsPageAndThenHeldNoLonger() throws Exception {
-    Site.Person root = site.root();
+    Visitor root = site.root();
     String plan = root.order(100, "power-off", "4h").headers().firstValue("Location").orElse("");
     assertThat(root.post("/apply", root.answers(plan)).statusCode()).isEqualTo(303);
     site.await(() -> !site.runs(100));
@@ -133,7 +133,7 @@ class GuestPageTest {
 
   @Test
   void aSnapshotIsTakenAndGoingBackToItAsksFirst() throws Exception {
-    Site.Person root = site.root();
+    Visitor root = site.root();
     assertThat(root.order(100, "snapshot", "before").statusCode()).isEqualTo(303);
     site.await(() -> root.get("/history").body().contains("ct100: snapshot"));
     assertThat(root.get("/history").body()).doesNotContain("not done");
@@ -149,7 +149,7 @@ class GuestPageTest {
 
   @Test
   void aGuestIsHeldAndReleased() throws Exception {
-    Site.Person root = site.root();
+    Visitor root = site.root();
     assertThat(root.post("/hold", root.form("/guests/100") + "&of=100&with=7d").statusCode())
         .isEqualTo(303);
     assertThat(root.get("/guests/100").body()).contains("held by root@pam, until", "Release");
@@ -167,7 +167,7 @@ class GuestPageTest {
               .access()
               .grant(new Access.Entry("/vms/100", "user", "viewer@pve", "PVEAuditor", true));
         });
-    Site.Person viewer = site.new Person();
+    Visitor viewer = new Visitor(site);
     viewer.login("viewer@pve", "viewer");
     assertThat(viewer.get("/guests/100").body())
         .contains("ct100")
@@ -210,7 +210,7 @@ class GuestPageTest {
         .containsPattern("aria-label=\"CPU, last week\"><path[^>]*><path class=\"g\" d=\"M0 ")
         .contains("of the time; usually 0 %")
         .doesNotContain("style=");
-    Site.Person viewer = site.new Person();
+    Visitor viewer = new Visitor(site);
     viewer.login("viewer@pve", "viewer");
     assertThat(viewer.get("/guests/100").body())
         .containsPattern("<p>" + waits + "\\.</p>")

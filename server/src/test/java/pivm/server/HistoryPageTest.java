@@ -66,7 +66,7 @@ class HistoryPageTest {
 
   @Test
   void runsAndWhatOthersChangedStandUnderTheirDayAndAreFound() throws Exception {
-    Site.Person root = site.root();
+    Visitor root = site.root();
     assertThat(root.post("/apply", root.answers()).statusCode()).isEqualTo(303);
     site.await(() -> root.get("/history").body().contains("512 → 640 MiB"));
     shutDownByHand(100);
@@ -89,7 +89,7 @@ class HistoryPageTest {
     site.ranBefore(
         new Actor.Commit("3f2a91c", List.of("human:mara@pve")),
         "change lxc 100 ct100: memory 256 → 512 MiB");
-    Site.Person root = site.root();
+    Visitor root = site.root();
     assertThat(root.get("/history").body())
         .contains("mara@pve, commit 3f2a91c", "<option value=\"mara@pve\"");
     assertThat(root.get("/history?by=mara%40pve").body()).contains("mara@pve, commit 3f2a91c");
@@ -99,12 +99,12 @@ class HistoryPageTest {
   /** As after a restart of the manager: what ran before is in its records alone. */
   @Test
   void theLastRunIsShownThoughTheManagerWasRestartedSince() throws Exception {
-    Site.Person root = site.root();
+    Visitor root = site.root();
     assertThat(root.get("/run").body()).contains("Nothing has run yet");
     assertThat(root.post("/apply", root.answers()).statusCode()).isEqualTo(303);
     site.await(() -> root.get("/history").body().contains(">done</span>"));
     site.restart();
-    Site.Person later = site.root();
+    Visitor later = site.root();
     assertThat(later.get("/run").body()).contains("ct100: memory 512 → 640 MiB: done");
   }
 
@@ -118,14 +118,14 @@ class HistoryPageTest {
               .access()
               .grant(new Access.Entry("/vms", "user", "viewer@pve", "PVEAuditor", true));
         });
-    Site.Person viewer = site.new Person();
+    Visitor viewer = new Visitor(site);
     viewer.login("viewer@pve", "viewer");
     assertThat(viewer.get("/").body()).doesNotContain("AI assistants");
     String form = viewer.form("/");
     assertThat(viewer.post("/assistants", form + "&do=stop").statusCode()).isEqualTo(303);
     assertThat(viewer.get("/").body()).contains("All are stopped", "Let them continue");
     assertThat(viewer.post("/assistants", form + "&do=resume").body()).contains("Sys.Modify");
-    Site.Person root = site.root();
+    Visitor root = site.root();
     assertThat(root.post("/assistants", root.form("/") + "&do=resume").statusCode()).isEqualTo(303);
     assertThat(root.get("/").body()).doesNotContain("All are stopped");
   }

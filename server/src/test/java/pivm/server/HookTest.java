@@ -16,7 +16,7 @@ class HookTest {
     var looks = new AtomicInteger();
     try (var site = new Site(folder, "")) {
       site.onPush(looks::incrementAndGet);
-      Site.Person nobody = site.new Person();
+      Visitor nobody = new Visitor(site);
       var answer = nobody.post("/hook", "{\"ref\": \"refs/heads/main\"}", "X-Gitea-Event", "push");
       assertThat(answer.statusCode()).isEqualTo(204);
       assertThat(answer.body()).isEmpty();

@@ -28,7 +28,7 @@ class InfrastructureTest {
           "storage/host/proxmox_iso_sync.json",
           "[{\"os\": \"alpine\", \"source_page\": \"pveam\", \"pattern\":"
               + " \"alpine-3.22-default_.*\", \"node\": \"pve-1\"}]");
-      Site.Person root = site.root();
+      Visitor root = site.root();
       assertThat(root.get("/images").body()).contains("1 file to fetch", "alpine", "missing");
       String plan = "/plan?do=fetch-images";
       assertThat(root.get(plan).body()).contains("Fetch images", "alpine-3.22-default");
@@ -40,7 +40,7 @@ class InfrastructureTest {
   @Test
   void aNewNetworkIsAppliedAndConfirmedOnThePage() throws Exception {
     try (var site = new Site(folder, "", small().withSpeed(2), true)) {
-      Site.Person root = site.root();
+      Visitor root = site.root();
       assertThat(root.get("/networks").body()).contains("No network is declared", "vmbr0");
       site.write(NETWORK, VMBR5);
       site.lookAnew();
@@ -63,7 +63,7 @@ class InfrastructureTest {
   void aNetworkThatCannotBeAppliedFromHereIsNotWrittenAsPendingEither() throws Exception {
     try (var site = new Site(folder, "", small().withSpeed(100), false)) {
       site.write(NETWORK, VMBR5);
-      Site.Person root = site.root();
+      Visitor root = site.root();
       assertThat(root.get("/plan?do=apply-network").body())
           .contains("needs a root shell on pve-1")
           .doesNotContain("action=\"/apply\"");
@@ -73,7 +73,7 @@ class InfrastructureTest {
   @Test
   void updatesTellWhatWaitsAndNobodySeesNodesThatAreNotTheirs() throws Exception {
     try (var site = new Site(folder, "", small().withSpeed(100), false)) {
-      Site.Person root = site.root();
+      Visitor root = site.root();
       assertThat(root.get("/updates").body())
           .contains("pve-1", "Never updated by PIVM", "Update nodes now");
       site.simulation
@@ -84,7 +84,7 @@ class InfrastructureTest {
                 .access()
                 .grant(new Access.Entry("/vms/100", "user", "viewer@pve", "PVEAdmin", true));
           });
-      Site.Person viewer = site.new Person();
+      Visitor viewer = new Visitor(site);
       viewer.login("viewer@pve", "viewer");
       assertThat(viewer.get("/updates").body()).doesNotContain("pve-1");
       assertThat(viewer.get("/networks").body()).doesNotContain("pve-1");

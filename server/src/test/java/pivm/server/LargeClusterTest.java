@@ -50,7 +50,7 @@ class LargeClusterTest {
   }
 
   /** Waits for a page with current data. */
-  private String current(Site.Person person, String path) throws Exception {
+  private String current(Visitor person, String path) throws Exception {
     site.await(() -> {
       var page = person.get(path);
       return page.statusCode() == 200 && !page.body().contains("class=\"as-of\"");
@@ -69,7 +69,7 @@ class LargeClusterTest {
 
   @Test
   void afterARunOnlyTheGuestsThatMayHaveChangedAreRead() throws Exception {
-    Site.Person root = site.root();
+    Visitor root = site.root();
     assertThat(current(root, "/")).contains("1 guest differs from git");
     assertThat(read.get()).isGreaterThanOrEqualTo(GUESTS / 2);
     assertThat(root.post("/apply", root.answers() + "&answer=rest").statusCode()).isEqualTo(303);
@@ -85,7 +85,7 @@ class LargeClusterTest {
   void aWaitingDestroyDoesNotMakeEachChangeReadAllGuests() throws Exception {
     site.declare(
         "{\"type\": \"lxc\", \"vmid\": 102, \"template\": \"EXISTING\", \"state\": \"absent\"}");
-    Site.Person root = site.root();
+    Visitor root = site.root();
     assertThat(current(root, "/")).contains("1 change needs your approval");
     assertThat(read.get()).isGreaterThanOrEqualTo(GUESTS);
     read.set(0);
@@ -96,7 +96,7 @@ class LargeClusterTest {
 
   @Test
   void aManualChangeThatProxmoxListsIsSeenAtOnceAndAnyOtherWithinMinutes() throws Exception {
-    Site.Person root = site.root();
+    Visitor root = site.root();
     current(root, "/");
     change(102, "memory", "2048");
     change(104, "swap", "77");

@@ -45,7 +45,7 @@ class LoginsTest {
   }
 
   private HttpResponse<String> login(String user, String password, String code) throws Exception {
-    return site.new Person()
+    return new Visitor(site)
         .post(
             "/login",
             "user="
@@ -70,8 +70,8 @@ class LoginsTest {
   @Test
   void whoLogsInAgainAndAgainEndsTheirOwnOldestLoginAndNobodyElses() throws Exception {
     user("mara@pve");
-    Site.Person other = site.root();
-    Site.Person first = site.new Person();
+    Visitor other = site.root();
+    Visitor first = new Visitor(site);
     first.login("mara@pve", "right");
     assertThat(first.get("/").body()).doesNotContain("name=\"password\"");
     for (int i = 0; i < 50; i++) {
@@ -84,7 +84,7 @@ class LoginsTest {
   /** Also who has kept its address as a bookmark. */
   @Test
   void afterTheLoginNobodyIsSentToTheLogin() throws Exception {
-    Site.Person root = site.new Person();
+    Visitor root = new Visitor(site);
     assertThat(root.get("/login").body()).contains("name=\"to\" value=\"/\"");
     root.login("root@pam", "simulated");
     assertThat(root.get("/login").headers().firstValue("Location")).contains("/");
@@ -152,7 +152,7 @@ class LoginsTest {
                         .put("client-id", "proxmox")));
   }
 
-  private static String begin(Site.Person person) throws Exception {
+  private static String begin(Visitor person) throws Exception {
     HttpResponse<String> begun = person.get("/openid/begin?realm=sso");
     assertThat(begun.statusCode()).as(begun.body()).isEqualTo(303);
     return begun.headers().firstValue("Location").orElse("");
@@ -171,7 +171,7 @@ class LoginsTest {
   void aProviderElsewhereLetsPeopleInAndOnlyInTheBrowserThatBegan() throws Exception {
     provider();
     user("anna@example.org@sso");
-    Site.Person anna = site.new Person();
+    Visitor anna = new Visitor(site);
     assertThat(anna.get("/").body()).contains("Log in with Example’s accounts");
     String there = begin(anna);
     assertThat(there).startsWith("https://sso.example.org/authorize?");
@@ -185,10 +185,10 @@ class LoginsTest {
             + code
             + "&state="
             + Site.encoded(String.valueOf(query(there).get("state")));
-    assertThat(site.new Person().get(back).body()).contains("not started in this browser");
+    assertThat(new Visitor(site).get(back).body()).contains("not started in this browser");
     assertThat(anna.get(back).statusCode()).isEqualTo(303);
     assertThat(anna.get("/").body()).contains("anna@example.org@sso");
-    assertThat(site.new Person().get("/openid/begin?realm=pam").body())
+    assertThat(new Visitor(site).get("/openid/begin?realm=pam").body())
         .contains("This login method doesn&#39;t exist");
   }
 
@@ -196,14 +196,14 @@ class LoginsTest {
   void whoOnlyBeginsALoginElsewhereKeepsNobodyWaiting() throws Exception {
     provider();
     for (int i = 0; i < 6; i++) {
-      assertThat(begin(site.new Person())).startsWith("https://sso.example.org/");
+      assertThat(begin(new Visitor(site))).startsWith("https://sso.example.org/");
     }
   }
 
   @Test
   void whomTheProviderRefusesIsToldSo() throws Exception {
     provider();
-    Site.Person anna = site.new Person();
+    Visitor anna = new Visitor(site);
     String there = begin(anna);
     String state = "/openid?state=" + Site.encoded(String.valueOf(query(there).get("state")));
     assertThat(anna.get(state + "&error=access_denied&error_description=Not+today").body())

@@ -48,14 +48,14 @@ class MaintenancePageTest {
             cluster.access().addUser("viewer@pve").password("viewer");
             cluster.access().grant(new Access.Entry("/", "user", "viewer@pve", "PVEAuditor", true));
           });
-      Site.Person viewer = site.new Person();
+      Visitor viewer = new Visitor(site);
       viewer.login("viewer@pve", "viewer");
       assertThat(viewer.get("/nodes/pve-1").body()).doesNotContain(EMPTY);
       assertThat(viewer.get(EMPTY).statusCode()).isEqualTo(403);
       assertThat(viewer.post(EMPTY, viewer.form("/") + "&moving=100&shutdown-103=yes").statusCode())
           .isEqualTo(403);
 
-      Site.Person root = site.root();
+      Visitor root = site.root();
       assertThat(root.get("/nodes/pve-1").body()).contains("href=\"" + EMPTY);
       assertThat(root.get(EMPTY).body())
           .contains(
@@ -126,7 +126,7 @@ class MaintenancePageTest {
   void aMaintenanceWaitsForTheWindowThroughARestartAndCanBeCancelled() throws Exception {
     try (var site = withWindow(6);
         ClusterManager manager = manager(site)) {
-      Site.Person root = site.root();
+      Visitor root = site.root();
       assertThat(root.get(EMPTY).body()).contains("in the maintenance window");
 
       HttpResponse<String> later = root.post(EMPTY, root.form(EMPTY) + "&moving=100,103&do=window");
@@ -138,10 +138,10 @@ class MaintenancePageTest {
       assertThat(root.get(EMPTY).body())
           .contains("pve-1 will be emptied", "as scheduled by root@pam");
       assertThat(manager.unfinished()).singleElement().asString().contains("pve-1 --cancel");
-      assertThat(manager.consents().approvals()).hasSize(1);
+      assertThat(manager.answers().approvals()).hasSize(1);
       assertThat(root.post(EMPTY, root.form(EMPTY) + "&do=cancel").statusCode()).isEqualTo(303);
       assertThat(manager.unfinished()).isEmpty();
-      assertThat(manager.consents().approvals()).isEmpty();
+      assertThat(manager.answers().approvals()).isEmpty();
       assertThat(node(site, 100)).isEqualTo("pve-1");
     }
   }

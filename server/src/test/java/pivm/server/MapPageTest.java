@@ -47,7 +47,7 @@ class MapPageTest {
                 .access()
                 .grant(new Access.Entry("/vms/101", "user", "viewer@pve", "PVEAuditor", true));
           });
-      Site.Person root = site.root();
+      Visitor root = site.root();
       site.await(() -> root.get("/").body().contains("After a power cut"));
       site.await(() -> root.get("/").body().contains("Also managed"));
 
@@ -59,7 +59,7 @@ class MapPageTest {
               "href=\"/outages#pve-\\d\">If pve-\\d fails</a>: \\d guests? stays? down")
           .contains("Updates</a>: none pending on 3 nodes")
           .doesNotContain("Images</a>:", "Networks</a>:");
-      Site.Person viewer = site.new Person();
+      Visitor viewer = new Visitor(site);
       viewer.login("viewer@pve", "viewer");
       assertThat(viewer.get("/").body()).doesNotContain("ct100", "Outages", "Also managed");
     }
@@ -69,7 +69,7 @@ class MapPageTest {
   void aFullDiskLeadsToThePreviewOfALargerOne() throws Exception {
     try (var site = new Site(folder, STOPPED.replace("stopped", "running"))) {
       site.simulation.cluster().change(cluster -> cluster.guest(Kind.LXC, "pve-1", 100).full(true));
-      Site.Person root = site.root();
+      Visitor root = site.root();
 
       assertThat(root.get("/guests/100").body())
           .contains("<h1>ct100 is running out of disk space</h1>", "The file system grows")

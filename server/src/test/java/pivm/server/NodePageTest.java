@@ -27,7 +27,7 @@ class NodePageTest {
               guest.strain(new Strain(Strain.Resource.DISK, cluster.time().millis() - 2_400_000));
             }
           });
-      Site.Person root = site.root();
+      Visitor root = site.root();
       assertThat(root.get("/").body()).contains("href=\"/nodes/pve-1\"");
       assertThat(root.get("/nodes/pve-1").body())
           .containsPattern("<h1>pve-1 waits for disks \\d+ % of the time since")
@@ -36,7 +36,7 @@ class NodePageTest {
           .contains("Waits for disks, last 24 hours", "CPU, last hour", "ct100", "vm103");
       assertThat(root.get("/nodes/pve-9").body()).contains("There is no node pve-9.");
 
-      Site.Person viewer = site.new Person();
+      Visitor viewer = new Visitor(site);
       viewer.login("viewer@pve", "viewer");
       assertThat(viewer.get("/nodes/pve-1").body())
           .contains("<h1>pve-1</h1>", "ct100")

@@ -39,7 +39,7 @@ class OutagePageTest {
 
   @Test
   void aNodeThatIsOfflineComesBeforeWhatDiffersAndItsGuestsAreUnknown() throws Exception {
-    Site.Person root = site.root();
+    Visitor root = site.root();
     assertThat(title(root.get("/"))).isEqualTo("2 guests differ from git: ct100, ct102.");
     boolean ran = site.runs(LOST);
     site.simulation.cluster().change(cluster -> cluster.node("pve-3").online(false));
@@ -63,7 +63,7 @@ class OutagePageTest {
 
   @Test
   void whileTheClusterCannotBeReachedItIsShownAsItWas() throws Exception {
-    Site.Person root = site.root();
+    Visitor root = site.root();
     assertThat(root.get("/guests/100").statusCode()).isEqualTo(200);
     String form = root.form("/guests/100") + "&of=100&do=shutdown&with=4h";
     site.simulation.cluster().intercept((request, answer) -> SimResponse.lost(false));

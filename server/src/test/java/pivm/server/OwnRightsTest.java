@@ -18,14 +18,14 @@ import pivm.simulator.state.Pool;
 class OwnRightsTest {
   @TempDir Path folder;
 
-  private static Site.Person mara(Site site, String path, String role) throws Exception {
+  private static Visitor mara(Site site, String path, String role) throws Exception {
     site.simulation
         .cluster()
         .change(cluster -> {
           cluster.access().addUser("mara@pve").password("mara");
           cluster.access().grant(new Access.Entry(path, "user", "mara@pve", role, true));
         });
-    Site.Person mara = site.new Person();
+    Visitor mara = new Visitor(site);
     assertThat(mara.login("mara@pve", "mara").statusCode()).isEqualTo(303);
     return mara;
   }
@@ -37,7 +37,7 @@ class OwnRightsTest {
             + " \"restart\": \"allowed\"}";
     try (var site =
         new Site(folder, entry, Simulation.Options.standard().withSpeed(200), false, Map.of())) {
-      Site.Person mara = mara(site, "/vms/101", "PVEVMUser");
+      Visitor mara = mara(site, "/vms/101", "PVEVMUser");
       String plan = "/plan?do=apply&of=101";
       String page = mara.get(plan).body();
       assertThat(page).contains("You may not", "VM.Config.Memory");
@@ -63,7 +63,7 @@ class OwnRightsTest {
                   .access()
                   .roles()
                   .put("Sizer", Set.of("VM.Audit", "VM.Config.Memory", "VM.Snapshot")));
-      Site.Person mara = mara(site, "/vms/101", "Sizer");
+      Visitor mara = mara(site, "/vms/101", "Sizer");
       String plan = "/plan?do=apply&of=101";
       String question = site.root().get(plan).body();
       String name = question.replaceFirst("(?s).*?name=\"(restart-[^\"]+)\".*", "$1");
@@ -75,7 +75,7 @@ class OwnRightsTest {
   @Test
   void whoMayOnlyLookAtAContainerRunsNothingInIt() throws Exception {
     try (var site = new Site(folder, "", Simulation.Options.standard().withSpeed(100), true)) {
-      Site.Person mara = mara(site, "/vms/100", "PVEAuditor");
+      Visitor mara = mara(site, "/vms/100", "PVEAuditor");
       String plan = "/plan?do=update-containers&of=100";
       assertThat(mara.get(plan).body()).contains("this requires VM.Console");
       String form = mara.form("/guests/100") + "&do=update-containers&of=100&plan=guessed";
@@ -87,7 +87,7 @@ class OwnRightsTest {
   void whoMayOnlyLookAtANodeUpdatesNothingOnIt() throws Exception {
     try (var site = new Site(folder, "", Simulation.Options.standard().withSpeed(100), true)) {
       site.write("compute/host/proxmox_autoupdate.json", "{\"reboot\": \"never\"}");
-      Site.Person mara = mara(site, "/", "PVEAuditor");
+      Visitor mara = mara(site, "/", "PVEAuditor");
       String plan = "/plan?do=update-nodes&of=pve-1";
       assertThat(mara.get(plan).body()).contains("this requires Sys.Modify");
       String form = mara.form("/updates") + "&do=update-nodes&of=pve-1&plan=guessed";
@@ -100,7 +100,7 @@ class OwnRightsTest {
     String entry = "{\"type\": \"lxc\", \"vmid\": %d, \"template\": \"EXISTING\", \"memory\": %d}";
     try (var site = new Site(folder, entry.formatted(100, 512) + "," + entry.formatted(104, 640))) {
       assertThat(site.root().get("/").body()).contains("1 guest differs from git");
-      Site.Person mara = mara(site, "/vms/100", "PVEAuditor");
+      Visitor mara = mara(site, "/vms/100", "PVEAuditor");
       assertThat(mara.get("/").body())
           .contains("1 managed guest that you can see is in sync")
           .doesNotContain("All 2 managed guests");
@@ -111,13 +111,13 @@ class OwnRightsTest {
   void aPastRunNamesNobodysGuestsToOthers() throws Exception {
     String entry = "{\"type\": \"lxc\", \"vmid\": %d, \"template\": \"EXISTING\", \"memory\": 640}";
     try (var site = new Site(folder, entry.formatted(100) + "," + entry.formatted(104))) {
-      Site.Person root = site.root();
+      Visitor root = site.root();
       root.post("/apply", root.answers());
       site.await(() -> root.get("/run").body().contains(">Run <code>"));
       String id = root.get("/run").body().replaceFirst("(?s).*>Run <code>([^<]+)</code>.*", "$1");
       site.hears(new RunEvent.RunStarted(Instant.now(), "another", "plan", 1));
       assertThat(root.get("/run/" + id).body()).contains("ct104");
-      Site.Person mara = mara(site, "/vms/100", "PVEAuditor");
+      Visitor mara = mara(site, "/vms/100", "PVEAuditor");
       assertThat(mara.get("/run/" + id).body())
           .contains("you don&#39;t have permission to see")
           .doesNotContain("ct104");
@@ -127,12 +127,12 @@ class OwnRightsTest {
   @Test
   void aRunIsStoppedByWhoBeganItOrMayModifyNodes() throws Exception {
     try (var site = new Site(folder, "", Simulation.Options.standard().withSpeed(100), false)) {
-      Site.Person mara = mara(site, "/vms/100", "PVEVMAdmin");
+      Visitor mara = mara(site, "/vms/100", "PVEVMAdmin");
       site.hears(new RunEvent.RunStarted(Instant.now(), "20261223-0001", "plan", 2));
       site.hears(new RunEvent.StepStarted(Instant.now(), "100/start", "pve-1", ""));
       assertThat(mara.post("/stop", mara.form("/guests/100")).body())
           .contains("You don&#39;t have permission to stop this run");
-      Site.Person root = site.root();
+      Visitor root = site.root();
       assertThat(root.post("/stop", root.form("/guests/100")).body()).contains("Nothing runs");
     }
   }
@@ -143,7 +143,7 @@ class OwnRightsTest {
         "{\"type\": \"lxc\", \"vmid\": 102, \"template\": \"EXISTING\", \"state\": \"absent\"}";
     try (var site = new Site(folder, entry)) {
       assertThat(site.root().get("/").body()).contains("1 change needs your approval");
-      Site.Person mara = mara(site, "/vms/102", "PVEAuditor");
+      Visitor mara = mara(site, "/vms/102", "PVEAuditor");
       assertThat(mara.get("/").body())
           .contains("1 change needs somebody else’s approval", "<span>somebody else</span>")
           .doesNotContain("<strong>you</strong>", "title=\"need approval\"");
@@ -170,7 +170,7 @@ class OwnRightsTest {
             access.grant(new Access.Entry("/vms/100", "user", "mara@pve", "NoAccess", true));
             access.grant(new Access.Entry("/pool/hidden", "user", "mara@pve", "NoAccess", true));
           });
-      Site.Person mara = mara(site, "/", "PVEAdmin");
+      Visitor mara = mara(site, "/", "PVEAdmin");
       assertThat(mara.get("/guests").body()).contains("/guests/101").doesNotContain("/guests/104");
       assertThat(mara.get("/guests/100").body())
           .contains("you don&#39;t have permission to see it");

@@ -56,8 +56,8 @@ class PageFaultsTest {
     site.close();
   }
 
-  private Site.Person mara() throws Exception {
-    Site.Person mara = site.new Person();
+  private Visitor mara() throws Exception {
+    Visitor mara = new Visitor(site);
     assertThat(mara.login("mara@pve", "mara").statusCode()).isEqualTo(303);
     return mara;
   }
@@ -68,7 +68,7 @@ class PageFaultsTest {
 
   @Test
   void twoHundredOpenPagesHearOfAChangeAndOthersAreServedMeanwhile() throws Exception {
-    Site.Person root = site.root();
+    Visitor root = site.root();
     var heard = new AtomicInteger();
     List<CompletableFuture<Void>> pages = new ArrayList<>();
     try (var browser = HttpClient.newHttpClient()) {
@@ -102,7 +102,7 @@ class PageFaultsTest {
 
   @Test
   void whoHasLostTheRightSinceThePlanWasShownAppliesNothing() throws Exception {
-    Site.Person mara = mara();
+    Visitor mara = mara();
     String form = mara.answers();
     assertThat(form).contains("plan=");
     site.simulation.cluster().change(cluster -> cluster.access().revoke(ADMIN));
@@ -113,7 +113,7 @@ class PageFaultsTest {
 
   @Test
   void theRightIsAskedForAgainRightBeforeTheRun() throws Exception {
-    Site.Person mara = mara();
+    Visitor mara = mara();
     String form = mara.answers();
     var approved = new AtomicBoolean();
     // It is withdrawn once the approval has been judged: when the manager looks at the cluster.
@@ -136,7 +136,7 @@ class PageFaultsTest {
 
   @Test
   void aUserWhoWasDisabledIsAskedToLogInAndDoesNothing() throws Exception {
-    Site.Person mara = mara();
+    Visitor mara = mara();
     String form = mara.answers();
     site.simulation
         .cluster()
@@ -149,7 +149,7 @@ class PageFaultsTest {
 
   @Test
   void aLoginThatHasEndedMeanwhileDoesNothingAndIsSaid() throws Exception {
-    Site.Person root = site.root();
+    Visitor root = site.root();
     String form = root.answers();
     assertThat(root.post("/logout", form).statusCode()).isEqualTo(303);
     HttpResponse<String> late = root.post("/apply", form);
@@ -160,7 +160,7 @@ class PageFaultsTest {
 
   @Test
   void anotherNameThanOursLeadsNowhereEvenWithALogin() throws Exception {
-    Site.Person root = site.root();
+    Visitor root = site.root();
     for (String path : new String[] {"/", "/style.css", "/events"}) {
       assertThat(called("evil.example", path, root.cookie())).contains(" 421 ");
     }
@@ -223,7 +223,7 @@ class PageFaultsTest {
 
   @Test
   void everyButtonIsDeafToOtherSites() throws Exception {
-    Site.Person root = site.root();
+    Visitor root = site.root();
     String form = root.form("/guests/100") + "&of=100&do=power-off&with=4h";
     for (String path : new String[] {"/do", "/apply", "/hold", "/release", "/settle", "/stop"}) {
       for (String[] from :

@@ -43,7 +43,7 @@ class PagesTest {
 
   @Test
   void nothingIsShownToWhoIsNotLoggedIn() throws Exception {
-    Site.Person nobody = site.new Person();
+    Visitor nobody = new Visitor(site);
     for (String path : new String[] {"/", "/guests", "/guests/100", "/plan", "/run", "/history"}) {
       assertThat(nobody.get(path).body()).contains("Log in to").doesNotContain("ct100");
     }
@@ -53,7 +53,7 @@ class PagesTest {
 
   @Test
   void aPersonSeesTheClusterAndAppliesWhatTheyTick() throws Exception {
-    Site.Person root = site.root();
+    Visitor root = site.root();
     assertThat(root.get("/").body()).contains("1 change needs your approval");
     assertThat(root.get("/plan").body())
         .contains("ct100", "640 MiB", "destroyed")
@@ -79,7 +79,7 @@ class PagesTest {
 
   @Test
   void whatIsDestroyedIsBackedUpFirstAndTheRunSaysWhereItLies() throws Exception {
-    Site.Person root = site.root();
+    Visitor root = site.root();
     assertThat(root.get("/plan").body())
         .contains(
             "Back up first", "To local, at most", "If the backup fails, nothing is destroyed");
@@ -94,7 +94,7 @@ class PagesTest {
   void whereTheBackupFailsTheRunSaysThatNothingWasDestroyed() throws Exception {
     Faults.in(site.simulation.cluster())
         .once(call -> call.path().endsWith("/vzdump"), new Fault.FailTask("disk full"));
-    Site.Person root = site.root();
+    Visitor root = site.root();
     assertThat(root.post("/apply", root.answers()).statusCode()).isEqualTo(303);
     site.await(() -> root.get("/run").body().contains("<h2>Not done</h2>"));
     assertThat(root.get("/run").body())
@@ -108,7 +108,7 @@ class PagesTest {
     String plan =
         site.plannedByAssistant(
             "{\"changes\": [{\"action\": \"remove\", \"kind\": \"guest\", \"id\": \"102\"}]}");
-    Site.Person root = site.root();
+    Visitor root = site.root();
     String page = root.get("/plans/" + plan).body();
     assertThat(page).contains("Back up first", "To local, at most");
     String seen = page.replaceFirst("(?s).*name=\"seen\" value=\"(\\w+)\".*", "$1");
@@ -119,7 +119,7 @@ class PagesTest {
 
   @Test
   void whoUnticksTheBackupHasNone() throws Exception {
-    Site.Person root = site.root();
+    Visitor root = site.root();
     String form = root.answers().replaceAll("&backup-[^&]*", "");
     assertThat(root.post("/apply", form).statusCode()).isEqualTo(303);
     awaitMemory(102, "gone");
@@ -139,7 +139,7 @@ class PagesTest {
               .put("Remover", Set.of("VM.Audit", "VM.Allocate", "VM.PowerMgmt"));
           cluster.access().grant(new Access.Entry("/vms/102", "user", "mara@pve", "Remover", true));
         });
-    Site.Person mara = site.new Person();
+    Visitor mara = new Visitor(site);
     mara.login("mara@pve", "mara");
     String form = mara.answers();
     assertThat(mara.post("/apply", form).body()).contains("You may not", "VM.Backup");
@@ -150,7 +150,7 @@ class PagesTest {
 
   @Test
   void whatIsNotTickedIsLeftAlone() throws Exception {
-    Site.Person root = site.root();
+    Visitor root = site.root();
     String form = root.answers().replaceAll("&type-[^&]*", "");
     assertThat(root.post("/apply", form).statusCode()).isEqualTo(303);
     awaitMemory(100, "640");
@@ -161,7 +161,7 @@ class PagesTest {
 
   @Test
   void whatCantBeUndoneTakesItsName() throws Exception {
-    Site.Person root = site.root();
+    Visitor root = site.root();
     assertThat(root.get("/plan").body())
         .contains(
             "Type <strong>ct102</strong> to approve",
@@ -178,7 +178,7 @@ class PagesTest {
   /** From a guest's own page, too, where one thing is asked for. */
   @Test
   void neitherDoesOneButtonAloneDestroyAGuest() throws Exception {
-    Site.Person root = site.root();
+    Visitor root = site.root();
     String plan = "/plan?do=apply&of=102";
     assertThat(root.get(plan).body()).contains("Type <strong>ct102</strong>", "Back up first");
     String form = root.answers(plan);
@@ -190,7 +190,7 @@ class PagesTest {
 
   @Test
   void anotherPlanThanTheOneShownIsNotApplied() throws Exception {
-    Site.Person root = site.root();
+    Visitor root = site.root();
     String form = root.answers().replaceAll("&type-[^&]*", "").replaceAll("&plan=\\w*", "&plan=01");
     HttpResponse<String> refused = root.post("/apply", form);
     assertThat(refused.body()).contains("The plan has changed since it was shown");
@@ -199,7 +199,7 @@ class PagesTest {
 
   @Test
   void otherSitesCanSendNothing() throws Exception {
-    Site.Person root = site.root();
+    Visitor root = site.root();
     String form = root.answers();
     assertThat(root.post("/apply", form, "Origin", "https://evil.example").statusCode())
         .isEqualTo(403);
@@ -220,7 +220,7 @@ class PagesTest {
             cluster.guests().stream()
                 .filter(guest -> guest.vmid() == 100)
                 .forEach(guest -> guest.config().put("hostname", "<script>alert(1)</script>")));
-    Site.Person root = site.root();
+    Visitor root = site.root();
     for (String path : new String[] {"/", "/guests", "/guests/100", "/plan"}) {
       assertThat(root.get(path).body()).doesNotContain("<script>alert");
     }
@@ -242,7 +242,7 @@ class PagesTest {
               .access()
               .grant(new Access.Entry("/vms/100", "user", "mara@pve", "PVEVMAdmin", true));
         });
-    Site.Person mara = site.new Person();
+    Visitor mara = new Visitor(site);
     mara.login("mara@pve", "mara");
     assertThat(mara.get("/plan").body()).contains("ct100").doesNotContain("ct104");
     HttpResponse<String> applied = mara.post("/apply", mara.answers());
@@ -262,7 +262,7 @@ class PagesTest {
               .access()
               .grant(new Access.Entry("/vms/100", "user", "viewer@pve", "PVEAuditor", true));
         });
-    Site.Person viewer = site.new Person();
+    Visitor viewer = new Visitor(site);
     assertThat(viewer.login("viewer@pve", "viewer").statusCode()).isEqualTo(303);
     assertThat(viewer.get("/guests").body()).contains("ct100").doesNotContain("vm101");
     assertThat(viewer.get("/guests/101").statusCode()).isEqualTo(403);

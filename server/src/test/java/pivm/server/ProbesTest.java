@@ -26,12 +26,12 @@ class ProbesTest {
   }
 
   private HttpResponse<String> metrics(String token) throws Exception {
-    return site.new Person().get("/metrics", "Authorization", "Bearer " + token);
+    return new Visitor(site).get("/metrics", "Authorization", "Bearer " + token);
   }
 
   @Test
   void numbersAreForWhoHasATokenOfProxmoxAndNameNoGuest() throws Exception {
-    assertThat(site.new Person().get("/metrics").statusCode()).isEqualTo(401);
+    assertThat(new Visitor(site).get("/metrics").statusCode()).isEqualTo(401);
     HttpResponse<String> told = metrics(site.simulation.token());
     assertThat(told.body())
         .contains("pivm_guests_undeclared ", "pivm_guests_in_sync 0")
@@ -47,7 +47,7 @@ class ProbesTest {
 
   @Test
   void itIsReadyWhileProxmoxAnswers() throws Exception {
-    Site.Person nobody = site.new Person();
+    Visitor nobody = new Visitor(site);
     assertThat(nobody.get("/livez").body()).isEqualTo("ok\n");
     assertThat(nobody.get("/readyz").statusCode()).isEqualTo(200);
     site.simulation.close();

@@ -78,7 +78,7 @@ class ProposalPageTest {
   @Test
   void aFieldIsChangedByAProposalInThePersonsName() throws Exception {
     follow();
-    Site.Person root = site.root();
+    Visitor root = site.root();
     String page = "/guests/100/edit";
     assertThat(root.get(page).body()).contains("Change ct100", "name=\"f.memory\" value=\"640\"");
     String form =
@@ -111,7 +111,7 @@ class ProposalPageTest {
           cluster.access().grant(new Access.Entry("/", "user", "mara@pve", "PVEAuditor", true));
         });
     follow();
-    Site.Person root = site.root();
+    Visitor root = site.root();
     assertThat(root.get("/datacenter").body())
         .contains("nightly", "not declared", "schedule 02:00", "local-lvm");
     String page = "/datacenter/edit?kind=backup-jobs&id=nightly";
@@ -120,7 +120,7 @@ class ProposalPageTest {
         .doesNotContain("f.script");
     String change = "&what=object&kind=backup-jobs&id=nightly&f.schedule=03:00&was.schedule=";
 
-    Site.Person mara = site.new Person();
+    Visitor mara = new Visitor(site);
     mara.login("mara@pve", "mara");
     assertThat(mara.post("/propose", mara.form("/datacenter") + change).body())
         .contains("Sys.Modify");
@@ -145,7 +145,7 @@ class ProposalPageTest {
                 .put("nightly", new TreeMap<>(Map.of("schedule", "02:00", "vmid", "101"))));
     follow();
     site.lookAnew();
-    Site.Person root = site.root();
+    Visitor root = site.root();
     assertThat(root.get("/backups").body())
         .containsOnlyOnce("name=\"f.backup_job\" value=\"nightly\"");
     String form = root.form("/backups") + "&what=set&of=100&f.backup_job=nightly";
@@ -160,7 +160,7 @@ class ProposalPageTest {
     site.declare("");
     Files.writeString(repository.resolve(MANIFEST), "[]\n");
     git("commit", "-q", "-a", "-m", "Empty");
-    Site.Person root = site.root();
+    Visitor root = site.root();
     assertThat(root.get("/").body())
         .contains("guests and doesn’t manage them yet", "pivm gitops enable git@HOST")
         .doesNotContain("value=\"import\"");
@@ -179,7 +179,7 @@ class ProposalPageTest {
   @Test
   void whatWasMergedIsNoOpenProposalAnyMore() throws Exception {
     follow();
-    Site.Person root = site.root();
+    Visitor root = site.root();
     String form = root.form("/new") + "&what=set&of=100&f.memory=768&was.memory=640";
     assertProposes(root.post("/propose", form));
     git("merge", "-q", git("for-each-ref", "--format=%(refname:short)", "refs/heads/pivm").strip());
@@ -190,7 +190,7 @@ class ProposalPageTest {
   @Test
   void whatDiffersIsWrittenIntoGitOrComparedNoLonger() throws Exception {
     follow();
-    Site.Person root = site.root();
+    Visitor root = site.root();
     assertThat(root.get("/guests/100").body()).contains("Reset to git", "Update git", "Ignore");
     assertProposes(root.post("/propose", root.form("/new") + "&what=as-it-runs&of=100"));
     assertThat(proposed()).startsWith("ct100 as it runs").contains("\"memory\": 512");
@@ -202,7 +202,7 @@ class ProposalPageTest {
   @Test
   void aGuestThatIsToStayOffForGoodIsProposedAsStopped() throws Exception {
     follow();
-    Site.Person root = site.root();
+    Visitor root = site.root();
     assertThat(root.get("/guests/100").body()).contains("permanently");
     assertProposes(root.order(100, "shutdown", "git"));
     assertThat(proposed()).contains("\"state\": \"stopped\"");
@@ -211,7 +211,7 @@ class ProposalPageTest {
 
   @Test
   void allChangesAreHeldForAWhile() throws Exception {
-    Site.Person root = site.root();
+    Visitor root = site.root();
     String form = root.form("/new");
     assertThat(root.post("/hold-all", form + "&with=4h").body()).contains("follow a repository");
     follow();
@@ -225,7 +225,7 @@ class ProposalPageTest {
   @Test
   void aNewGuestIsProposedWithWhatTheClusterHas() throws Exception {
     follow();
-    Site.Person root = site.root();
+    Visitor root = site.root();
     String page = root.get("/new").body();
     assertThat(page).contains("vztmpl/", "<option value=\"vmbr0\"", " free</option>");
     String template = page.replaceFirst("(?s).*<option value=\"([^\"]*vztmpl[^\"]*)\".*", "$1");
@@ -244,7 +244,7 @@ class ProposalPageTest {
 
   @Test
   void withoutARepositoryThePageTellsTheCommand() throws Exception {
-    Site.Person root = site.root();
+    Visitor root = site.root();
     String page = "/guests/100/edit";
     String form =
         root.form(page) + "&what=set&of=100&f.memory=768&was.memory=640&f.options.tags=a%3Bb%27c";
@@ -267,8 +267,8 @@ class ProposalPageTest {
               .access()
               .grant(new Access.Entry("/vms/100", "user", "viewer@pve", "PVEAuditor", true));
         });
-    Site.Person root = site.root();
-    Site.Person viewer = site.new Person();
+    Visitor root = site.root();
+    Visitor viewer = new Visitor(site);
     viewer.login("viewer@pve", "viewer");
     assertThat(viewer.get("/guests/100").body()).doesNotContain("Update git", "/edit\"");
     String token = viewer.form("/guests/100");

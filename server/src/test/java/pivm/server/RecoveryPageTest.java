@@ -19,7 +19,7 @@ class RecoveryPageTest {
 
   @TempDir Path folder;
 
-  private static void backUp(Site site, Site.Person root) throws Exception {
+  private static void backUp(Site site, Visitor root) throws Exception {
     assertThat(root.order(100, "back-up", "").headers().firstValue("Location")).hasValue("/run");
     site.awaitIdle();
     site.lookAnew();
@@ -29,7 +29,7 @@ class RecoveryPageTest {
   @Test
   void aBackupIsMadeAndOnlyTheGuestsOwnAreRestored() throws Exception {
     try (var site = new Site(folder, GUEST)) {
-      Site.Person root = site.root();
+      Visitor root = site.root();
       backUp(site, root);
       assertThat(root.get("/plan?do=restore&of=100").body())
           .contains("to approve", "vzdump-lxc-100-");
@@ -43,7 +43,7 @@ class RecoveryPageTest {
   @Tag("long")
   void aChangeIsTriedAndTheGuestsPageSaysThatItCameBack() throws Exception {
     try (var site = new Site(folder, GUEST, Simulation.Options.standard().withSpeed(200), true)) {
-      Site.Person root = site.root();
+      Visitor root = site.root();
       backUp(site, root);
       assertThat(root.get("/plan").body()).contains("Try on copies");
       root.post("/apply", root.answers("/plan?do=try&of=") + "&answer=rest");

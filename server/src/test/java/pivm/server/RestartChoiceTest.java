@@ -33,8 +33,8 @@ class RestartChoiceTest {
     site.close();
   }
 
-  private Site.Person chosen(String when) throws Exception {
-    Site.Person root = site.root();
+  private Visitor chosen(String when) throws Exception {
+    Visitor root = site.root();
     String page = root.get("/plan").body();
     assertThat(page).contains("Restart now", "in the maintenance window", "At its next restart");
     String name = page.replaceFirst("(?s).*?name=\"(restart-[^\"]+)\".*", "$1");
@@ -68,7 +68,7 @@ class RestartChoiceTest {
 
   @Test
   void inTheWindowIsRememberedAndNothingIsDoneUntilThen() throws Exception {
-    Site.Person root = chosen("window");
+    Visitor root = chosen("window");
     site.await(() -> !root.get("/plan").body().contains("Restart now"));
     assertThat(root.get("/plan").body()).contains("vm101", "maintenance window");
     assertThat(site.value(101, "memory")).isEqualTo("2048");
@@ -77,7 +77,7 @@ class RestartChoiceTest {
 
   @Test
   void whatIsNoChoiceRestartsNothing() throws Exception {
-    Site.Person root = site.root();
+    Visitor root = site.root();
     String name = root.get("/plan").body().replaceFirst("(?s).*?name=\"(restart-[^\"]+)\".*", "$1");
     assertThat(root.post("/apply", root.answers() + "&" + name + "=").statusCode()).isEqualTo(403);
     assertThat(site.value(101, "memory")).isEqualTo("2048");

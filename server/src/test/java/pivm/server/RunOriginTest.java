@@ -60,7 +60,7 @@ class RunOriginTest {
   }
 
   /** Answers a plan, and returns the address of its undo. */
-  private static String run(Site site, Site.Person person, String plan) throws Exception {
+  private static String run(Site site, Visitor person, String plan) throws Exception {
     var answer = person.post("/apply", person.answers(plan));
     assertThat(answer.statusCode()).as(answer.body()).isEqualTo(303);
     site.await(() -> person.get("/run").body().contains(">Undo</a>"));
@@ -77,7 +77,7 @@ class RunOriginTest {
     String entry = ENTRY.formatted(640, "stopped");
     merge(folder, entry);
     try (var site = new Site(folder, entry)) {
-      Site.Person root = site.root();
+      Visitor root = site.root();
       run(site, root, "/plan");
       assertThat(root.get("/run").body())
           .containsPattern("Started today \\S+ by root@pam; approved by root@pam\\.");
@@ -113,10 +113,10 @@ class RunOriginTest {
                 .access()
                 .grant(new Access.Entry("/vms", "user", "user@pve", "PVEAuditor", true));
           });
-      Site.Person root = site.root();
+      Visitor root = site.root();
       String undo = run(site, root, "/plan");
 
-      Site.Person auditor = site.new Person();
+      Visitor auditor = new Visitor(site);
       auditor.login("user@pve", "user");
       assertThat(auditor.get("/run").body()).contains("ct100").doesNotContain(">Undo<");
       assertThat(auditor.get(undo).statusCode()).isEqualTo(403);
@@ -142,7 +142,7 @@ class RunOriginTest {
  "storage": "local-lvm:4", "template": "local:vztmpl/debian-13-standard_13.1-2_amd64.tar.zst"}
 """;
     try (var site = new Site(folder, entry)) {
-      Site.Person root = site.root();
+      Visitor root = site.root();
       // A guest that is still to be created is counted and listed too.
       assertThat(root.get("/").body())
           .contains("1 guest differs from git", "Differs from git <b>1</b>");
@@ -180,7 +180,7 @@ class RunOriginTest {
       site.simulation.cluster().addGuest(Kind.QEMU, 202, "pve-2", "memory: 32768\n", true);
       site.follow(repository, commit);
       site.schedule(300);
-      Site.Person root = site.root();
+      Visitor root = site.root();
 
       assertThat(root.get("/plan").body())
           .containsPattern(
@@ -205,7 +205,7 @@ class RunOriginTest {
     git(folder, "mara", "commit", "-q", "--allow-empty", "-m", "Something else");
     try (var site = new Site(folder, entry)) {
       site.schedule(100);
-      Site.Person root = site.root();
+      Visitor root = site.root();
       site.await(() -> root.get("/plan").body().contains("More for reports"));
 
       assertThat(root.get("/plan").body())
@@ -225,7 +225,7 @@ class RunOriginTest {
     try (var site =
         new Site(copy, entry, options, false, Map.of("PIVM_GITOPS_URL", repository.toString()))) {
       site.follow(repository, commit);
-      Site.Person root = site.root();
+      Visitor root = site.root();
       // This fetches the repository.
       root.get("/proposals");
       String id = "<code>" + commit.substring(0, 7) + "</code> ";

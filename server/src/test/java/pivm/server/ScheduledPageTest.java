@@ -25,7 +25,7 @@ class ScheduledPageTest {
     Simulation.Options options = Simulation.Options.standard().withSpeed(200);
     try (var site = new Site(folder, ENTRIES, options, false, window)) {
       site.schedule(100, 101, 102);
-      Site.Person root = site.root();
+      Visitor root = site.root();
       assertThat(root.get("/").body())
           .contains("1 change needs your approval", "1 guest will change 29 Feb", "See plan")
           .doesNotContain("Reset to git");
@@ -65,7 +65,7 @@ class ScheduledPageTest {
     Map<String, String> window = Map.of("PIVM_RAILS_MAINTENANCE_WINDOW", "*-02-29 04:00");
     try (var site = new Site(folder, ENTRIES, Simulation.Options.standard(), false, window)) {
       site.schedule(100, 101, 102);
-      Site.Person root = site.root();
+      Visitor root = site.root();
       String form = root.answers().replaceAll("&type-[^&]*", "");
       var answer = root.post("/apply", form + "&when=window");
       assertThat(answer.statusCode()).isEqualTo(409);

@@ -25,7 +25,7 @@ class SearchTest {
               cluster.guests().stream()
                   .filter(guest -> guest.vmid() == 101)
                   .forEach(guest -> guest.config().put("tags", "web;prod")));
-      Site.Person root = site.root();
+      Visitor root = site.root();
       assertThat(root.post("/apply", root.answers()).statusCode()).isEqualTo(303);
       site.await(() -> root.get("/guests?q=ct100").body().contains("<h2>Runs</h2>"));
       assertThat(root.get("/guests?q=ct100").body()).contains("ct100: memory 512", "1 guest fits");
@@ -57,7 +57,7 @@ class SearchTest {
   void thousandsOfGuestsAreListedAndSearchedWithoutDelay() throws Exception {
     var options = Simulation.Options.standard().withNodes(32).withGuests(10_000).withSpeed(100);
     try (var site = new Site(folder, "", options, false)) {
-      Site.Person root = site.root();
+      Visitor root = site.root();
       // On a busy machine the first observation takes longer than a page waits.
       site.await(() -> root.get("/").body().contains("<b>10,000</b> guests"));
       assertThat(root.get("/").body()).contains("class=\"cells\"").hasSizeLessThan(400_000);

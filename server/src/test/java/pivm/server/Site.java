@@ -5,11 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.URI;
 import java.net.URLEncoder;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,8 +18,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import pivm.engine.kinds.network.live.NetworkConfirmation;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.GitSource;
@@ -254,7 +248,7 @@ final class Site implements AutoCloseable {
   /** What people have approved beforehand. */
   List<Answer> approvals() throws InterruptedException {
     try (ClusterManager manager = managers.open(new Actor.Timer("test"))) {
-      return manager.consents().approvals();
+      return manager.answers().approvals();
     }
   }
 
@@ -337,8 +331,8 @@ final class Site implements AutoCloseable {
     await(() -> !desk.isApplying());
   }
 
-  Person root() throws Exception {
-    Person person = new Person();
+  Visitor root() throws Exception {
+    Visitor person = new Visitor(this);
     assertThat(person.login("root@pam", "simulated").statusCode()).isEqualTo(303);
     return person;
   }
@@ -361,90 +355,6 @@ final class Site implements AutoCloseable {
   public void close() {
     end();
     simulation.close();
-  }
-
-  /** Somebody with a browser that keeps one cookie. */
-  final class Person {
-    private final HttpClient client = HttpClient.newHttpClient();
-    private String cookie = "";
-
-    String cookie() {
-      return cookie;
-    }
-
-    HttpResponse<String> get(String path, String... headers) throws Exception {
-      return send(HttpRequest.newBuilder(URI.create(address() + path)).GET(), headers);
-    }
-
-    HttpResponse<String> post(String path, String form, String... headers) throws Exception {
-      return send(
-          HttpRequest.newBuilder(URI.create(address() + path))
-              .header("Content-Type", "application/x-www-form-urlencoded")
-              .POST(HttpRequest.BodyPublishers.ofString(form)),
-          headers);
-    }
-
-    private HttpResponse<String> send(HttpRequest.Builder request, String... headers)
-        throws Exception {
-      request.header("Cookie", cookie);
-      if (headers.length > 0) {
-        request.headers(headers);
-      }
-      HttpResponse<String> answer =
-          client.send(request.build(), HttpResponse.BodyHandlers.ofString());
-      answer
-          .headers()
-          .firstValue("Set-Cookie")
-          .ifPresent(set -> cookie = set.replaceFirst(";.*", ""));
-      return answer;
-    }
-
-    HttpResponse<String> login(String user, String password) throws Exception {
-      return post("/login", "user=" + encoded(user) + "&password=" + encoded(password) + "&code=");
-    }
-
-    /** Presses a button of a guest's page. */
-    HttpResponse<String> order(int vmid, String verb, String detail) throws Exception {
-      String form = form("/guests/100") + "&of=" + vmid + "&do=" + verb + "&with=" + detail;
-      return post("/do", form);
-    }
-
-    /** What every form of a page sends. */
-    String form(String path) throws Exception {
-      Matcher token =
-          Pattern.compile("name=\"token\" value=\"([^\"]*)\"").matcher(get(path).body());
-      return token.find() ? "token=" + encoded(token.group(1)) : "";
-    }
-
-    /**
-     * What the form of the plan sends, with every question approved that this person may answer.
-     */
-    String answers() throws Exception {
-      return answers("/plan");
-    }
-
-    String answers(String path) throws Exception {
-      String page = get(path).body();
-      var form = new StringBuilder();
-      Matcher field =
-          Pattern.compile(
-                  "name=\"(token|plan|approve|do|of|with)\" value=\"([^\"]*)\"(?! disabled)")
-              .matcher(page);
-      while (field.find()) {
-        form.append('&').append(field.group(1)).append('=').append(encoded(field.group(2)));
-      }
-      Matcher backup =
-          Pattern.compile("name=\"(backup-[^\"]*)\" value=\"1\" checked").matcher(page);
-      while (backup.find()) {
-        form.append('&').append(backup.group(1)).append("=1");
-      }
-      Matcher name =
-          Pattern.compile("Type <strong>([^<]*)</strong>.*?name=\"(type-[^\"]*)\"").matcher(page);
-      while (name.find()) {
-        form.append('&').append(name.group(2)).append('=').append(encoded(name.group(1)));
-      }
-      return form.toString();
-    }
   }
 
   static String encoded(String text) {

@@ -45,7 +45,7 @@ public final class HoldCommand implements Command {
       Actors.needPerson(call, "release a guest from its hold");
     }
     try (ClusterManager manager = followed.manager(call)) {
-      AnswerStore consents = manager.consents();
+      AnswerStore consents = manager.answers();
       SortedSet<Integer> guests = guests(call, manager, consents);
       if (guests.isEmpty()) {
         call.output().line("No guest is " + (hold ? "declared." : "held."));

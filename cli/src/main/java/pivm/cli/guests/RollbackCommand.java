@@ -36,9 +36,9 @@ public final class RollbackCommand implements Command {
     try (ClusterManager manager = followed.acting(call)) {
       int vmid = manager.guest(call.parsed().parameters().getFirst());
       Request request = new Request.Act(vmid, new GuestActionPlanner.Rollback(snapshot));
-      Hold before = manager.consents().holds().get(vmid);
+      Hold before = manager.answers().holds().get(vmid);
       ExitCode exit = new ApplyFlow(call, manager, request).apply();
-      if (!Objects.equals(manager.consents().holds().get(vmid), before)) {
+      if (!Objects.equals(manager.answers().holds().get(vmid), before)) {
         call.say(
             "Guest "
                 + vmid

@@ -154,7 +154,7 @@ public final class StatusCommand implements Command {
     if (last != null) {
       rows.add("Last run", lastRun(call, last, holder));
     }
-    ImagesAtAGlance images = ImagesAtAGlance.of(call, store);
+    ImageSummary images = ImageSummary.of(call, store);
     if (images != null) {
       rows.add("Images", images.text());
     }
@@ -264,7 +264,7 @@ public final class StatusCommand implements Command {
     Boolean quorate = seen.cluster().quorate();
     Json.Builder updates = Json.object();
     LastUpdates.of(call, store).forEach(line -> updates.put(line.word(), line.form()));
-    ImagesAtAGlance images = ImagesAtAGlance.of(call, store);
+    ImageSummary images = ImageSummary.of(call, store);
     NextTimers timers = NextTimers.of(call);
     return Json.object()
         .put("updates", updates.build())

@@ -276,19 +276,13 @@ public final class ApplyFlow implements ApplyClient {
       return new PlanDecision.Run();
     }
     boolean asksRest = planned.reviewed().blocked() && prompt.present() && !goesOn();
-    boolean agreed = asksRest ? prompt.yes(rest(planned)) : prompt.agreed(QUESTION);
+    boolean agreed =
+        asksRest ? prompt.yes(PlanPrinter.applyTheRest(planned)) : prompt.agreed(QUESTION);
     return agreed ? new PlanDecision.Run() : leave(ExitCode.UNCONFIRMED);
   }
 
   private boolean goesOn() {
     return call.parsed().has("--yes") || call.parsed().has("--skip-blocked");
-  }
-
-  private static String rest(PlanningResult planned) {
-    int blocked = PlanPrinter.report(planned).summary().blocked();
-    return CountedNouns.of(blocked, "change")
-        + (blocked == 1 ? " is" : " are")
-        + " blocked. Apply the rest?";
   }
 
   /**
@@ -303,7 +297,7 @@ public final class ApplyFlow implements ApplyClient {
       prompt.tell(planned, actor, rest);
       return rest ? new PlanDecision.Run() : leave(ExitCode.UNCONFIRMED);
     }
-    if (reviewed.blocked() && !goesOn() && !prompt.yes(rest(planned))) {
+    if (reviewed.blocked() && !goesOn() && !prompt.yes(PlanPrinter.applyTheRest(planned))) {
       return leave(ExitCode.UNCONFIRMED);
     }
     Instant opens = planned.request().window().open() ? null : planned.request().window().opens();

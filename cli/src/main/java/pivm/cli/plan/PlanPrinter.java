@@ -15,6 +15,7 @@ import pivm.engine.manager.pipeline.PlanningResult;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.plan.Change;
+import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.model.plan.Coverage;
 import pivm.engine.rails.PendingChange;
 import pivm.engine.rails.Preflight;
@@ -202,4 +203,12 @@ public final class PlanPrinter {
   }
 
   private PlanPrinter() {}
+
+  /** Returns the question for a plan with blocked changes. */
+  static String applyTheRest(PlanningResult planned) {
+    int blocked = report(planned).summary().blocked();
+    return CountedNouns.of(blocked, "change")
+        + (blocked == 1 ? " is" : " are")
+        + " blocked. Apply the rest?";
+  }
 }

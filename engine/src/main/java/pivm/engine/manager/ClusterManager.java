@@ -220,7 +220,7 @@ public final class ClusterManager implements AutoCloseable {
   }
 
   /** Returns the store of questions, answers and holds. */
-  public AnswerStore consents() {
+  public AnswerStore answers() {
     return new AnswerStore(around().store());
   }
 

@@ -190,7 +190,7 @@ public final class PlanApprovals {
    *
    * @param named guests that the request itself names
    */
-  Pipeline.Consents with(SortedSet<Integer> named) {
+  Pipeline.ReviewInput with(SortedSet<Integer> named) {
     var given = new ArrayList<Answer>();
     // The ids don't apply to the plan that verifies the result.
     for (String id : used ? List.<String>of() : ids) {
@@ -200,7 +200,7 @@ public final class PlanApprovals {
       }
       given.add(Answer.byId(asked).withBackup(backup));
     }
-    return new Pipeline.Consents(given, approvals(), store.holds(), named);
+    return new Pipeline.ReviewInput(given, approvals(), store.holds(), named);
   }
 
   /** Returns the approvals, including standing ones, as they count for this call. */

@@ -157,7 +157,7 @@ public record RehearsalPlanning(
     PlanningResult planned =
         new Pipeline(around)
             .planDirectly(
-                desired, new TreeSet<>(), (_, _) -> plan.asked(), Pipeline.Consents.none());
+                desired, new TreeSet<>(), (_, _) -> plan.asked(), Pipeline.ReviewInput.none());
     return new Proposal(
             request, planned, planner.remarks(), planner.leftOut(), null, PlanRenewal.none())
         .remarking(remarks);

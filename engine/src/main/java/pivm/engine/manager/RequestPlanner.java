@@ -112,7 +112,7 @@ final class RequestPlanner {
     if (jobs != null) {
       kinds.add(jobs);
     }
-    Pipeline.Consents words = answers.with(new TreeSet<>());
+    Pipeline.ReviewInput input = answers.with(new TreeSet<>());
     PlanningResult planned =
         pipeline.plan(
             request.alone() ? NO_GUESTS : declared.guests(),
@@ -121,7 +121,7 @@ final class RequestPlanner {
                 request.guests(),
                 kinds,
                 manner(request.manner())),
-            request.reset() ? words.resetting(request.guests()) : words,
+            request.reset() ? input.resetting(request.guests()) : input,
             look);
     return Proposal.of(request, planned);
   }

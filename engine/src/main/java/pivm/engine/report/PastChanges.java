@@ -15,7 +15,7 @@ public final class PastChanges {
   /** The format of {@code Change.sentence}. Earlier versions wrote no values. */
   private static final Pattern SENTENCE = Pattern.compile("([a-z]+) (.+?)(?:: (.*))?");
 
-  private record What(ChangeAction action, String values) {}
+  private record Effect(ChangeAction action, String values) {}
 
   /**
    * Returns the summary.
@@ -23,7 +23,7 @@ public final class PastChanges {
    * @param sentences one for each changed object
    */
   public static String of(List<String> sentences) {
-    SequencedMap<What, List<String>> alike = new LinkedHashMap<>();
+    SequencedMap<Effect, List<String>> alike = new LinkedHashMap<>();
     for (String sentence : sentences) {
       Matcher parts = SENTENCE.matcher(sentence);
       if (parts.matches()) {
@@ -31,7 +31,7 @@ public final class PastChanges {
         ChangeAction action = ChangeAction.of(parts.group(1));
         boolean whole = action == ChangeAction.CREATE || action == ChangeAction.DESTROY;
         alike
-            .computeIfAbsent(new What(action, whole ? "" : values), _ -> new ArrayList<>())
+            .computeIfAbsent(new Effect(action, whole ? "" : values), _ -> new ArrayList<>())
             .add(PlanSubject.of(parts.group(2), null).name());
       }
     }
@@ -56,7 +56,7 @@ public final class PastChanges {
     return thing.isGuest() && (thing.name().equals(guest) || guest.equals("" + thing.vmid()));
   }
 
-  private static String words(What what, String names) {
+  private static String words(Effect what, String names) {
     String word = past(what.action());
     return what.action() == ChangeAction.CHANGE && !what.values().isEmpty()
         ? names + ": " + what.values()

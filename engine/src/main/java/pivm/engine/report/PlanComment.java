@@ -46,7 +46,7 @@ public final class PlanComment {
 
   /** The summary in one line: {@code 2 guests to change: 1 needs approval.} */
   public static String answer(PlanReport report, DateText dates) {
-    return PlanAnswer.impersonal(report, PlanLines.joined(PlanLines.each(report, dates)));
+    return PlanHeadline.impersonal(report, PlanLines.joined(PlanLines.each(report, dates)));
   }
 
   private static void names(PlanReport report, DateText dates, List<String> lines) {

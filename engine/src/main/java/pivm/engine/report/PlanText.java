@@ -81,7 +81,7 @@ public final class PlanText {
   }
 
   private void forPeople(List<PlanLine> lines, @Nullable Instant applied) {
-    folded("", PlanAnswer.of(report, lines));
+    folded("", PlanHeadline.of(report, lines));
     List<List<String>> rows = lines.stream().map(this::cells).toList();
     var grid = new ColumnGrid(LAYOUT, rows, screen.width() - INDENT.length());
     int sign = rows.stream().mapToInt(row -> row.getFirst().length()).max().orElse(0);
@@ -209,7 +209,7 @@ public final class PlanText {
   }
 
   private void forPrograms(List<PlanLine> lines) {
-    line(PlanAnswer.of(report, PlanLines.joined(lines)));
+    line(PlanHeadline.of(report, PlanLines.joined(lines)));
     for (PlanLine line : lines) {
       PlanSubject thing = line.things().getFirst();
       List<String> cells = new ArrayList<>();

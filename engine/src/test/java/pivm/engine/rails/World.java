@@ -16,16 +16,12 @@ import pivm.engine.model.inventory.Cluster;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.Node;
 import pivm.engine.model.inventory.ObservedGuest;
-import pivm.engine.model.inventory.PowerState;
 import pivm.engine.model.inventory.Snapshot;
 import pivm.engine.model.inventory.Storage;
 import pivm.engine.model.inventory.VolumeUses;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DesiredState;
-import pivm.engine.model.manifest.NamedBackupJob;
-import pivm.engine.model.manifest.NeededGuests;
 import pivm.engine.model.manifest.Origin;
-import pivm.engine.model.manifest.Place;
 import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.plan.Change;
 import pivm.engine.model.plan.ChangeEffect;
@@ -39,7 +35,6 @@ import pivm.engine.model.settings.RailPolicy;
 import pivm.engine.rails.review.Rails;
 import pivm.engine.rails.review.ReviewedPlan;
 import pivm.proxmox.GuestType;
-import pivm.proxmox.config.GuestConfig;
 
 /** A fictitious cluster with manifests and a plan to be checked. */
 public final class World {
@@ -104,37 +99,13 @@ public final class World {
 
   /** Restricts a storage to these nodes. */
   public World only(String id, String... on) {
-    storages.computeIfPresent(
-        id,
-        (_, one) ->
-            new Storage(
-                one.id(),
-                one.type(),
-                one.content(),
-                one.shared(),
-                one.enabled(),
-                set(on),
-                one.use(),
-                one.volumes()));
+    storages.computeIfPresent(id, (_, one) -> SampleStorages.only(one, on));
     return this;
   }
 
   /** Sets the server of a storage. */
   public World served(String id, String server) {
-    storages.computeIfPresent(
-        id,
-        (_, one) ->
-            new Storage(
-                one.id(),
-                one.type(),
-                one.content(),
-                one.shared(),
-                one.enabled(),
-                one.nodes(),
-                one.use(),
-                one.volumes(),
-                server,
-                null));
+    storages.computeIfPresent(id, (_, one) -> SampleStorages.served(one, server));
     return this;
   }
 
@@ -165,37 +136,7 @@ public final class World {
 
   private World guest(
       GuestType type, int vmid, String name, String node, boolean running, String... config) {
-    var values = new TreeMap<String, String>();
-    var pending = new TreeMap<String, GuestConfig.Pending>();
-    for (String line : config) {
-      int end = line.split("[:>]", 2)[0].length();
-      String key = line.substring(0, end);
-      String value = line.substring(end + 1).strip();
-      if (line.charAt(end) == '>') {
-        pending.put(key, new GuestConfig.Pending(value));
-      } else {
-        values.put(key, value);
-      }
-    }
-    values.putIfAbsent("memory", "1024");
-    guests.put(
-        vmid,
-        new ObservedGuest(
-            type,
-            vmid,
-            name,
-            node,
-            running ? PowerState.RUNNING : PowerState.STOPPED,
-            values.containsKey("template"),
-            null,
-            Long.parseLong(values.getOrDefault("memory", "512")) << 20,
-            100L << 20,
-            running ? 3600 : 0,
-            null,
-            new TreeSet<>(),
-            null,
-            new GuestConfig(type, values, pending, "d" + vmid),
-            List.of()));
+    guests.put(vmid, SampleGuests.observed(type, vmid, name, node, running, config));
     entry(vmid, DesiredGuest.Restart.NEVER, false);
     return this;
   }
@@ -240,24 +181,7 @@ public final class World {
 
   /** Adds an undeclared guest whose config was not read. */
   public World stranger(int vmid, String name, String node, boolean running, long memoryMib) {
-    guests.put(
-        vmid,
-        new ObservedGuest(
-            GuestType.QEMU,
-            vmid,
-            name,
-            node,
-            running ? PowerState.RUNNING : PowerState.STOPPED,
-            false,
-            null,
-            memoryMib << 20,
-            0,
-            running ? 50 : 0,
-            null,
-            new TreeSet<>(),
-            null,
-            null,
-            null));
+    guests.put(vmid, SampleGuests.unread(vmid, name, node, running, memoryMib));
     foreign.add("vm " + vmid + " on " + node);
     return this;
   }
@@ -296,33 +220,7 @@ public final class World {
     ObservedGuest guest = guests.get(vmid);
     entries.put(
         vmid,
-        new DesiredGuest(
-            new Place("guests.json", 1, 1),
-            guest == null ? GuestType.LXC : guest.type(),
-            vmid,
-            guest == null ? "new-" + vmid : guest.name(),
-            origin,
-            settings(settings),
-            false,
-            new TreeMap<>(),
-            new TreeMap<>(),
-            null,
-            false,
-            power,
-            null,
-            DesiredGuest.NodePolicy.ANY,
-            null,
-            null,
-            restart,
-            DesiredGuest.Immovable.ASK,
-            DesiredGuest.Others.IGNORE,
-            new TreeSet<>(),
-            accepted,
-            backedUp,
-            null,
-            null,
-            NeededGuests.NONE,
-            NamedBackupJob.NONE));
+        SampleGuests.entry(vmid, guest, origin, restart, accepted, backedUp, power, settings));
     return this;
   }
 

@@ -7,8 +7,6 @@ import static pivm.engine.run.ToyPlanner.start;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -21,7 +19,6 @@ import pivm.engine.model.plan.Step;
 import pivm.engine.model.plan.StepStatus;
 import pivm.engine.rails.Rail;
 import pivm.engine.rails.Verdict;
-import pivm.engine.rails.review.Reviews;
 import pivm.engine.run.history.JournalRecord;
 import pivm.engine.run.progress.RunEvent;
 import pivm.engine.run.progress.RunResult;
@@ -29,8 +26,7 @@ import pivm.proxmox.GuestType;
 import pivm.proxmox.ProxmoxException;
 
 /** Runs single steps on the toy cluster, one run at a time. */
-class ExecutorTest {
-  private final ToyCluster cluster = new ToyCluster();
+class ExecutorTest extends ExecutorFixture {
 
   @Test
   void stepsRunInThePlansOrderAndTheNextPlanIsEmpty() {
@@ -83,30 +79,6 @@ class ExecutorTest {
     assertThat(run.tooManyFailures()).isTrue();
     assertThat(run.count(StepStatus.FAILED)).isEqualTo(6);
     Trial.ended(run, "9/start", StepStatus.CANCELLED, "more than 5 steps have failed");
-  }
-
-  @Test
-  void whatIsBlockedIsLeftOut() {
-    cluster.lxc(1);
-    cluster.lxc(2);
-    var plan =
-        Reviews.blocking(
-            ToyPlanner.of(List.of(start(1), start(2)), new TreeMap<>()), Set.of("1/start"));
-
-    var trial = new Trial(cluster);
-    RunResult run = trial.run(plan);
-
-    trial.ranInOrder("2/start");
-    assertThat(run.word()).isEqualTo("partly");
-  }
-
-  @Test
-  void whatIsStillToBeConfirmedIsLeftOut() {
-    cluster.lxc(1);
-    var plan = Reviews.unconfirmed(ToyPlanner.of(List.of(start(1)), new TreeMap<>()), "1/start");
-
-    assertThat(new Trial(cluster).run(plan).word()).isEqualTo("partly");
-    assertThat(cluster.effects).isEmpty();
   }
 
   @Test
@@ -261,29 +233,6 @@ class ExecutorTest {
   }
 
   @Test
-  void aNodeOutOfReachFailsItsStepsAndNoOthers() {
-    cluster.lxc(1);
-    cluster.add(GuestType.LXC, 2, "b", "ct-2");
-    cluster.offline.add("a");
-
-    RunResult run =
-        new Trial(cluster)
-            .run(start(1), ToyPlanner.step(new Operation.Start(GuestType.LXC, 2), "start", "b"));
-
-    Trial.ended(run, "1/start", StepStatus.FAILED, "No route to host");
-    Trial.ended(run, "2/start", StepStatus.DONE, "");
-  }
-
-  @Test
-  void whatIsAlreadySoIsNotSent() {
-    cluster.lxc(1).running = true;
-    var trial = new Trial(cluster);
-
-    assertThat(trial.run(start(1)).succeeded()).isTrue();
-    assertThat(trial.sent()).isEmpty();
-  }
-
-  @Test
   void noSecretReachesJournalOrEvents() {
     ToyGuest guest = cluster.lxc(1);
     var set = new TreeMap<String, Setting>();
@@ -336,17 +285,6 @@ class ExecutorTest {
               assertThat(intent.step()).isEqualTo("1/configure");
               assertThat(intent.digest()).isEqualTo(digest);
             });
-  }
-
-  private static Step configure(String memory) {
-    return ToyPlanner.step(
-        new Operation.Configure(
-            GuestType.QEMU,
-            1,
-            new TreeMap<>(Map.of("memory", Setting.of(memory))),
-            new TreeSet<>()),
-        "configure",
-        "a");
   }
 
   @Test

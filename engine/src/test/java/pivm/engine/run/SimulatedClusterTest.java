@@ -150,7 +150,7 @@ class SimulatedClusterTest {
     ReviewedPlan plan() throws InterruptedException {
       // Proxmox updates the power states in the cluster's list every ten seconds.
       cluster.advance(Duration.ofSeconds(15));
-      return new Pipeline(around).plan(desired, Pipeline.Consents.none()).reviewed();
+      return new Pipeline(around).plan(desired, Pipeline.ReviewInput.none()).reviewed();
     }
 
     void run(Journal journal) throws InterruptedException {

@@ -187,7 +187,7 @@ record ClusterRings(List<ManagedCluster> before, Duration rest, String version) 
         if (ClusterManager.isUnsettled(manager.around().store())) {
           return ring.name() + ", where some guests still need their health check after the change";
         }
-        for (Hold hold : manager.consents().holds().values()) {
+        for (Hold hold : manager.answers().holds().values()) {
           DesiredGuest entry = manager.declared().guests().guest(hold.vmid());
           if (entry != null && hold.stands(entry, now)) {
             return ring.name() + ", where guest " + hold.vmid() + " is held: " + hold.reason();

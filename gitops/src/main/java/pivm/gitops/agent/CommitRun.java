@@ -128,7 +128,7 @@ record CommitRun(
       Proposal proposal = manager.plan(request(delta));
       CommitResult foreseen =
           CommitResult.of(
-              commit, false, new ApplyOutcome(proposal, null, null), manager.consents().declines());
+              commit, false, new ApplyOutcome(proposal, null, null), manager.answers().declines());
       AgentState.Left left = foreseen.left(delta);
       if (left.isEmpty()) {
         return state.applied(commit.id(), left, foreseen.status(left, null, now), now);
@@ -181,7 +181,7 @@ record CommitRun(
       ApplyOutcome outcome =
           manager.apply(request, List.of(), new UnattendedClient(ending, events));
       boolean again = commit.id().equals(state.applied()) && state.left().isEmpty();
-      CommitResult applied = CommitResult.of(commit, again, outcome, manager.consents().declines());
+      CommitResult applied = CommitResult.of(commit, again, outcome, manager.answers().declines());
       AgentState.Left left = applied.left(delta);
       String approve =
           applied.questions().isEmpty()
@@ -211,7 +211,7 @@ record CommitRun(
   private void approvedFirst(ClusterManager manager, CommitDifference delta, ShutdownSignal ending)
       throws InterruptedException {
     var approved = new TreeSet<Integer>();
-    for (Answer approval : manager.consents().approvals()) {
+    for (Answer approval : manager.answers().approvals()) {
       for (String step : approval.question().steps()) {
         String vmid = step.replaceFirst("/.*", "");
         if (vmid.matches("\\d{1,9}")) {

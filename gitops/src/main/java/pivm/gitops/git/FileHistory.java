@@ -82,7 +82,7 @@ public final class FileHistory {
       boolean none = result.errors().contains("not a git repository");
       throw new GitException(
           none ? GitException.Kind.MISSING : GitException.Kind.FAILED,
-          RepositoryMirror.last(result.errors()));
+          GitErrors.last(result.errors()));
     }
     return result.text();
   }

@@ -86,7 +86,7 @@ public record OutgoingCommits(
     GitCommand.Result merged =
         git.run(PATIENCE, NOTHING, List.of("merge-tree", "--write-tree", branch.id(), other.id()));
     if (merged.text().isEmpty()) {
-      throw new GitException(GitException.Kind.FAILED, RepositoryMirror.last(merged.errors()));
+      throw new GitException(GitException.Kind.FAILED, GitErrors.last(merged.errors()));
     }
     if (!merged.done()) {
       return null;
@@ -119,7 +119,7 @@ public record OutgoingCommits(
       throws GitException, InterruptedException {
     GitCommand.Result result = git.run(PATIENCE, input.getBytes(StandardCharsets.UTF_8), words);
     if (!result.done()) {
-      throw new GitException(GitException.Kind.FAILED, RepositoryMirror.last(result.errors()));
+      throw new GitException(GitException.Kind.FAILED, GitErrors.last(result.errors()));
     }
     return result.text().strip();
   }
@@ -150,7 +150,7 @@ public record OutgoingCommits(
         return !line.matches("(?i).*\\(.*(declined|denied|protected|not allowed|prohibited).*\\)");
       }
     }
-    throw RepositoryMirror.refused(result.errors(), branch, "write there");
+    throw GitErrors.refused(result.errors(), branch, "write there");
   }
 
   /**
@@ -180,7 +180,7 @@ public record OutgoingCommits(
         ? new GitException(
             GitException.Kind.REFUSED,
             "the server rejected branch " + branch + reason(result.errors()))
-        : RepositoryMirror.refused(result.errors(), branch, "write there");
+        : GitErrors.refused(result.errors(), branch, "write there");
   }
 
   /** Returns the server's own message, which git marks with a prefix. */

@@ -26,12 +26,12 @@ public record HeldUntilMerged(List<DesiredGuest> entries, String done) {
     Instant now = manager.around().time().now();
     for (DesiredGuest entry : entries) {
       // If an earlier change isn't merged yet, it must not be reverted when this one is.
-      Hold before = manager.consents().holds().get(entry.vmid());
+      Hold before = manager.answers().holds().get(entry.vmid());
       boolean holdsMore =
           before != null && before.isByHand() && !before.keepsPower() && before.stands(entry, now);
       if (!holdsMore) {
         manager
-            .consents()
+            .answers()
             .hold(
                 new Hold(entry.vmid(), now, cause, done + " by " + by.label(), Hold.entry(entry)));
       }

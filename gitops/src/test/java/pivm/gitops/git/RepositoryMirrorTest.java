@@ -140,7 +140,7 @@ class RepositoryMirrorTest {
   @Test
   void whatGitDoesNotServeIsNotAway() {
     String said = "fatal: detected dubious ownership in repository at '/srv/git/x'";
-    assertThat(RepositoryMirror.refused(said, "main").kind()).isEqualTo(GitException.Kind.REFUSED);
+    assertThat(GitErrors.refused(said, "main").kind()).isEqualTo(GitException.Kind.REFUSED);
   }
 
   @Test

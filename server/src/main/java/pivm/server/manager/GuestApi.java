@@ -304,7 +304,7 @@ final class GuestApi implements GuestService {
         visitor,
         manager ->
             manager
-                .consents()
+                .answers()
                 .hold(
                     new Hold(
                         vmid,
@@ -321,7 +321,7 @@ final class GuestApi implements GuestService {
     AccessRights rights = visitors.rightsNow(visitor);
     GuestLine line = line(index.guests(), rights, vmid);
     may(rights, line);
-    consents(visitor, manager -> manager.consents().release(vmid));
+    consents(visitor, manager -> manager.answers().release(vmid));
     return new RequestResult(true, line.name() + " is released.");
   }
 

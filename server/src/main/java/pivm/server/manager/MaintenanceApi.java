@@ -32,8 +32,8 @@ import pivm.server.service.MaintenanceView.GuestFate;
 import pivm.server.service.Overview.NodeView;
 import pivm.server.service.PageRequest;
 import pivm.server.service.PlanService;
+import pivm.server.service.PlanService.Submission;
 import pivm.server.service.PlanView;
-import pivm.server.service.QuestionAnswer;
 import pivm.server.service.RequestResult;
 
 /** The pages on which a node is emptied or brought back. */
@@ -177,9 +177,9 @@ record MaintenanceApi(
               + request.object()
               + " have changed. Nothing was done; review the plan again.");
     }
-    List<QuestionAnswer> answers =
+    List<Submission> answers =
         shown.questions().stream()
-            .map(one -> new QuestionAnswer(one.id(), Answer.When.NOW, "", false))
+            .map(one -> new Submission(one.id(), Answer.When.NOW, "", false))
             .toList();
     var asked = (Request.Maintenance) PageRequests.request(request);
     Instant opens = opens();

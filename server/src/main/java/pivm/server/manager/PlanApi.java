@@ -24,9 +24,9 @@ import pivm.server.service.AccessRefused;
 import pivm.server.service.LoggedInUser;
 import pivm.server.service.PageRequest;
 import pivm.server.service.PlanService;
+import pivm.server.service.PlanService.Submission;
 import pivm.server.service.PlanView;
 import pivm.server.service.PlanView.Part;
-import pivm.server.service.QuestionAnswer;
 import pivm.server.service.RequestResult;
 
 /** Shows plans, and runs them once users have answered their questions. */
@@ -101,7 +101,7 @@ final class PlanApi implements PlanService {
       LoggedInUser visitor,
       PageRequest request,
       String plan,
-      List<QuestionAnswer> answers,
+      List<Submission> answers,
       boolean rest) {
     AccessRights rights = visitors.rightsNow(visitor);
     check(request, rights);
@@ -147,14 +147,13 @@ final class PlanApi implements PlanService {
 
   @Override
   public RequestResult approve(
-      LoggedInUser visitor, PageRequest request, String plan, List<QuestionAnswer> given) {
+      LoggedInUser visitor, PageRequest request, String plan, List<Submission> given) {
     AccessRights rights = visitors.rightsNow(visitor);
     check(request, rights);
     // All approved changes are made in the window, including restarts.
-    List<QuestionAnswer> answers =
+    List<Submission> answers =
         given.stream()
-            .map(one ->
-                new QuestionAnswer(one.question(), Answer.When.NOW, one.typed(), one.backup()))
+            .map(one -> new Submission(one.question(), Answer.When.NOW, one.typed(), one.backup()))
             .toList();
     var sheet = new PlanSheet(request, latest.plan(PageRequests.request(request)), rights);
     PlanSelection choice = sheet.choice(answers, false).orElse(null);
@@ -171,7 +170,7 @@ final class PlanApi implements PlanService {
     var person = new Actor.Human(visitor.user());
     List<Question> approved = new ArrayList<>();
     List<Answer> approvals = new ArrayList<>();
-    for (QuestionAnswer said : answers) {
+    for (Submission said : answers) {
       for (Question one : sheet.asked().getOrDefault(said.question(), List.of())) {
         approved.add(one);
         if (isGiven(said, one)) {
@@ -241,12 +240,12 @@ final class PlanApi implements PlanService {
       PlanSheet sheet,
       @Nullable PlanSelection choice,
       String plan,
-      List<QuestionAnswer> answers,
+      List<Submission> answers,
       boolean rest) {
     if (choice == null || (rest && !sheet.report().id().equals(plan))) {
       return CHANGED;
     }
-    for (QuestionAnswer said : answers) {
+    for (Submission said : answers) {
       for (Question asked : sheet.asked().getOrDefault(said.question(), List.of())) {
         if (!isGiven(said, asked)) {
           return "What you typed doesn't match the name " + asked.name() + ". Nothing was done.";
@@ -268,7 +267,7 @@ final class PlanApi implements PlanService {
    * True if the form approves a question, which requires the guest's name if its data would be
    * lost.
    */
-  private static boolean isGiven(QuestionAnswer said, Question asked) {
+  private static boolean isGiven(Submission said, Question asked) {
     return !asked.takesName() || asked.isApprovedBy(said.typed());
   }
 

@@ -15,7 +15,7 @@ import pivm.engine.model.plan.Plan;
 import pivm.engine.model.plan.Step;
 import pivm.engine.rails.Answer;
 import pivm.engine.rails.Question;
-import pivm.server.service.QuestionAnswer;
+import pivm.server.service.PlanService.Submission;
 
 /**
  * The part of a plan that a user selected. Only this is applied, exactly as it was shown.
@@ -27,7 +27,7 @@ import pivm.server.service.QuestionAnswer;
 record PlanSelection(
     SortedMap<Integer, String> done,
     SortedSet<String> steps,
-    SortedMap<String, QuestionAnswer> answers) {
+    SortedMap<String, Submission> answers) {
   private static final int DIGITS = 8;
 
   PlanSelection {
@@ -40,7 +40,7 @@ record PlanSelection(
    * @param chosen ids of the selected steps. If a guest is affected, all of its steps are included
    */
   static PlanSelection of(
-      PlanningResult shown, SortedSet<String> chosen, SortedMap<String, QuestionAnswer> answers) {
+      PlanningResult shown, SortedSet<String> chosen, SortedMap<String, Submission> answers) {
     var done = new TreeMap<Integer, String>();
     var others = new TreeSet<String>();
     Plan plan = shown.request().plan();
@@ -115,7 +115,7 @@ record PlanSelection(
         .toList();
   }
 
-  private static boolean waitsForWindow(@Nullable QuestionAnswer said) {
+  private static boolean waitsForWindow(@Nullable Submission said) {
     return said != null && said.when() == Answer.When.WINDOW;
   }
 
@@ -127,7 +127,7 @@ record PlanSelection(
     var given = new ArrayList<Answer>();
     var open = questions(chosen);
     for (Question one : open) {
-      QuestionAnswer said = answers.get(one.key());
+      Submission said = answers.get(one.key());
       if (said != null && !waitsForWindow(said)) {
         given.add(Answer.inThisRun(one, said.when()).withBackup(said.backup()));
       }

@@ -32,6 +32,7 @@ import pivm.engine.report.PlanGroup.Category;
 import pivm.engine.report.PlanReport;
 import pivm.engine.report.PlanSign;
 import pivm.server.service.PageRequest;
+import pivm.server.service.PlanService.Submission;
 import pivm.server.service.PlanView;
 import pivm.server.service.PlanView.Kind;
 import pivm.server.service.PlanView.Lost;
@@ -39,7 +40,6 @@ import pivm.server.service.PlanView.Part;
 import pivm.server.service.PlanView.Room;
 import pivm.server.service.PlanView.Row;
 import pivm.server.service.PlanView.Said;
-import pivm.server.service.QuestionAnswer;
 
 /** A plan as shown to one user, with the questions that this user can answer. */
 final class PlanSheet {
@@ -330,10 +330,10 @@ final class PlanSheet {
    * @param rest true if changes that need no approval are applied as well
    * @return empty if a question is not asked any more
    */
-  Optional<PlanSelection> choice(List<QuestionAnswer> answers, boolean rest) {
-    SortedMap<String, QuestionAnswer> given = new TreeMap<>();
+  Optional<PlanSelection> choice(List<Submission> answers, boolean rest) {
+    SortedMap<String, Submission> given = new TreeMap<>();
     SortedSet<String> steps = new TreeSet<>();
-    for (QuestionAnswer answer : answers) {
+    for (Submission answer : answers) {
       List<Question> about = asked.get(answer.question());
       if (about == null || (answer.when() != Answer.When.NOW && !about.getFirst().restart())) {
         return Optional.empty();

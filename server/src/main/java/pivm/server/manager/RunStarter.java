@@ -100,7 +100,7 @@ final class RunStarter {
   private void run(Order order, ClusterManager manager) throws InterruptedException {
     var person = new Actor.Human(order.visitor().user());
     Hold hold = order.hold();
-    Runnable afterwards = hold == null ? () -> {} : () -> manager.consents().hold(hold);
+    Runnable afterwards = hold == null ? () -> {} : () -> manager.answers().hold(hold);
     var face = new PageApplyClient(order.choice(), board, order.against(), afterwards);
     ApplyOutcome outcome = manager.apply(order.request(), List.of(), face);
     if (order.request() instanceof Request.Undo && proposals.followed()) {

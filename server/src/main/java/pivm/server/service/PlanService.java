@@ -1,6 +1,7 @@
 package pivm.server.service;
 
 import java.util.List;
+import pivm.engine.rails.Answer;
 
 /** Shows the plans of a cluster and accepts the answers to their questions. */
 public interface PlanService {
@@ -21,12 +22,12 @@ public interface PlanService {
       LoggedInUser visitor,
       PageRequest request,
       String plan,
-      List<QuestionAnswer> answers,
+      List<Submission> answers,
       boolean rest);
 
   /** Approves questions in the same way, but for the next maintenance window. */
   RequestResult approve(
-      LoggedInUser visitor, PageRequest request, String plan, List<QuestionAnswer> answers);
+      LoggedInUser visitor, PageRequest request, String plan, List<Submission> answers);
 
   /**
    * Declines questions of the full plan. They are only asked again if the plan would do something
@@ -38,4 +39,14 @@ public interface PlanService {
 
   /** Withdraws an approval or a decline, so that the question is asked again. */
   RequestResult withdraw(LoggedInUser visitor, String question);
+
+  /**
+   * An answer to a question, as submitted by the page. Questions without an answer are left out.
+   *
+   * @param question its id on the page
+   * @param when now; for a restart also the next maintenance window, or later
+   * @param typed the typed name if data is lost
+   * @param backup true if a backup is made before anything is destroyed
+   */
+  record Submission(String question, Answer.When when, String typed, boolean backup) {}
 }

@@ -9,8 +9,8 @@ import pivm.server.service.ClusterService;
 import pivm.server.service.EntryEditRequest;
 import pivm.server.service.LoggedInUser;
 import pivm.server.service.PageRequest;
+import pivm.server.service.PlanService.Submission;
 import pivm.server.service.PlanView;
-import pivm.server.service.QuestionAnswer;
 import pivm.server.service.RequestResult;
 import pivm.server.service.ServiceUnavailable;
 
@@ -85,7 +85,7 @@ record FormActions(ClusterService service) {
   private Next apply(FormData form, LoggedInUser visitor) {
     PageRequest request = PageViews.request(form);
     String plan = form.text("plan");
-    List<QuestionAnswer> answers = answers(form);
+    List<Submission> answers = answers(form);
     boolean later =
         form.text("when").equals("window")
             || (!answers.isEmpty()
@@ -107,8 +107,8 @@ record FormActions(ClusterService service) {
         PageViews.PLANS + plan);
   }
 
-  private static List<QuestionAnswer> answers(FormData form) {
-    List<QuestionAnswer> answers = new ArrayList<>();
+  private static List<Submission> answers(FormData form) {
+    List<Submission> answers = new ArrayList<>();
     form.all("approve").forEach(question -> answers.add(now(question, "", form)));
     form.fields()
         .forEach((name, values) -> {
@@ -124,14 +124,14 @@ record FormActions(ClusterService service) {
                   default ->
                       throw new AccessRefused(false, "Choose when it restarts. Nothing was done.");
                 };
-            answers.add(new QuestionAnswer(name.substring(RESTART.length()), when, "", false));
+            answers.add(new Submission(name.substring(RESTART.length()), when, "", false));
           }
         });
     return answers;
   }
 
-  private static QuestionAnswer now(String question, String typed, FormData form) {
-    return new QuestionAnswer(
+  private static Submission now(String question, String typed, FormData form) {
+    return new Submission(
         question, Answer.When.NOW, typed, !form.text(BACKUP + question).isEmpty());
   }
 

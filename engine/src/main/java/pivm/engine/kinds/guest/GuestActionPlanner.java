@@ -30,7 +30,7 @@ import pivm.engine.model.plan.PlanBasis;
 import pivm.engine.model.plan.Planner;
 import pivm.engine.model.plan.SetupOperation;
 import pivm.engine.rails.PendingChange;
-import pivm.engine.rails.backup.SnapshotsInTheWay;
+import pivm.engine.rails.backup.BlockingSnapshots;
 import pivm.proxmox.GuestType;
 
 /**
@@ -233,7 +233,7 @@ public sealed interface GuestActionPlanner {
         yield ChangeAction.CHANGE;
       }
       case Rollback(String name) -> {
-        for (String later : SnapshotsInTheWay.of(guest, name, inventory)) {
+        for (String later : BlockingSnapshots.of(guest, name, inventory)) {
           chain.add(
               "snapshot-remove",
               new Operation.DeleteSnapshot(type, vmid, later, false),

@@ -56,7 +56,7 @@ final class HostPlan {
    */
   record Seen(
       Inventory inventory,
-      SortedMap<String, HostReader.Told> told,
+      SortedMap<String, HostReader.Report> told,
       SortedMap<String, HostPreflight> preflights,
       SortedSet<String> restarted,
       WindowState window,
@@ -101,7 +101,7 @@ final class HostPlan {
       return;
     }
     int known = obstacles.size();
-    HostReader.Told said = seen.told().get(node);
+    HostReader.Report said = seen.told().get(node);
     HostFacts facts = said == null ? null : said.facts();
     if (said == null || facts == null) {
       // Without shell access to the node, the safety rail for permissions reports it and explains
@@ -162,7 +162,7 @@ final class HostPlan {
   }
 
   /** An upgrade starts by updating the package lists, so it fails if that is impossible. */
-  private void sources(String node, HostReader.Told said, HostFacts facts) {
+  private void sources(String node, HostReader.Report said, HostFacts facts) {
     if (said.stale() != null) {
       obstacle(
           node,
@@ -177,7 +177,7 @@ final class HostPlan {
     }
   }
 
-  private static boolean lacksSubscription(HostReader.Told said, HostFacts facts) {
+  private static boolean lacksSubscription(HostReader.Report said, HostFacts facts) {
     return facts.enterprise()
         && said.subscription() != null
         && !said.subscription().equals("active");
@@ -327,7 +327,7 @@ final class HostPlan {
     return warnings;
   }
 
-  private void change(String node, HostReader.@Nullable Told said) {
+  private void change(String node, HostReader.@Nullable Report said) {
     HostFacts facts = said == null ? null : said.facts();
     List<String> notes = new ArrayList<>();
     HostPreflight preflight = seen.preflights().get(node);

@@ -40,17 +40,17 @@ public final class HostReader {
    * @param subscription the subscription's state in Proxmox, for example {@code active} or {@code
    *     notfound}; null if not known
    */
-  record Told(
+  record Report(
       @Nullable HostFacts facts,
       String reason,
       @Nullable String stale,
       @Nullable String subscription) {
-    Told(@Nullable HostFacts facts, String reason) {
+    Report(@Nullable HostFacts facts, String reason) {
       this(facts, reason, null, null);
     }
 
-    Told with(@Nullable String notRefreshed, @Nullable String state) {
-      return new Told(facts, reason, notRefreshed, state);
+    Report with(@Nullable String notRefreshed, @Nullable String state) {
+      return new Report(facts, reason, notRefreshed, state);
     }
   }
 
@@ -66,15 +66,15 @@ public final class HostReader {
     }
   }
 
-  Told facts(String node) throws InterruptedException {
+  Report facts(String node) throws InterruptedException {
     return asked(node, "facts", UPGRADES);
   }
 
-  private Told asked(String node, String verb, Duration limit) throws InterruptedException {
+  private Report asked(String node, String verb, Duration limit) throws InterruptedException {
     try {
-      return new Told(HostFacts.parse(script.run(node, limit, verb)), "");
+      return new Report(HostFacts.parse(script.run(node, limit, verb)), "");
     } catch (IOException failed) {
-      return new Told(null, String.valueOf(failed.getMessage()));
+      return new Report(null, String.valueOf(failed.getMessage()));
     }
   }
 
@@ -89,7 +89,7 @@ public final class HostReader {
   }
 
   static HostPreflight preflight(
-      String node, Told told, ClusterVotes votes, Inventory inventory, Instant now) {
+      String node, Report told, ClusterVotes votes, Inventory inventory, Instant now) {
     HostFacts facts = told.facts();
     ClusterVotes all = votes.configured(facts == null ? null : facts.quorumDevice());
     List<String> guests = new ArrayList<>();

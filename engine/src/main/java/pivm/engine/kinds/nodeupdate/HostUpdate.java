@@ -143,7 +143,7 @@ public final class HostUpdate {
     List<String> nodes = order(named.isEmpty() ? List.copyOf(inventory.nodes().keySet()) : named);
     var reader = new HostReader(proxmox, shell);
     ClusterVotes votes = VoteReader.read(proxmox);
-    var told = new TreeMap<String, HostReader.Told>();
+    var told = new TreeMap<String, HostReader.Report>();
     var preflights = new TreeMap<String, HostPreflight>();
     var restarted = new TreeSet<String>();
     for (String node : nodes) {
@@ -204,7 +204,7 @@ public final class HostUpdate {
     return evacuations;
   }
 
-  private boolean hasRestarted(String node, HostReader.@Nullable Told told) {
+  private boolean hasRestarted(String node, HostReader.@Nullable Report told) {
     HostFacts facts = told == null ? null : told.facts();
     String from = records.restartedFrom(node);
     return from != null && facts != null && !from.equals(facts.boot());
@@ -254,7 +254,7 @@ public final class HostUpdate {
     return order;
   }
 
-  private static TextTable packages(SortedMap<String, HostReader.Told> told) {
+  private static TextTable packages(SortedMap<String, HostReader.Report> told) {
     var table = TextTable.of("Node", "Package", "From", "To", "Security");
     told.forEach((node, one) -> {
       HostFacts facts = one.facts();

@@ -30,14 +30,14 @@ record CopyChange(NodeShell shell, WorkContext context, CopyNetwork network, Gue
   /**
    * @return if the changes were made, with the number of packages as the reason
    */
-  InsideCheck.Said make(RehearsalOperation.Trial trial, int original, GuestConfig config)
+  InsideCheck.Result make(RehearsalOperation.Trial trial, int original, GuestConfig config)
       throws IOException, InterruptedException {
-    var made = new InsideCheck.Said(HealthDiagnosis.State.WORKS, "", List.of());
+    var made = new InsideCheck.Result(HealthDiagnosis.State.WORKS, "", List.of());
     if (trial.upgrade()) {
       made =
           BooleanText.isOn(config.value("unprivileged"))
               ? upgrade(original)
-              : InsideCheck.Said.unknown("upgrades can't be tested in a privileged container");
+              : InsideCheck.Result.unknown("upgrades can't be tested in a privileged container");
       if (made.state() != HealthDiagnosis.State.WORKS) {
         return made;
       }
@@ -64,7 +64,7 @@ record CopyChange(NodeShell shell, WorkContext context, CopyNetwork network, Gue
     TaskEnd end = send(new Operation.Configure(copy.type(), copy.vmid(), set, delete));
     return end.ok()
         ? made
-        : new InsideCheck.Said(
+        : new InsideCheck.Result(
             HealthDiagnosis.State.FAILS, "Proxmox rejected the change", List.of(end.exitStatus()));
   }
 
@@ -72,7 +72,7 @@ record CopyChange(NodeShell shell, WorkContext context, CopyNetwork network, Gue
     return CopyRemoval.send(context, call, copy.node(), null);
   }
 
-  private InsideCheck.Said upgrade(int original) throws IOException, InterruptedException {
+  private InsideCheck.Result upgrade(int original) throws IOException, InterruptedException {
     var command =
         List.of(
             "sh",
@@ -86,14 +86,14 @@ record CopyChange(NodeShell shell, WorkContext context, CopyNetwork network, Gue
         (result.ok() ? result.output() : result.output() + result.errors()).lines().toList();
     String last = lines.isEmpty() ? "" : lines.getLast();
     if (result.ok() && last.matches("\\d{1,6}")) {
-      return new InsideCheck.Said(
+      return new InsideCheck.Result(
           HealthDiagnosis.State.WORKS,
           CountedNouns.of(Integer.parseInt(last), "package") + " upgraded",
           List.of());
     }
     return result.exitCode() == NOT_TRIED || result.exitCode() == ContainerShell.NO_SSH
-        ? new InsideCheck.Said(
+        ? new InsideCheck.Result(
             HealthDiagnosis.State.UNKNOWN, "its upgrades couldn't be downloaded", lines)
-        : new InsideCheck.Said(HealthDiagnosis.State.FAILS, "its upgrade fails", lines);
+        : new InsideCheck.Result(HealthDiagnosis.State.FAILS, "its upgrade fails", lines);
   }
 }

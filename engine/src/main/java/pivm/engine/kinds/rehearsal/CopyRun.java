@@ -114,7 +114,7 @@ final class CopyRun {
       return failed("its backup can't be restored", said(restored));
     }
     began = context.now();
-    InsideCheck.Said said = start();
+    InsideCheck.Result said = start();
     starting = Duration.between(began, context.now());
     return switch (said.state()) {
       case WORKS -> result(RehearsalResult.Outcome.CAME_BACK, "", List.of());
@@ -142,10 +142,10 @@ final class CopyRun {
     }
     goOn("trying " + SpelledNumbers.list(trial.parts()));
     Instant began = context.now();
-    InsideCheck.Said change =
+    InsideCheck.Result change =
         new CopyChange(shell, context, network, copy).make(trial, member.vmid(), config());
     Instant changed = context.now();
-    InsideCheck.Said said = change.state() == HealthDiagnosis.State.WORKS ? start() : change;
+    InsideCheck.Result said = change.state() == HealthDiagnosis.State.WORKS ? start() : change;
     starting = starting.plus(Duration.between(began, context.now()));
     GuestHealth health = member.health();
     String proof =
@@ -172,16 +172,16 @@ final class CopyRun {
   }
 
   /** Starts the copy, once its isolation is verified, and waits until it is healthy. */
-  private InsideCheck.Said start() throws NotTried, IOException, InterruptedException {
+  private InsideCheck.Result start() throws NotTried, IOException, InterruptedException {
     phase = RehearsedCopy.CopyPhase.START;
     GuestConfig config = isolated();
     goOn("starting its copy");
     TaskEnd started = send(new Operation.Start(member.type(), member.copy()), null);
     if (!started.ok()) {
-      return new InsideCheck.Said(HealthDiagnosis.State.FAILS, "it doesn't start", said(started));
+      return new InsideCheck.Result(HealthDiagnosis.State.FAILS, "it doesn't start", said(started));
     }
     phase = RehearsedCopy.CopyPhase.CHECK;
-    InsideCheck.Said said = new InsideCheck(shell, context, copy, config).await(member.health());
+    InsideCheck.Result said = new InsideCheck(shell, context, copy, config).await(member.health());
     if (said.state() != HealthDiagnosis.State.WORKS && context.stopping()) {
       throw new NotTried("the run was stopped");
     }

@@ -35,9 +35,9 @@ record InsideCheck(NodeShell shell, WorkContext context, GuestLocation copy, Gue
    *
    * @param output what the guest said about a failure
    */
-  record Said(HealthDiagnosis.State state, String reason, List<String> output) {
-    static Said unknown(String reason) {
-      return new Said(HealthDiagnosis.State.UNKNOWN, reason, List.of());
+  record Result(HealthDiagnosis.State state, String reason, List<String> output) {
+    static Result unknown(String reason) {
+      return new Result(HealthDiagnosis.State.UNKNOWN, reason, List.of());
     }
   }
 
@@ -50,17 +50,17 @@ record InsideCheck(NodeShell shell, WorkContext context, GuestLocation copy, Gue
   }
 
   /** Retries until the copy is healthy, the time is up, or the user stops the run. */
-  Said await(@Nullable GuestHealth health) throws InterruptedException {
+  Result await(@Nullable GuestHealth health) throws InterruptedException {
     boolean vm = copy.type() == GuestType.QEMU;
     if (health == null || (vm && !GuestAgent.on(config))) {
       context.pause(PAUSE);
       return running()
-          ? Said.unknown(health == null ? "no health check is declared" : "it has no guest agent")
+          ? Result.unknown(health == null ? "no health check is declared" : "it has no guest agent")
           : stopped();
     }
     Instant until = context.now().plus(health.within()).plus(vm ? VM_BOOT : Duration.ZERO);
     while (true) {
-      Said said = look(health);
+      Result said = look(health);
       if (said.state() == HealthDiagnosis.State.WORKS) {
         return said;
       }
@@ -75,8 +75,9 @@ record InsideCheck(NodeShell shell, WorkContext context, GuestLocation copy, Gue
     }
   }
 
-  private static Said stopped() {
-    return new Said(HealthDiagnosis.State.FAILS, "it stopped on its own after starting", List.of());
+  private static Result stopped() {
+    return new Result(
+        HealthDiagnosis.State.FAILS, "it stopped on its own after starting", List.of());
   }
 
   private boolean running() {
@@ -89,7 +90,7 @@ record InsideCheck(NodeShell shell, WorkContext context, GuestLocation copy, Gue
                 .text("status"));
   }
 
-  private Said look(GuestHealth health) throws InterruptedException {
+  private Result look(GuestHealth health) throws InterruptedException {
     if (health.agent()) {
       try {
         context.proxmox().call(ApiCall.post(copy.path() + "/agent/ping"));
@@ -97,12 +98,13 @@ record InsideCheck(NodeShell shell, WorkContext context, GuestLocation copy, Gue
         if (silent.concernsAllCalls() || silent instanceof ProxmoxException.Forbidden) {
           throw silent;
         }
-        return new Said(HealthDiagnosis.State.FAILS, "its guest agent isn't responding", List.of());
+        return new Result(
+            HealthDiagnosis.State.FAILS, "its guest agent isn't responding", List.of());
       }
     }
     String page = health.http();
     if (health.tcp() == null && page == null && health.command() == null) {
-      return new Said(HealthDiagnosis.State.WORKS, "", List.of());
+      return new Result(HealthDiagnosis.State.WORKS, "", List.of());
     }
     int slash = page == null ? 0 : page.indexOf('/');
     try {
@@ -114,29 +116,29 @@ record InsideCheck(NodeShell shell, WorkContext context, GuestLocation copy, Gue
               page == null ? "" : page.substring(slash),
               Objects.toString(health.command(), "")));
     } catch (IOException silent) {
-      return Said.unknown("it can't be queried: " + silent.getMessage());
+      return Result.unknown("it can't be queried: " + silent.getMessage());
     }
   }
 
-  private static Said parsed(List<String> lines) {
+  private static Result parsed(List<String> lines) {
     String[] last = (lines.isEmpty() ? "" : lines.getLast()).split(" ", 2);
     String reason = last.length < 2 ? "its response can't be read" : last[1];
     return switch (last[0]) {
-      case "ok" -> new Said(HealthDiagnosis.State.WORKS, "", List.of());
+      case "ok" -> new Result(HealthDiagnosis.State.WORKS, "", List.of());
       case "fails" ->
-          new Said(HealthDiagnosis.State.FAILS, reason, lines.subList(0, lines.size() - 1));
-      default -> Said.unknown(reason);
+          new Result(HealthDiagnosis.State.FAILS, reason, lines.subList(0, lines.size() - 1));
+      default -> Result.unknown(reason);
     };
   }
 
-  private Said explained(Said said) throws InterruptedException {
+  private Result explained(Result said) throws InterruptedException {
     var output = new ArrayList<>(said.output());
     try {
       output.addAll(run("explain"));
     } catch (IOException silent) {
       output.add(String.valueOf(silent.getMessage()));
     }
-    return new Said(said.state(), said.reason(), output);
+    return new Result(said.state(), said.reason(), output);
   }
 
   private List<String> run(String... words) throws IOException, InterruptedException {

@@ -134,7 +134,7 @@ public final class GuestScript {
   public String run(String node, int vmid, @Nullable String input, String... words)
       throws IOException, InterruptedException {
     if (agent != null) {
-      AgentShell.Ran ran =
+      AgentShell.Result ran =
           agent.run(new GuestLocation(type, vmid, node).path(), forAgent(words), LONGEST);
       return output(
           "its guest agent",

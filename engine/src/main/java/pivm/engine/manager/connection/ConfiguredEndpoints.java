@@ -75,11 +75,11 @@ public final class ConfiguredEndpoints {
     var proxmox = new HttpsProxmox(settings);
     proxmox.connect();
     proxmox.fallBackTo(remembered());
-    return new Remembering(proxmox, this);
+    return new RecordingProxmox(proxmox, this);
   }
 
   /** Updates the list of nodes at the end of a command, so that it doesn't delay the command. */
-  private record Remembering(HttpsProxmox proxmox, ConfiguredEndpoints endpoints)
+  private record RecordingProxmox(HttpsProxmox proxmox, ConfiguredEndpoints endpoints)
       implements Proxmox {
     @Override
     public Answer answer(ApiCall site) {

@@ -65,13 +65,13 @@ public final class Pipeline {
    * @param named guests that the command names itself
    * @param reset guests that a user wants to reset to their entries
    */
-  public record Consents(
+  public record ReviewInput(
       List<Answer> given,
       List<Answer> approvals,
       SortedMap<Integer, Hold> holds,
       SortedSet<Integer> named,
       SortedSet<Integer> reset) {
-    public Consents(
+    public ReviewInput(
         List<Answer> given,
         List<Answer> approvals,
         SortedMap<Integer, Hold> holds,
@@ -79,18 +79,18 @@ public final class Pipeline {
       this(given, approvals, holds, named, new TreeSet<>());
     }
 
-    public static Consents none() {
+    public static ReviewInput none() {
       return about(new TreeSet<>());
     }
 
     /** No answers, for a command that names guests. */
-    public static Consents about(SortedSet<Integer> named) {
-      return new Consents(List.of(), List.of(), new TreeMap<>(), named);
+    public static ReviewInput about(SortedSet<Integer> named) {
+      return new ReviewInput(List.of(), List.of(), new TreeMap<>(), named);
     }
 
     /** Adds guests that return to the state in their entries. */
-    public Consents resetting(SortedSet<Integer> guests) {
-      return new Consents(given, approvals, holds, named, guests);
+    public ReviewInput resetting(SortedSet<Integer> guests) {
+      return new ReviewInput(given, approvals, holds, named, guests);
     }
   }
 
@@ -100,8 +100,8 @@ public final class Pipeline {
    * @throws pivm.proxmox.ProxmoxException if the cluster can't be reached or refuses the login
    * @throws InterruptedException if the thread is interrupted
    */
-  public PlanningResult plan(DesiredState desired, Consents words) throws InterruptedException {
-    return plan(desired, new Scope(true, new TreeSet<>(), List.of()), words);
+  public PlanningResult plan(DesiredState desired, ReviewInput input) throws InterruptedException {
+    return plan(desired, new Scope(true, new TreeSet<>(), List.of()), input);
   }
 
   /**
@@ -124,10 +124,10 @@ public final class Pipeline {
   }
 
   /** Plans a part of the declarations. */
-  public PlanningResult plan(DesiredState all, Scope scope, Consents words)
+  public PlanningResult plan(DesiredState all, Scope scope, ReviewInput input)
       throws InterruptedException {
     return plan(
-        all, scope, words, BackgroundObservation.at(around.observer(), managed(all, scope)));
+        all, scope, input, BackgroundObservation.at(around.observer(), managed(all, scope)));
   }
 
   private SortedSet<Integer> managed(DesiredState all, Scope scope) {
@@ -140,13 +140,13 @@ public final class Pipeline {
    * @param look an observation that started before the declarations were read
    */
   public PlanningResult plan(
-      DesiredState all, Scope scope, Consents words, BackgroundObservation look)
+      DesiredState all, Scope scope, ReviewInput input, BackgroundObservation look)
       throws InterruptedException {
-    return plan(all, scope, words, look.of(managed(all, scope)));
+    return plan(all, scope, input, look.of(managed(all, scope)));
   }
 
   private PlanningResult plan(
-      DesiredState all, Scope scope, Consents words, BackgroundObservation.Seen observed)
+      DesiredState all, Scope scope, ReviewInput input, BackgroundObservation.Seen observed)
       throws InterruptedException {
     PlanOptions options = options();
     DesiredState desired = all.only(scope.guests());
@@ -162,7 +162,7 @@ public final class Pipeline {
           return new MannerSteps(scope.manner(), all, inventory)
               .in(scope.guests().isEmpty() ? plan : plan.ofSome());
         },
-        words);
+        input);
   }
 
   /**
@@ -175,7 +175,7 @@ public final class Pipeline {
       DesiredState desired,
       SortedSet<Integer> guests,
       BiFunction<Inventory, DesiredState, Plan> make,
-      Consents words)
+      ReviewInput input)
       throws InterruptedException {
     BackgroundObservation.Seen observed = BackgroundObservation.at(around.observer(), guests);
     return judged(
@@ -183,7 +183,7 @@ public final class Pipeline {
         observed,
         PlanningNeeds.toJudge(guests, observed.inventory()),
         inventory -> make.apply(inventory, desired),
-        words);
+        input);
   }
 
   /**
@@ -192,7 +192,7 @@ public final class Pipeline {
    * @param once creates the entry from the observed state
    */
   public PlanningResult planOnce(
-      DesiredState desired, int vmid, Function<Inventory, DesiredGuest> once, Consents words)
+      DesiredState desired, int vmid, Function<Inventory, DesiredGuest> once, ReviewInput input)
       throws InterruptedException {
     PlanOptions options = options();
     return planDirectly(
@@ -202,7 +202,7 @@ public final class Pipeline {
           var alone = new DesiredState(List.of(once.apply(inventory)));
           return guests.plan(alone, inventory, options).asked();
         },
-        words);
+        input);
   }
 
   /** Reviews a plan again with a user's answers. */
@@ -284,7 +284,7 @@ public final class Pipeline {
       BackgroundObservation.Seen observed,
       PlanningNeeds needs,
       Function<Inventory, Plan> plan,
-      Consents words)
+      ReviewInput input)
       throws InterruptedException {
     Inventory detailed = detailed(observed.inventory(), needs);
     Plan made = NeedsOrdering.of(plan.apply(detailed), StartOrder.of(desired));
@@ -294,7 +294,7 @@ public final class Pipeline {
       inventory = around.observer().withAddresses(inventory);
       made = made.withUnknown(both(made.unknown(), inventory.unknown()));
     }
-    ReviewRequest request = request(made, inventory, desired, words);
+    ReviewRequest request = request(made, inventory, desired, input);
     SortedMap<Integer, Preflight> preflights = preflights(request, inventory);
     request = request.withPreflights(preflights);
     ReviewedPlan reviewed = Rails.review(request);
@@ -335,14 +335,14 @@ public final class Pipeline {
   }
 
   private ReviewRequest request(
-      Plan plan, Inventory inventory, DesiredState desired, Consents words) {
+      Plan plan, Inventory inventory, DesiredState desired, ReviewInput input) {
     return ReviewRequest.of(
             plan, inventory, desired, around.policy(), around.actor(), around.time().now())
-        .withGiven(words.given())
-        .withApprovals(words.approvals())
-        .withHolds(words.holds())
-        .withNamed(words.named())
-        .withReset(words.reset())
+        .withGiven(input.given())
+        .withApprovals(input.approvals())
+        .withHolds(input.holds())
+        .withNamed(input.named())
+        .withReset(input.reset())
         .withWindow(around.window())
         .withShells(shells(plan))
         .withFormer(new FormerGuests(around).of(plan))

@@ -23,7 +23,7 @@ public final class AgentShell {
   }
 
   /** The result of a script. */
-  public record Ran(long exitCode, String output, String errors) {}
+  public record Result(long exitCode, String output, String errors) {}
 
   /**
    * Runs a script. The command is a single word and receives the script on standard input, because
@@ -32,12 +32,12 @@ public final class AgentShell {
    * @param guest its API path
    * @throws IOException if it could not be run; the message is from Proxmox
    */
-  public Ran run(String guest, String script) throws IOException, InterruptedException {
+  public Result run(String guest, String script) throws IOException, InterruptedException {
     return run(guest, script, USUAL);
   }
 
   /** Runs a script that may take longer than a few seconds. */
-  public Ran run(String guest, String script, Duration limit)
+  public Result run(String guest, String script, Duration limit)
       throws IOException, InterruptedException {
     String agent = guest + "/agent";
     Long pid =
@@ -53,7 +53,7 @@ public final class AgentShell {
         long code =
             status.integer(
                 "exitcode", status.has("signal") ? 128 + status.integer("signal", 0) : 0);
-        return new Ran(code, status.text("out-data", ""), status.text("err-data", ""));
+        return new Result(code, status.text("out-data", ""), status.text("err-data", ""));
       }
       Duration pause = waited.compareTo(LONG_PAUSE) < 0 ? PAUSE : LONG_PAUSE;
       time.sleep(pause);

@@ -198,7 +198,7 @@ class PatchingTest {
                 new pivm.engine.model.manifest.DesiredState(List.of()),
                 prepared.guests(),
                 prepared::plan,
-                pivm.engine.manager.pipeline.Pipeline.Consents.none());
+                pivm.engine.manager.pipeline.Pipeline.ReviewInput.none());
     assertThat(steps(planned)).contains("201/upgrade", "202/upgrade").doesNotContain("204/upgrade");
     assertThat(prepared.left())
         .containsEntry(203, "it is stopped (stopped: skip)")
@@ -248,7 +248,7 @@ class PatchingTest {
                 new pivm.engine.model.manifest.DesiredState(List.of()),
                 prepared.guests(),
                 prepared::plan,
-                pivm.engine.manager.pipeline.Pipeline.Consents.none());
+                pivm.engine.manager.pipeline.Pipeline.ReviewInput.none());
     assertThat(planned.reviewed().notPermitted()).isTrue();
   }
 

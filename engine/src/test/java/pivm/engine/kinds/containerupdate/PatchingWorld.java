@@ -244,7 +244,10 @@ final class PatchingWorld {
       throws InterruptedException {
     return new Pipeline(around)
         .planDirectly(
-            entries, prepared.guests(), prepared::plan, Pipeline.Consents.about(prepared.guests()));
+            entries,
+            prepared.guests(),
+            prepared::plan,
+            Pipeline.ReviewInput.about(prepared.guests()));
   }
 
   RunResult patch(String manifest, Integer... named) throws InterruptedException {

@@ -117,7 +117,7 @@ final class SetupWorld {
   }
 
   PlanningResult plan() throws InterruptedException {
-    return new Pipeline(around()).plan(entries(), Pipeline.Consents.none());
+    return new Pipeline(around()).plan(entries(), Pipeline.ReviewInput.none());
   }
 
   List<String> steps() throws InterruptedException {

@@ -161,7 +161,7 @@ abstract class HostUpdateScene {
             new DesiredState(List.of()),
             new TreeSet<>(),
             (_, _) -> prepared.plan(),
-            Pipeline.Consents.about(new TreeSet<>()));
+            Pipeline.ReviewInput.about(new TreeSet<>()));
   }
 
   RunResult run(String manifest, @Nullable String local, String... named)

@@ -187,7 +187,7 @@ class KilledHostUpdateTest {
                   new DesiredState(List.of()),
                   new TreeSet<>(),
                   (_, _) -> prepared.plan(),
-                  Pipeline.Consents.about(new TreeSet<>()));
+                  Pipeline.ReviewInput.about(new TreeSet<>()));
       assertThat(planned.reviewed().blocked())
           .as(planned.reviewed().verdicts().toString())
           .isFalse();

@@ -230,7 +230,7 @@ final class MaintainedCluster {
 
   PlanningResult review(Plan plan) throws InterruptedException {
     return new Pipeline(around())
-        .planDirectly(declared, new TreeSet<>(), (_, _) -> plan, Pipeline.Consents.none());
+        .planDirectly(declared, new TreeSet<>(), (_, _) -> plan, Pipeline.ReviewInput.none());
   }
 
   /** Approves a plan and runs its only step. */

@@ -211,7 +211,7 @@ final class RehearsalWorld {
   /** Tries what the manifest asks for. */
   TrialReport tryOut(boolean upgrades) throws InterruptedException {
     DesiredState desired = PlanningWorld.read(manifest);
-    PlanningResult changes = new Pipeline(around()).plan(desired, Pipeline.Consents.none());
+    PlanningResult changes = new Pipeline(around()).plan(desired, Pipeline.ReviewInput.none());
     Proposal plan =
         new RehearsalPlanning(around(), desired, settings)
             .plan(new Request.TryOut(new TreeSet<>(), upgrades), changes);
@@ -237,7 +237,7 @@ final class RehearsalWorld {
                 (seen, all) ->
                     new RehearsalPlanning(around(), all, settings)
                         .triedFirst(prepared.plan(seen, all), seen),
-                Pipeline.Consents.about(prepared.guests()));
+                Pipeline.ReviewInput.about(prepared.guests()));
     try (PlanApplier applier = PlanApplier.begin(around(), "test")) {
       return applier.run(planned, new StopSignal(), RunEventListener.none());
     }

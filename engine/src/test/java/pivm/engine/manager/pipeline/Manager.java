@@ -113,7 +113,7 @@ public final class Manager {
   }
 
   public PlanningResult plan(String manifest) throws InterruptedException {
-    return pipeline.plan(read(manifest), Pipeline.Consents.none());
+    return pipeline.plan(read(manifest), Pipeline.ReviewInput.none());
   }
 
   /** Applies a manifest and confirms every question. */

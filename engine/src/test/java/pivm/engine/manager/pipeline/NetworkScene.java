@@ -127,7 +127,7 @@ abstract class NetworkScene {
 
     PlanningResult plan() throws InterruptedException {
       var scope = new Pipeline.Scope(false, new TreeSet<>(), List.of(kind));
-      return pipeline.plan(Manager.read("[]"), scope, Pipeline.Consents.none());
+      return pipeline.plan(Manager.read("[]"), scope, Pipeline.ReviewInput.none());
     }
 
     /** Restores the network from before the last confirmed change. */
@@ -144,7 +144,7 @@ abstract class NetworkScene {
                   throw new IllegalStateException(refused);
                 }
               },
-              Pipeline.Consents.none());
+              Pipeline.ReviewInput.none());
       assertThat(planned.plan().obstacles()).isEmpty();
       assertThat(planned.reviewed().openConfirmations()).as("a person is asked").hasSize(1);
       assertThat(pending()).as("planning leaves nothing behind").isEmpty();

@@ -71,7 +71,7 @@ class PendingByOthersTest {
         Manager.read(manifest),
         named,
         (inventory, _) -> action.plan(Objects.requireNonNull(inventory.guest(vmid)), inventory),
-        Pipeline.Consents.about(named));
+        Pipeline.ReviewInput.about(named));
   }
 
   private static List<String> questions(PlanningResult planned) {

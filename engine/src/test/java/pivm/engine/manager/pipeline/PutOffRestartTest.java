@@ -95,7 +95,7 @@ class PutOffRestartTest {
             Answer.approval(asked(planned), new Actor.Human("eva"), planned.request().now())
                 .forWindow());
     var words =
-        new Pipeline.Consents(List.of(), approved, new TreeMap<>(), new TreeSet<>(List.of(101)));
+        new Pipeline.ReviewInput(List.of(), approved, new TreeMap<>(), new TreeSet<>(List.of(101)));
     PlanningResult snapshot =
         manager.pipeline.planDirectly(
             Manager.read(CHANGED),
@@ -109,7 +109,7 @@ class PutOffRestartTest {
 
   private static List<String> runnable(Manager manager, List<Answer> approved)
       throws InterruptedException {
-    var words = new Pipeline.Consents(List.of(), approved, new TreeMap<>(), new TreeSet<>());
+    var words = new Pipeline.ReviewInput(List.of(), approved, new TreeMap<>(), new TreeSet<>());
     return manager.pipeline.plan(Manager.read(CHANGED), words).reviewed().runnable().stream()
         .map(Step::id)
         .toList();

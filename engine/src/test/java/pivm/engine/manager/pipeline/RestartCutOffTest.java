@@ -117,7 +117,7 @@ class RestartCutOffTest {
             Manager.read("[]"),
             named,
             (inventory, _) -> action.plan(Objects.requireNonNull(inventory.guest(209)), inventory),
-            Pipeline.Consents.about(named));
+            Pipeline.ReviewInput.about(named));
     List<Answer> given = planned.reviewed().openConfirmations().stream().map(Answer::now).toList();
     try (PlanApplier application = PlanApplier.begin(manager.around, "test")) {
       return application.run(manager.pipeline.again(planned, given), stop, RunEventListener.none());

@@ -65,7 +65,7 @@ class RollbackOnZfsTest {
                 named,
                 (inventory, _) ->
                     action.plan(Objects.requireNonNull(inventory.guest(209)), inventory),
-                Pipeline.Consents.about(named)))
+                Pipeline.ReviewInput.about(named)))
         .succeeded();
   }
 

@@ -59,7 +59,7 @@ class SharedVolumeTest {
           }
           return action.plan(guest, inventory);
         },
-        Pipeline.Consents.about(named));
+        Pipeline.ReviewInput.about(named));
   }
 
   private static List<String> refusals(PlanningResult planned) {

@@ -65,7 +65,7 @@ class StubbornGuestTest {
         Manager.read("[]"),
         named,
         (inventory, _) -> action.plan(Objects.requireNonNull(inventory.guest(vmid)), inventory),
-        Pipeline.Consents.about(named));
+        Pipeline.ReviewInput.about(named));
   }
 
   private static String question(PlanningResult planned) {

@@ -5,34 +5,24 @@ import static pivm.engine.rails.World.GIB;
 import static pivm.engine.rails.World.ids;
 import static pivm.engine.rails.World.said;
 
-import java.time.Duration;
 import java.util.List;
-import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 import pivm.engine.model.inventory.Node;
-import pivm.engine.model.inventory.ObservedGuest;
-import pivm.engine.model.inventory.PowerState;
 import pivm.engine.model.manifest.DesiredGuest;
-import pivm.engine.model.manifest.HighAvailability;
 import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.Operation;
 import pivm.engine.model.plan.PatchOperation;
 import pivm.engine.model.settings.RailPolicy;
 import pivm.engine.rails.Rail;
 import pivm.engine.rails.World;
-import pivm.engine.rails.backup.SnapshotRailTest;
 import pivm.engine.rails.review.Rails;
 import pivm.engine.rails.review.ReviewedPlan;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.config.GuestConfig;
 
-class RamRailTest {
-
-  private static World world(long usedGib) {
-    return new World().node("pve-01", 100, usedGib).storage("local", "zfspool", "rootdir");
-  }
+class RamRailTest extends RamRailFixture {
 
   @Test
   void theVerdictSaysWhatStaysFree() {
@@ -194,10 +184,6 @@ class RamRailTest {
     world.step("migrate", new Operation.Migrate(GuestType.QEMU, 310, "pve-02", true));
     assertThat(said(world.review(), Rail.RAM, "310/migrate"))
         .startsWith("blocked: 2048 MiB more would leave pve-02 10 % free");
-  }
-
-  private static SortedSet<String> after(ReviewedPlan reviewed, String step) {
-    return SnapshotRailTest.step(reviewed, step).after();
   }
 
   @Test
@@ -363,45 +349,6 @@ class RamRailTest {
     World world = world(10).lxc(100, "web", "pve-01", false, "memory: " + 65 * 1024);
     world.replace(100, RamRailTest::unknownPower);
     assertThat(world.create(210, "pve-01", 16 * 1024).review().blocked()).isTrue();
-  }
-
-  private static ObservedGuest unknownPower(ObservedGuest one) {
-    return new ObservedGuest(
-        one.type(),
-        one.vmid(),
-        one.name(),
-        one.node(),
-        PowerState.UNKNOWN,
-        one.template(),
-        one.lock(),
-        one.maxMemory(),
-        one.usedMemory(),
-        one.uptime(),
-        one.pool(),
-        one.tags(),
-        one.ha(),
-        one.config(),
-        one.snapshots());
-  }
-
-  static RailPolicy policy(int percent, RailPolicy.RamBasis basis) {
-    return new RailPolicy(
-        percent,
-        basis,
-        RailPolicy.Foreign.WARN,
-        false,
-        Duration.ofDays(7),
-        Duration.ofHours(24),
-        null,
-        30,
-        3,
-        5,
-        Duration.ofMinutes(2),
-        null);
-  }
-
-  static HighAvailability ha(String state) {
-    return new HighAvailability(state, null, null, null, List.of());
   }
 
   @Test

@@ -97,12 +97,12 @@ public final class EntryUnderDefaults {
         fitted.put(List.of(group), none ? null : Json.Null.NULL);
       }
     }
-    Map<String, Said> own = said(entry, type, texts);
-    Map<String, Said> all = said(whole, type, texts);
+    Map<String, FieldValue> own = said(entry, type, texts);
+    Map<String, FieldValue> all = said(whole, type, texts);
     said(fields.values(), type)
         .forEach((key, byDefault) -> {
-          Said mine = own.get(key);
-          Said said = mine == null ? all.get(key) : mine;
+          FieldValue mine = own.get(key);
+          FieldValue said = mine == null ? all.get(key) : mine;
           boolean same = said != null && same(type, key, byDefault.value(), said.value());
           if (mine == null && !same) {
             fitted.put(byDefault.path(), said == null ? Json.Null.NULL : said.in(whole));
@@ -132,7 +132,7 @@ public final class EntryUnderDefaults {
   }
 
   /** A declared value with its path in the entry. */
-  private record Said(List<String> path, JsonTree value) {
+  private record FieldValue(List<String> path, JsonTree value) {
     Json in(Json.Obj entry) {
       Json value = entry;
       for (String name : path) {
@@ -142,7 +142,7 @@ public final class EntryUnderDefaults {
     }
   }
 
-  private static Map<String, Said> said(Json.Obj entry, GuestType type, VmidText texts) {
+  private static Map<String, FieldValue> said(Json.Obj entry, GuestType type, VmidText texts) {
     return texts.fill(JsonTreeReader.read(JsonText.write(entry))) instanceof JsonTree.Obj object
         ? said(object.members(), type)
         : Map.of();
@@ -152,8 +152,8 @@ public final class EntryUnderDefaults {
    * Collects all declared values, by config key if there is one: the same key can be declared in
    * several places.
    */
-  private static Map<String, Said> said(Iterable<JsonTree.Member> fields, GuestType type) {
-    var said = new LinkedHashMap<String, Said>();
+  private static Map<String, FieldValue> said(Iterable<JsonTree.Member> fields, GuestType type) {
+    var said = new LinkedHashMap<String, FieldValue>();
     for (JsonTree.Member member : fields) {
       String name = member.name();
       SchemaField field = SchemaFields.ENTRY.find(name);
@@ -167,11 +167,12 @@ public final class EntryUnderDefaults {
         for (JsonTree.Member one : object.members()) {
           if (!one.comment()) {
             String key = options ? one.name() : key(inner, name + ".", one.name(), type);
-            said.put(key, new Said(List.of(name, one.name()), one.value()));
+            said.put(key, new FieldValue(List.of(name, one.name()), one.value()));
           }
         }
       } else {
-        said.put(key(SchemaFields.ENTRY, "", name, type), new Said(List.of(name), member.value()));
+        said.put(
+            key(SchemaFields.ENTRY, "", name, type), new FieldValue(List.of(name), member.value()));
       }
     }
     said.remove(MADE_ONLY);

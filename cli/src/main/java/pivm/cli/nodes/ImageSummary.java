@@ -21,16 +21,16 @@ import pivm.proxmox.json.Json;
  * @param wrong true if the manifest has errors
  * @param look the last check of the download sources; null if there was none
  */
-record ImagesAtAGlance(int declared, boolean wrong, @Nullable LastSourceCheck look) {
+record ImageSummary(int declared, boolean wrong, @Nullable LastSourceCheck look) {
 
   /** Returns null if no images are declared. */
-  static @Nullable ImagesAtAGlance of(CommandCall call, Store store) throws IOException {
+  static @Nullable ImageSummary of(CommandCall call, Store store) throws IOException {
     ReadManifest<DesiredImages> read =
         ManifestFile.of(call.workspace(), ResourceKinds.IMAGES).read(KnownKeys.builtIn());
     int declared = read.value().images().size();
     return declared == 0 && !read.hasErrors()
         ? null
-        : new ImagesAtAGlance(declared, read.hasErrors(), LastSourceCheck.read(store));
+        : new ImageSummary(declared, read.hasErrors(), LastSourceCheck.read(store));
   }
 
   String text() {

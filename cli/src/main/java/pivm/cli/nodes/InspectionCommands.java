@@ -9,7 +9,7 @@ import pivm.cli.plan.WhyCommand;
 import pivm.cli.terminal.CommandEntry;
 
 /** The read-only commands. */
-public final class LookCommands {
+public final class InspectionCommands {
 
   public static List<CommandEntry> entries() {
     return List.of(
@@ -123,5 +123,5 @@ public final class LookCommands {
             "for a monitoring system"));
   }
 
-  private LookCommands() {}
+  private InspectionCommands() {}
 }

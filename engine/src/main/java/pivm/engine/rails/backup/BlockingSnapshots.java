@@ -16,7 +16,7 @@ import pivm.engine.rails.OwnSnapshot;
  * to the latest snapshot (pve-storage, {@code volume_rollback_is_possible} of ZFSPoolPlugin.pm and
  * LVMPlugin.pm).
  */
-public final class SnapshotsInTheWay {
+public final class BlockingSnapshots {
   private static final Set<String> ONLY_LATEST = Set.of("zfspool", "zfs", "lvm");
 
   /**
@@ -52,5 +52,5 @@ public final class SnapshotsInTheWay {
     return storage != null && ONLY_LATEST.contains(storage.type());
   }
 
-  private SnapshotsInTheWay() {}
+  private BlockingSnapshots() {}
 }

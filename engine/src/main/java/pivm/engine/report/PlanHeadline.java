@@ -11,7 +11,7 @@ import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.report.PlanGroup.Category;
 
 /** The first line of a plan: a summary with numbers. */
-final class PlanAnswer {
+final class PlanHeadline {
 
   /**
    * @param lines with similar changes combined
@@ -132,5 +132,5 @@ final class PlanAnswer {
     return words.toString();
   }
 
-  private PlanAnswer() {}
+  private PlanHeadline() {}
 }

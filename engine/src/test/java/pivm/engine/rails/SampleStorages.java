@@ -1,0 +1,34 @@
+package pivm.engine.rails;
+
+import pivm.engine.model.inventory.Storage;
+
+/** Changes the storages of a {@link World}. */
+final class SampleStorages {
+  static Storage only(Storage one, String... on) {
+    return new Storage(
+        one.id(),
+        one.type(),
+        one.content(),
+        one.shared(),
+        one.enabled(),
+        World.set(on),
+        one.use(),
+        one.volumes());
+  }
+
+  static Storage served(Storage one, String server) {
+    return new Storage(
+        one.id(),
+        one.type(),
+        one.content(),
+        one.shared(),
+        one.enabled(),
+        one.nodes(),
+        one.use(),
+        one.volumes(),
+        server,
+        null);
+  }
+
+  private SampleStorages() {}
+}

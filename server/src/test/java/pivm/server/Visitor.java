@@ -1,0 +1,93 @@
+package pivm.server;
+
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** A user whose browser keeps one cookie. */
+final class Visitor {
+  private final HttpClient client = HttpClient.newHttpClient();
+  private final Site site;
+  private String cookie = "";
+
+  Visitor(Site site) {
+    this.site = site;
+  }
+
+  String cookie() {
+    return cookie;
+  }
+
+  HttpResponse<String> get(String path, String... headers) throws Exception {
+    return send(HttpRequest.newBuilder(URI.create(site.address() + path)).GET(), headers);
+  }
+
+  HttpResponse<String> post(String path, String form, String... headers) throws Exception {
+    return send(
+        HttpRequest.newBuilder(URI.create(site.address() + path))
+            .header("Content-Type", "application/x-www-form-urlencoded")
+            .POST(HttpRequest.BodyPublishers.ofString(form)),
+        headers);
+  }
+
+  private HttpResponse<String> send(HttpRequest.Builder request, String... headers)
+      throws Exception {
+    request.header("Cookie", cookie);
+    if (headers.length > 0) {
+      request.headers(headers);
+    }
+    HttpResponse<String> answer =
+        client.send(request.build(), HttpResponse.BodyHandlers.ofString());
+    answer
+        .headers()
+        .firstValue("Set-Cookie")
+        .ifPresent(set -> cookie = set.replaceFirst(";.*", ""));
+    return answer;
+  }
+
+  HttpResponse<String> login(String user, String password) throws Exception {
+    return post(
+        "/login", "user=" + Site.encoded(user) + "&password=" + Site.encoded(password) + "&code=");
+  }
+
+  /** Presses a button of a guest's page. */
+  HttpResponse<String> order(int vmid, String verb, String detail) throws Exception {
+    String form = form("/guests/100") + "&of=" + vmid + "&do=" + verb + "&with=" + detail;
+    return post("/do", form);
+  }
+
+  /** What every form of a page sends. */
+  String form(String path) throws Exception {
+    Matcher token = Pattern.compile("name=\"token\" value=\"([^\"]*)\"").matcher(get(path).body());
+    return token.find() ? "token=" + Site.encoded(token.group(1)) : "";
+  }
+
+  /** What the form of the plan sends, with every question approved that this person may answer. */
+  String answers() throws Exception {
+    return answers("/plan");
+  }
+
+  String answers(String path) throws Exception {
+    String page = get(path).body();
+    var form = new StringBuilder();
+    Matcher field =
+        Pattern.compile("name=\"(token|plan|approve|do|of|with)\" value=\"([^\"]*)\"(?! disabled)")
+            .matcher(page);
+    while (field.find()) {
+      form.append('&').append(field.group(1)).append('=').append(Site.encoded(field.group(2)));
+    }
+    Matcher backup = Pattern.compile("name=\"(backup-[^\"]*)\" value=\"1\" checked").matcher(page);
+    while (backup.find()) {
+      form.append('&').append(backup.group(1)).append("=1");
+    }
+    Matcher name =
+        Pattern.compile("Type <strong>([^<]*)</strong>.*?name=\"(type-[^\"]*)\"").matcher(page);
+    while (name.find()) {
+      form.append('&').append(name.group(2)).append('=').append(Site.encoded(name.group(1)));
+    }
+    return form.toString();
+  }
+}
