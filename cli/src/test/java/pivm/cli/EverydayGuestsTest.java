@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
@@ -149,6 +150,23 @@ class EverydayGuestsTest {
 
     assertThat(value(103, "scsi0")).contains("size=40G");
     long unused = of(103, Guest::unusedDisk);
+    assertThat(unused).isZero();
+  }
+
+  @Test
+  void aSettingEnlargesFileSystemsInEveryRun() {
+    withAgent(103);
+    change(103, guest -> guest.full(true));
+    done("import");
+    done("guest", "set", "103", "storage=+8G");
+    var variables = new HashMap<>(pivm.environment());
+    variables.put("PIVM_PROXMOX_DSC_GROW_FILESYSTEMS", "true");
+    pivm = pivm.with(variables);
+
+    done("apply", "--yes");
+
+    long unused = of(103, Guest::unusedDisk);
+    assertThat(value(103, "scsi0")).contains("size=40G");
     assertThat(unused).isZero();
   }
 

@@ -28,6 +28,7 @@ import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.plan.Plan;
 import pivm.engine.model.plan.Planner;
 import pivm.engine.model.plan.RunManner;
+import pivm.engine.model.settings.SettingKeys;
 import pivm.engine.rails.Answer;
 import pivm.engine.workspace.Workspace;
 import pivm.proxmox.GuestType;
@@ -154,8 +155,11 @@ final class RequestPlanner {
     return new Proposal(request, planned, settled, new TreeMap<>(), null, renewal);
   }
 
-  private static RunManner manner(@Nullable RunManner asked) {
-    return asked == null ? RunManner.USUAL : asked;
+  private RunManner manner(@Nullable RunManner asked) {
+    RunManner manner = asked == null ? RunManner.USUAL : asked;
+    return site.settings().flag(SettingKeys.GROW_FILESYSTEMS)
+        ? new RunManner(manner.oneByOne(), true)
+        : manner;
   }
 
   private PlanningResult directly(

@@ -94,6 +94,20 @@ public record DiskGrowth(ObservedGuest guest, FileSystemUse full, List<GuestDisk
             : "Then enlarge the file system in the VM: " + commands;
   }
 
+  /**
+   * Variant for runs that get no options, such as those of the git agent.
+   *
+   * @param automatic true if the settings make every run enlarge file systems
+   */
+  public String inside(boolean automatic) {
+    if (!byAgent()) {
+      return inside();
+    }
+    return automatic
+        ? "PIVM enlarges the file system too."
+        : "To have PIVM enlarge the file system too, set proxmox_dsc.GROW_FILESYSTEMS. " + inside();
+  }
+
   /** Returns true if PIVM can enlarge the file system in a VM, through the guest agent. */
   public boolean byAgent() {
     return guest.type() == GuestType.QEMU && disks.size() == 1 && !full.growCommands().isEmpty();

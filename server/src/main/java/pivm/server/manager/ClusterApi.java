@@ -236,7 +236,7 @@ public final class ClusterApi implements ClusterService, AutoCloseable {
             new ClusterRisks(fleet, rights).all(),
             OutageApi.may(rights),
             OutageApi.facts(fleet.view(), rights, past.last(rights), index.side()),
-            new ManagedKinds(networks, updates)
+            new ManagedKinds(List.of(images, networks, updates))
                 .facts(fleet.view(), rights, past.last(rights), index.side()));
     return new OverviewBuilder(fleet, past, rights, latest.asOf())
         .overview(

@@ -18,6 +18,7 @@ import pivm.engine.manager.Request;
 import pivm.engine.manager.pipeline.PlanningResult;
 import pivm.engine.model.inventory.HealthLimits;
 import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.settings.SettingKeys;
 import pivm.engine.observe.EarlierObservation;
 import pivm.engine.rails.Actor;
 import pivm.engine.report.DateText;
@@ -99,7 +100,8 @@ final class ClusterCache {
       String place,
       NextChanges next,
       WholeObservation whole,
-      HealthLimits limits) {
+      HealthLimits limits,
+      boolean growsFileSystems) {
     PlanningResult planned() {
       return proposal.planned();
     }
@@ -324,7 +326,8 @@ final class ClusterCache {
           earlier == null || before == null
               ? new WholeObservation(now, Duration.between(now, time.now()))
               : before.whole(),
-          manager.site().settings().healthLimits());
+          manager.site().settings().healthLimits(),
+          manager.site().settings().flag(SettingKeys.GROW_FILESYSTEMS));
     }
   }
 

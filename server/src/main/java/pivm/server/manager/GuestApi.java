@@ -169,7 +169,8 @@ final class GuestApi implements GuestService {
         load,
         details.week(),
         guest,
-        LoadCharts.growths(load, guest, entry, ProposalApi.may(rights, guest.vmid())),
+        LoadCharts.growths(
+            load, guest, entry, ProposalApi.may(rights, guest.vmid()), view.growsFileSystems()),
         view.dates());
   }
 

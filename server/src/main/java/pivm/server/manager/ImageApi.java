@@ -17,10 +17,11 @@ import pivm.proxmox.TimeSource;
 import pivm.server.service.ImagesView;
 import pivm.server.service.ImagesView.Image;
 import pivm.server.service.ImagesView.Spot;
+import pivm.server.service.Overview.Fact;
 import pivm.server.service.SearchResult.Other;
 
 /** The images page: each image with its locations. */
-final class ImageApi {
+final class ImageApi implements ManagedKinds.Source {
   /** The sources are external servers, so they aren't queried for each page view. */
   private static final Duration FRESH = Duration.ofMinutes(15);
 
@@ -126,5 +127,25 @@ final class ImageApi {
         List.copyOf(users),
         spots,
         String.join("; ", notes));
+  }
+
+  @Override
+  public Fact fact(String summary) {
+    return new Fact("Images", summary, "/images");
+  }
+
+  @Override
+  public String summary(ClusterManager manager, Inventory inventory, AccessRights rights)
+      throws InterruptedException {
+    return summary(declared(manager, inventory, rights));
+  }
+
+  private static String summary(List<ImagesView.Image> images) {
+    long there =
+        images.stream()
+            .filter(image ->
+                image.spots().stream().allMatch(spot -> spot.state() == ImageState.State.PRESENT))
+            .count();
+    return images.isEmpty() ? "" : there + " of " + images.size() + " up to date";
   }
 }

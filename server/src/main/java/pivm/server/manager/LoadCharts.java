@@ -113,9 +113,14 @@ final class LoadCharts {
    *
    * @param entry null if the guest isn't in any manifest
    * @param edits true if the user may propose changes of it
+   * @param automatic true if every run enlarges file systems with their disks
    */
   static List<LoadView.Growth> growths(
-      GuestLoad load, ObservedGuest guest, @Nullable DesiredGuest entry, boolean edits) {
+      GuestLoad load,
+      ObservedGuest guest,
+      @Nullable DesiredGuest entry,
+      boolean edits,
+      boolean automatic) {
     List<LoadView.Growth> growths = new ArrayList<>();
     for (FileSystemUse full : load.full()) {
       DiskGrowth growth = DiskGrowth.of(guest, full);
@@ -127,7 +132,7 @@ final class LoadCharts {
       growths.add(
           offered
               ? new LoadView.Growth(
-                  growth.disks().getFirst().key(), field[0], field[1], growth.inside())
+                  growth.disks().getFirst().key(), field[0], field[1], growth.inside(automatic))
               : new LoadView.Growth(
                   "",
                   "",

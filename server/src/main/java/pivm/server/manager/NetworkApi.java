@@ -21,6 +21,7 @@ import pivm.engine.model.inventory.UnreadPart;
 import pivm.engine.model.manifest.DesiredNetwork;
 import pivm.engine.model.plan.Change;
 import pivm.engine.model.plan.ChangeAction;
+import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.model.plan.FieldChange;
 import pivm.engine.model.plan.Obstacle;
 import pivm.engine.rails.Actor;
@@ -36,12 +37,13 @@ import pivm.server.service.LoggedInUser;
 import pivm.server.service.NetworksView;
 import pivm.server.service.NetworksView.Card;
 import pivm.server.service.NetworksView.Node;
+import pivm.server.service.Overview.Fact;
 import pivm.server.service.PageHeader.Unconfirmed;
 import pivm.server.service.PageRequest;
 import pivm.server.service.RequestResult;
 
 /** The networks of nodes, and changes that revert unless a user confirms them. */
-final class NetworkApi {
+final class NetworkApi implements ManagedKinds.Source {
   private static final Duration FRESH = Duration.ofSeconds(20);
 
   private static final PageRequest APPLY = new PageRequest(PageRequest.Verb.APPLY_NETWORK, "", "");
@@ -262,5 +264,29 @@ final class NetworkApi {
         .filter(one -> one.until().isAfter(now) && rights.has("/nodes/" + one.node(), AUDIT))
         .findFirst()
         .orElse(null);
+  }
+
+  @Override
+  public Fact fact(String summary) {
+    return new Fact("Networks", summary, "/networks");
+  }
+
+  @Override
+  public String summary(ClusterManager manager, Inventory inventory, AccessRights rights) {
+    return manager.declared().of(ResourceKinds.NETWORK).isEmpty() ? "" : summary(networks(rights));
+  }
+
+  private static String summary(NetworksView seen) {
+    List<GuestState> states =
+        seen.nodes().stream()
+            .map(NetworksView.Node::state)
+            .filter(state -> state != GuestState.FOREIGN)
+            .toList();
+    return states.isEmpty()
+        ? ""
+        : states.stream().filter(GuestState.SYNC::equals).count()
+            + " of "
+            + CountedNouns.of(states.size(), "node")
+            + " in sync";
   }
 }

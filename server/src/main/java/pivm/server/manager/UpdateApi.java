@@ -11,18 +11,20 @@ import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.text.calendar.CalendarExpression;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.TimeSource;
 import pivm.proxmox.json.Json;
+import pivm.server.service.Overview.Fact;
 import pivm.server.service.PageRequest;
 import pivm.server.service.UpdatesView;
 import pivm.server.service.UpdatesView.Node;
 import pivm.server.service.UpdatesView.Result;
 
 /** The pending updates of nodes and containers, and the results of the last ones. */
-final class UpdateApi {
+final class UpdateApi implements ManagedKinds.Source {
   private static final Duration FRESH = Duration.ofMinutes(2);
 
   private final ClusterCache latest;
@@ -120,5 +122,34 @@ final class UpdateApi {
     }
     results.sort(Comparator.comparing(Result::good).thenComparingInt(Result::vmid));
     return results;
+  }
+
+  @Override
+  public Fact fact(String summary) {
+    return new Fact("Updates", summary, "/updates");
+  }
+
+  @Override
+  public String summary(ClusterManager manager, Inventory inventory, AccessRights rights) {
+    return summary(updates(rights));
+  }
+
+  private static String summary(UpdatesView seen) {
+    List<String> parts = new ArrayList<>();
+    long known = seen.nodes().stream().filter(UpdatesView.Node::known).count();
+    long pending = seen.nodes().stream().filter(node -> !node.packages().isEmpty()).count();
+    if (known > 0) {
+      parts.add(
+          (pending == 0 ? "none pending on " : "pending on " + pending + " of ")
+              + CountedNouns.of(known, "node"));
+    }
+    if (known > 0 && known < seen.nodes().size()) {
+      parts.add("unknown on " + (seen.nodes().size() - known));
+    }
+    long failed = seen.containers().stream().filter(one -> !one.good()).count();
+    if (failed > 0) {
+      parts.add(CountedNouns.of(failed, "container needs", "containers need") + " attention");
+    }
+    return String.join("; ", parts);
   }
 }

@@ -213,6 +213,13 @@ public final class SettingKeys {
           "the guest manifest, or a folder");
   public static final SettingKey PARALLEL =
       key("proxmox_dsc", "PARALLEL", new SettingType.Whole(1, 64), "4", "parallel steps per node");
+  public static final SettingKey GROW_FILESYSTEMS =
+      key(
+          "proxmox_dsc",
+          "GROW_FILESYSTEMS",
+          new SettingType.Flag(),
+          "false",
+          "enlarge a VM's file system with its disk");
   public static final SettingKey DRY_RUN =
       key("proxmox_dsc", "DRY_RUN", new SettingType.Flag(), "false", "only plan, never apply");
 
@@ -324,6 +331,7 @@ public final class SettingKeys {
                   DRIFT_SCHEDULE,
                   MANIFEST,
                   PARALLEL,
+                  GROW_FILESYSTEMS,
                   DRY_RUN,
                   NETWORK_MANIFEST,
                   NETWORK_SECONDS,

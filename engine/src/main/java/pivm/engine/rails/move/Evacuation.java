@@ -10,7 +10,7 @@ import pivm.engine.model.inventory.PowerState;
 import pivm.proxmox.GuestType;
 
 /**
- * What happens to each running guest when its node is emptied.
+ * The plan for the running guests of a node that is emptied.
  *
  * @param fates by VMID
  */
