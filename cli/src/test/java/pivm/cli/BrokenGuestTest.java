@@ -154,6 +154,24 @@ class BrokenGuestTest {
   }
 
   @Test
+  void aGuestThatAPowerCutHasStoppedIsNotReverted() throws Exception {
+    killedAfter("\"agent\": \"0\"");
+    InProcess.Result down = pivm.run("cluster", "shutdown", "--unattended", "--timeout", "30");
+    assertThat(down.exit()).as(down.toString()).isEqualTo(ExitCode.DONE);
+    simulation.cluster().advance(Duration.ofMinutes(1));
+    simulation
+        .cluster()
+        .change(state -> state.nodes().forEach(node -> node.booted(state.time().millis())));
+    simulation.cluster().advance(Duration.ofMinutes(1));
+
+    InProcess.Result started = pivm.run("cluster", "start", "--yes");
+
+    assertThat(started.err()).contains("because the cluster was shut down");
+    assertThat(value("agent")).isEqualTo("0");
+    assertThat(pivm.run("plan").out()).doesNotContain("held");
+  }
+
+  @Test
   void whatSomebodyHasChangedSinceIsNotTakenBackWithIt() throws Exception {
     killedAfter("\"agent\": \"0\", \"tags\": \"new\"");
     simulation

@@ -3,7 +3,9 @@ package pivm.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -147,6 +149,28 @@ class CollectionsUndoTest {
     assertThat(result.exit()).as(result.toString()).isEqualTo(ExitCode.PARTLY_DONE);
     assertThat(job()).containsEntry("storage", "nas");
     assertThat(pivm.run("plan", "guests", "--detailed-exitcode").exit()).isEqualTo(ExitCode.DONE);
+  }
+
+  @Test
+  void aUserNameIsNotRevertedWithoutItsPassword() throws IOException {
+    SafeFile.write(folder.resolve("password"), "secret");
+    Files.setPosixFilePermissions(
+        folder.resolve("password"), PosixFilePermissions.fromString("rw-------"));
+    String share =
+        ", {'id': 'smb', 'type': 'cifs', 'server': '10.0.0.9', 'share': 'pve', 'content': 'iso', 'username': '%s', 'password': {'secret': 'file:"
+            + folder.resolve("password")
+            + "'}}";
+    declare("storages", NAS + share.formatted("anna"));
+    done("apply");
+    declare("storages", NAS + share.formatted("mara"));
+    done("apply");
+
+    InProcess.Result undone = pivm.run("undo", "--yes");
+
+    assertThat(undone.out() + undone.err()).contains("username is kept");
+    assertThat(Files.readString(folder.resolve(ClusterCollections.get("storages").manifest())))
+        .contains("mara");
+    isInSync();
   }
 
   @Test

@@ -10,6 +10,7 @@ import pivm.cli.plan.ApplyFlow;
 import pivm.cli.terminal.Command;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
+import pivm.cli.terminal.CtrlC;
 import pivm.cli.terminal.ParsedArguments;
 import pivm.cli.terminal.Prompt;
 import pivm.engine.ExitCode;
@@ -57,13 +58,18 @@ public final class NodeMaintenanceCommand implements Command {
         flow.show();
         return flow.shown();
       }
-      if (request.window() && !manager.around().window().open()) {
+      boolean waits = request.window() && !manager.around().window().open();
+      if (waits) {
         ExitCode refused = awaitWindow(call, manager, flow, request);
         if (refused != null) {
           return refused;
         }
       }
+      // If another run is in the way, this throws, and the page can still start the maintenance.
       ExitCode exit = flow.apply();
+      if (waits) {
+        endSchedule(manager.maintenance().schedule(), request, exit);
+      }
       if (exit == ExitCode.DONE && !request.end()) {
         conclude(
             call,
@@ -71,6 +77,20 @@ public final class NodeMaintenanceCommand implements Command {
             flow.outcome().run() != null);
       }
       return exit;
+    }
+  }
+
+  /** A run removes the scheduled entry when it starts, so an entry that is left had no run. */
+  private static void endSchedule(
+      MaintenanceSchedule schedule, Request.Maintenance request, ExitCode exit) {
+    ScheduledMaintenance left = schedule.of(request.node());
+    if (left == null || !left.request().equals(request)) {
+      return;
+    }
+    if (exit == ExitCode.DONE) {
+      schedule.cancel(request.node());
+    } else {
+      schedule.failed(left, "its plan was blocked, or needed a new approval");
     }
   }
 
@@ -157,17 +177,20 @@ public final class NodeMaintenanceCommand implements Command {
       schedule.put(own);
     }
     BooleanSupplier stands = () -> own == null || own.equals(schedule.of(request.node()));
-    Thread cancels =
-        Thread.ofPlatform()
-            .unstarted(() -> {
-              if (own != null && stands.getAsBoolean()) {
-                schedule.cancel(request.node());
-              }
-            });
-    // If the run is refused, its entry ends with this process too.
-    Runtime.getRuntime().addShutdownHook(cancels);
-    while (!manager.around().window().open() && stands.getAsBoolean()) {
-      manager.around().time().sleep(Duration.ofSeconds(5));
+    Runnable cancel =
+        () -> {
+          try {
+            if (own != null && stands.getAsBoolean()) {
+              schedule.cancel(request.node());
+            }
+          } finally {
+            Runtime.getRuntime().exit(CtrlC.EXIT_CODE);
+          }
+        };
+    try (CtrlC _ = CtrlC.runs(cancel)) {
+      while (!manager.around().window().open() && stands.getAsBoolean()) {
+        manager.around().time().sleep(Duration.ofSeconds(5));
+      }
     }
     if (stands.getAsBoolean()) {
       return null;

@@ -1,11 +1,9 @@
 package pivm.cli.plan;
 
-import java.lang.reflect.Method;
-import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
+import pivm.cli.terminal.CtrlC;
 import pivm.engine.run.follow.StopSignal;
 
 /**
@@ -16,9 +14,6 @@ import pivm.engine.run.follow.StopSignal;
 final class InterruptHandler implements AutoCloseable {
   private static final Duration LONGEST = Duration.ofMinutes(30);
 
-  /** The exit code that shells use for an interrupted program: 128 plus the signal's number. */
-  private static final int INTERRUPTED = 130;
-
   private final CountDownLatch ended = new CountDownLatch(1);
   private final Thread hook;
 
@@ -27,7 +22,8 @@ final class InterruptHandler implements AutoCloseable {
         Thread.ofPlatform()
             .unstarted(() -> {
               // Install the handler before announcing it, so that no signal is lost.
-              letGoWhenAskedAgain();
+              // Java itself would keep waiting for this hook.
+              CtrlC.runs(() -> Runtime.getRuntime().halt(CtrlC.EXIT_CODE));
               told.run();
               stop.ask();
               await();
@@ -41,34 +37,6 @@ final class InterruptHandler implements AutoCloseable {
     var interruption = new InterruptHandler(stop, told);
     Runtime.getRuntime().addShutdownHook(interruption.hook);
     return interruption;
-  }
-
-  /**
-   * After a second interrupt, Java keeps waiting for its shutdown hooks. Only jdk.unsupported
-   * contains signal handlers, and javac doesn't allow it without a warning, so it is called by
-   * reflection. If it is missing, the other way to stop, which is printed, still works.
-   */
-  private static void letGoWhenAskedAgain() {
-    try {
-      Class<?> signal = Class.forName("sun.misc.Signal");
-      Class<?> handler = Class.forName("sun.misc.SignalHandler");
-      Object lettingGo =
-          Proxy.newProxyInstance(
-              InterruptHandler.class.getClassLoader(),
-              new Class<?>[] {handler},
-              InterruptHandler::letGo);
-      Object interruption = signal.getConstructor(String.class).newInstance("INT");
-      signal.getMethod("handle", signal, handler).invoke(null, interruption, lettingGo);
-    } catch (ReflectiveOperationException absent) {
-      // kill -9 stays
-    }
-  }
-
-  private static @Nullable Object letGo(Object proxy, Method called, Object[] arguments) {
-    if (called.getName().equals("handle")) {
-      Runtime.getRuntime().halt(INTERRUPTED);
-    }
-    return null;
   }
 
   private void await() {

@@ -4,12 +4,14 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import pivm.engine.kinds.health.GuestHealthChecks;
 import pivm.engine.kinds.health.HealthCheck;
 import pivm.engine.kinds.health.HealthDiagnosis;
+import pivm.engine.kinds.power.ClusterPower;
 import pivm.engine.manager.approval.AnswerStore;
 import pivm.engine.manager.pipeline.PipelineContext;
 import pivm.engine.manager.pipeline.PlanningResult;
@@ -43,6 +45,7 @@ final class HealthRollback {
   private final PipelineContext around;
   private final RequestPlanner planner;
   private final Workspace site;
+  private final ClusterPower power;
 
   /** Runs the plan for a rollback. */
   @FunctionalInterface
@@ -50,10 +53,12 @@ final class HealthRollback {
     RunResult run(Proposal back) throws InterruptedException;
   }
 
-  HealthRollback(PipelineContext around, RequestPlanner planner, Workspace site) {
+  HealthRollback(
+      PipelineContext around, RequestPlanner planner, Workspace site, ClusterPower power) {
     this.around = around;
     this.planner = planner;
     this.site = site;
+    this.power = power;
   }
 
   /** Checks the guests in a plan before the run, and records the healthy ones. */
@@ -147,6 +152,8 @@ final class HealthRollback {
     SortedMap<Integer, HealthDiagnosis> found = patients(seen).after(watch.health(), since);
     // After an old run, many other things may have changed.
     boolean tooOld = watch.since().plus(LONGEST).isBefore(around.time().now());
+    // Read after the checks, since a shutdown may have started during them.
+    Set<Integer> shutDown = power.stopped();
     var unseen = new TreeSet<Integer>();
     var ill = new ArrayList<HealthWatch.Guest>();
     for (HealthWatch.Guest guest : watch.guests()) {
@@ -154,7 +161,11 @@ final class HealthRollback {
       if (now == null || now.works()) {
         continue;
       }
-      if (now.fails() && !tooOld) {
+      if (shutDown.contains(guest.vmid())) {
+        site.remark(
+            guest.subject()
+                + " wasn't checked after its change, because the cluster was shut down. Check it after pivm cluster start: pivm health");
+      } else if (now.fails() && !tooOld) {
         ill.add(guest);
         site.remark(
             guest.subject()

@@ -160,7 +160,7 @@ record RequestApplier(
   }
 
   HealthRollback rollback() {
-    return new HealthRollback(parts.around(), planner, site);
+    return new HealthRollback(parts.around(), planner, site, parts.power());
   }
 
   private AnswerStore answerStore() {

@@ -211,7 +211,9 @@ final class PlanApi implements PlanService {
     var sheet = new PlanSheet(PageRequest.ALL, latest.plan(ClusterCache.ALL), rights);
     var person = new Actor.Human(visitor.user());
     List<Question> said = new ArrayList<>();
-    sheet.planned().request().approvals().forEach(one -> said.add(one.question()));
+    sheet.planned().request().approvals().stream()
+        .filter(Answer::isApproval)
+        .forEach(one -> said.add(one.question()));
     latest.view().next().declines().forEach(one -> said.add(one.question()));
     said.removeIf(one -> !one.key().equals(question) || !sheet.sight().sees(PlanSheet.vmid(one)));
     if (said.isEmpty()) {

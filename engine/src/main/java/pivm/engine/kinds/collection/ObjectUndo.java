@@ -47,7 +47,7 @@ public final class ObjectUndo {
     } else if (now == null) {
       remain("it has been removed since", "");
     } else {
-      change(row.values(now), named);
+      change(now, named);
     }
   }
 
@@ -100,13 +100,21 @@ public final class ObjectUndo {
     }
   }
 
-  private void change(SortedMap<String, String> now, boolean named) {
+  private void change(Json.Obj object, boolean named) {
+    SortedMap<String, String> now = row.values(object);
     // A declared field can displace others, as all does with a job's vmid.
     List<String> displaced = new ArrayList<>();
     for (FieldChange one : done.values()) {
       String name = one.path();
       if (!has(now, name, one.to()) && !has(now, name, one.from())) {
         remain(name + " has been changed since", "");
+        continue;
+      }
+      if (row.secrets.values().stream()
+          .anyMatch(secret -> secret.sentWith().contains(name) && secret.used().test(object))) {
+        remain(
+            name + " is kept, because its former secret isn't stored in the history",
+            "declare both again, then run: pivm apply " + row.word());
         continue;
       }
       planned = true;

@@ -98,6 +98,11 @@ public record ClusterPower(
         : "the cluster shutdown left " + record.words() + "; run pivm cluster start";
   }
 
+  /** Returns the guests that a shutdown stops or has stopped, until the cluster is started. */
+  public Set<Integer> stopped() {
+    return ShutdownRecord.read(store).guests();
+  }
+
   /** Returns what a start should wait for; null if the cluster is ready, or wasn't shut down. */
   public @Nullable String awaited() {
     ShutdownRecord record = ShutdownRecord.read(store);

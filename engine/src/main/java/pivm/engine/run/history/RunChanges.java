@@ -47,7 +47,7 @@ public record RunChanges(
 
   /** Combines the changes of consecutive runs. */
   public static RunChanges of(List<Run> runs) {
-    var guests = new TreeMap<Integer, Told>();
+    var guests = new TreeMap<Integer, GuestSteps>();
     List<Work> works = new ArrayList<>();
     var objects = new TreeMap<String, DoneToObject>();
     runs.forEach(run -> add(run, guests, objects, works));
@@ -62,7 +62,7 @@ public record RunChanges(
 
   private static void add(
       Run run,
-      SortedMap<Integer, Told> guests,
+      SortedMap<Integer, GuestSteps> guests,
       SortedMap<String, DoneToObject> objects,
       List<Work> works) {
     var fields = new TreeMap<String, List<FieldChange>>();
@@ -89,7 +89,7 @@ public record RunChanges(
         case Work work -> works.add(work);
         case Operation.Call call ->
             guests
-                .computeIfAbsent(call.vmid(), _ -> new Told(call.type(), call.vmid()))
+                .computeIfAbsent(call.vmid(), _ -> new GuestSteps(call.type(), call.vmid()))
                 .add(call, fields.get(step.step()), step.step(), result.equals("done"));
       }
     }
@@ -118,7 +118,7 @@ public record RunChanges(
   }
 
   /** Combines the changes of a guest's steps. */
-  private static final class Told {
+  private static final class GuestSteps {
     private final GuestType type;
     private final int vmid;
     private final SortedMap<String, FieldChange> fields = new TreeMap<>();
@@ -129,7 +129,7 @@ public record RunChanges(
     private boolean restarted;
     private boolean any;
 
-    Told(GuestType type, int vmid) {
+    GuestSteps(GuestType type, int vmid) {
       this.type = type;
       this.vmid = vmid;
     }
@@ -138,7 +138,9 @@ public record RunChanges(
       switch (call) {
         case Operation.Create create -> {
           made(done, name(create));
-          destroyed |= done && create.overwrites();
+          // A restore that has failed may have overwritten a part of the guest.
+          destroyed |= create.overwrites();
+          any |= create.overwrites();
         }
         case Operation.Clone clone -> made(done, clone.name());
         case Operation.Destroy _ -> {

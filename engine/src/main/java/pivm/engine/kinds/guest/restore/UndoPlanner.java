@@ -115,6 +115,12 @@ public final class UndoPlanner {
         remains.add(
             new UndoRemainder(
                 now.subject(), "it was re-created and is left unchanged", restore(done)));
+      } else {
+        remains.add(
+            new UndoRemainder(
+                now.subject(),
+                "it was destroyed or partly overwritten, so the guest with this VMID is left unchanged",
+                restore(done)));
       }
     } else if (done.made()) {
       destroy(now, done);
