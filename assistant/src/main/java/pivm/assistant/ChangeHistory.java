@@ -36,6 +36,7 @@ final class ChangeHistory {
   private final ToolContext scene;
   private final String find;
   private final Map<String, String> approvers;
+  private final Map<String, String> undone;
   private final List<Line> lines = new ArrayList<>();
   private final SequencedMap<String, RunLine> runs = new LinkedHashMap<>();
   private final List<Json> changes = new ArrayList<>();
@@ -50,7 +51,8 @@ final class ChangeHistory {
   /**
    * @param find only changes that contain this text are kept
    */
-  ChangeHistory(ToolContext scene, String find) {
+  ChangeHistory(ToolContext scene, String find, Instant since) {
+    this.undone = scene.manager().undoneSince(since);
     this.scene = scene;
     this.find = find.toLowerCase(Locale.ROOT);
     this.approvers = new PlanRecords(scene.store()).approvers();
@@ -139,7 +141,7 @@ final class ChangeHistory {
   List<String> undoable() {
     return runs.values().stream()
         .map(RunLine::run)
-        .filter(run -> RunChanges.of(run).canBeUndone())
+        .filter(run -> RunChanges.of(run).canBeUndone() && !undone.containsKey(run.id()))
         .map(ChangeHistory::shortId)
         .toList();
   }
@@ -160,7 +162,13 @@ final class ChangeHistory {
       parts.subList(MOST_KINDS, parts.size()).clear();
       parts.add(more + " more: show_plan " + shortId(one.run()));
     }
-    return new Line(one.at(), by(one.run()) + ": " + String.join("; ", parts));
+    String undo = undone.get(one.run().id());
+    return new Line(
+        one.at(),
+        by(one.run())
+            + ": "
+            + String.join("; ", parts)
+            + (undo == null ? "" : " (undone by run " + shortId(undo) + ")"));
   }
 
   private String shown(String text) {
@@ -183,6 +191,10 @@ final class ChangeHistory {
   }
 
   private static String shortId(Run run) {
-    return run.id().substring(run.id().length() - DIGITS);
+    return shortId(run.id());
+  }
+
+  private static String shortId(String run) {
+    return run.substring(run.length() - DIGITS);
   }
 }

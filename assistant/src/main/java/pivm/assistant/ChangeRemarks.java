@@ -21,7 +21,6 @@ import pivm.engine.model.plan.Change;
 import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.model.plan.FieldChange;
-import pivm.engine.model.plan.HostOperation;
 import pivm.engine.model.plan.Operation;
 import pivm.engine.model.plan.Step;
 import pivm.engine.rails.OwnSnapshot;
@@ -43,7 +42,7 @@ record ChangeRemarks(PlanningResult planned) {
     List<String> remarks = new ArrayList<>();
     if (vmid == null) {
       change.notes().stream().filter(note -> !note.endsWith(": none")).forEach(remarks::add);
-      remarks.addAll(reboot(change));
+
     } else {
       List<Step> steps =
           planned.reviewed().plan().steps().stream().filter(step -> step.vmid() == vmid).toList();
@@ -103,23 +102,6 @@ record ChangeRemarks(PlanningResult planned) {
 
   private static String guests(Collection<Integer> vmids) {
     return NameList.some(vmids.stream().map(String::valueOf).toList(), MOST_GUESTS);
-  }
-
-  /** Reports whether an upgraded node reboots; empty for other changes. */
-  private List<String> reboot(Change change) {
-    if (!change.kind().equals(HostOperation.KIND)) {
-      return List.of();
-    }
-    boolean upgraded = false;
-    for (Step step : planned.reviewed().plan().steps()) {
-      if (step.node().equals(change.node())) {
-        if (step.operation() instanceof HostOperation.Reboot reboot) {
-          return List.of(reboot.always() ? "it reboots" : "it reboots if the upgrade requires it");
-        }
-        upgraded |= step.operation() instanceof HostOperation.Upgrade;
-      }
-    }
-    return upgraded ? List.of("it doesn't reboot") : List.of();
   }
 
   /** Returns the backup that a change restores; null if it isn't a restore. */

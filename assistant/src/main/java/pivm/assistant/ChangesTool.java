@@ -48,7 +48,7 @@ record ChangesTool(ToolContext scene) {
                 from, manager.connection().proxmox(), manager.around().shell(), scene.seen())
             .withOwnEdits(new History(scene.store()), from, scene.seen());
     var runs = new TaskRuns(new History(scene.store()), from);
-    var history = new ChangeHistory(scene, find);
+    var history = new ChangeHistory(scene, find, from);
     for (ActivityEntry deed : all.deeds()) {
       Run run = runs.of(deed);
       if (run == null || !isSafetySnapshot(deed, run)) {

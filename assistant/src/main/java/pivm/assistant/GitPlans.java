@@ -2,6 +2,8 @@ package pivm.assistant;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Set;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
@@ -14,6 +16,7 @@ import pivm.gitops.agent.FollowedManifests;
 import pivm.gitops.agent.SyncStatus;
 import pivm.gitops.plan.AssistantPolicy;
 import pivm.gitops.plan.GitPlanRecords;
+import pivm.gitops.plan.ScheduleNotes;
 import pivm.gitops.plan.UserRights;
 import pivm.proxmox.TimeSource;
 import pivm.proxmox.json.Json;
@@ -51,7 +54,10 @@ record GitPlans(ToolContext scene, ManagerCaller caller, PlanRecords records, Ti
         return PlanTools.right(against + " Nothing was proposed. Tell the user.");
       }
       GitPlanRecords.Proposed proposed = git.propose(arguments, resolved);
-      return ToolAnswer.of(ToolPlanText.of(proposed))
+      List<String> lines = new ArrayList<>(ToolPlanText.of(proposed));
+      lines.addAll(
+          lines.size() - 1, new ScheduleNotes(scene.site()).timers(ScheduleNotes.kinds(resolved)));
+      return ToolAnswer.of(lines)
           .with(
               PlanData.with(
                   data(proposed.kept(), "proposed", Needs.PERSON),

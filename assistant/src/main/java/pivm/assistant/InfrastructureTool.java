@@ -39,7 +39,7 @@ record InfrastructureTool(ToolContext scene) {
           case "host_updates" -> hosts(id, data);
           default -> objects(Objects.requireNonNull(ClusterCollections.ofEntry(kind)), id, data);
         };
-    lines.addAll(new ScheduleNotes(scene.site()).timer(kind));
+    lines.addAll(new ScheduleNotes(scene.site()).timers(List.of(kind)));
     return ToolAnswer.of(AnswerPages.of(lines, cursor))
         .with(Json.object().put("kind", kind).put("entries", Json.array(data)).build());
   }
@@ -220,7 +220,7 @@ record InfrastructureTool(ToolContext scene) {
                 + " updated last, "
                 + failed
                 + " of them failed.");
-    lines.add(ScheduleNotes.guests(said));
+    lines.add(new ScheduleNotes(scene.site()).guests(said));
     lines.add(
         "Change: plan_change, kind container_updates. Now: plan_task update, all_containers, all_vms.");
     return lines;

@@ -14,8 +14,6 @@ import java.util.SequencedMap;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import pivm.engine.kinds.guest.create.DefaultStorage;
 import pivm.engine.manager.FoundImage;
 import pivm.engine.model.manifest.DesiredGuest;
@@ -37,7 +35,8 @@ import pivm.proxmox.json.Json;
 record NewGuestCompletion(ToolContext scene, Set<Integer> planned) {
   private static final String SERVICE = "service";
   private static final String IMAGE = "image";
-  private static final Pattern PURPOSE = Pattern.compile("(?:auto-)?([a-z]{1,30})");
+  private static final String NAMING =
+      "Guests that assistants create are named auto-SERVICE-VMID: ";
   private static final int USUAL_GIB = 32;
 
   /** Debian's packages for common services. */
@@ -72,7 +71,10 @@ record NewGuestCompletion(ToolContext scene, Set<Integer> planned) {
     String called = set.remove("options.name");
     if (called != null) {
       // Guests of assistants are named after their service.
-      set.putIfAbsent(SERVICE, called.toLowerCase(Locale.ROOT));
+      String other = set.putIfAbsent(SERVICE, service(called));
+      if (other != null && !other.equals(service(called))) {
+        throw RequestCompletion.refused(NAMING + "leave out either name or service.");
+      }
     }
     copy(set);
     String id = change.text("id", "");
@@ -88,7 +90,15 @@ record NewGuestCompletion(ToolContext scene, Set<Integer> planned) {
     String service = set.getOrDefault(SERVICE, "guest");
     if (!service.matches("[a-z][a-z0-9-]{0,30}")) {
       throw RequestCompletion.refused(
-          "service must be a word such as web: letters, digits and dashes.");
+          NAMING + "write service=WORD, such as web, with letters, digits and dashes.");
+    }
+    String hostname = set.get("hostname");
+    if (hostname != null && !AutoName.isRight(hostname, vmid)) {
+      throw RequestCompletion.refused(
+          NAMING
+              + "write service="
+              + UntrustedText.value(service(hostname))
+              + " instead of hostname.");
     }
     Map<String, String> defaults = defaults();
     set.putIfAbsent("type", "lxc");
@@ -127,6 +137,14 @@ record NewGuestCompletion(ToolContext scene, Set<Integer> planned) {
     return all;
   }
 
+  /** Returns the service for a name that a user has chosen. */
+  private static String service(String name) {
+    return name.strip()
+        .toLowerCase(Locale.ROOT)
+        .replaceAll("^auto-|[.].*", "")
+        .replaceAll("[ _]+", "-");
+  }
+
   /** Replaces {@code like=GUEST} with that guest's fields, unless the request sets them. */
   private void copy(Map<String, String> set) {
     String like = set.remove("like");
@@ -143,10 +161,9 @@ record NewGuestCompletion(ToolContext scene, Set<Integer> planned) {
       fields.remove("template");
     }
     fields.forEach(set::putIfAbsent);
-    String name = Objects.requireNonNullElse(model.hostname(), "").toLowerCase(Locale.ROOT);
-    Matcher purpose = PURPOSE.matcher(name);
-    if (purpose.lookingAt()) {
-      set.putIfAbsent(SERVICE, purpose.group(1));
+    String purpose = PeerNotes.purpose(Objects.requireNonNullElse(model.hostname(), ""));
+    if (!purpose.isEmpty()) {
+      set.putIfAbsent(SERVICE, purpose);
     }
   }
 

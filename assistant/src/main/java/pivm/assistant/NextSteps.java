@@ -5,15 +5,16 @@ import java.util.List;
 import java.util.Set;
 import pivm.engine.manager.Proposal;
 import pivm.engine.manager.Request;
-import pivm.engine.report.NameList;
 import pivm.engine.workspace.Workspace;
+import pivm.gitops.plan.LaterStart;
 import pivm.gitops.plan.PlanDraft;
+import pivm.gitops.plan.PlanNotes;
 import pivm.gitops.plan.ScheduleNotes;
 import pivm.proxmox.json.Json;
 
 /** Follow-up information and next steps for the user after a plan. */
 record NextSteps(Workspace site) {
-  private static final int MOST_NAMED = 12;
+
   private static final Set<String> EVERYTHING =
       Set.of("all", "all_nodes", "all_containers", "all_vms");
 
@@ -27,37 +28,20 @@ record NextSteps(Workspace site) {
           "To keep the guest unchanged and restore the backup as a separate copy, use"
               + " restore_copy.");
     }
-    if (task.equals("update")
-        && resolved.list("targets").stream()
-            .anyMatch(one -> EVERYTHING.contains(String.valueOf(one.asText())))) {
-      lines.add(
-          "It starts when it is applied. For a later time: the user approves it now, and you apply it then (within 7 days, if the plan is unchanged)."
-              + " Or let the timers update containers and nodes: plan_change schedule, such as Sat 22:00, in container_updates (now "
-              + UntrustedText.value(draft.containerUpdates().schedule())
-              + ") and host_updates (now "
-              + UntrustedText.value(draft.hostUpdates().schedule())
-              + ").");
-      if (resolved.list("targets").contains(Json.of("all"))
-          && draft.containerUpdates().vms().isEmpty()) {
-        lines.add(
-            "For the VMs, make a second plan instead of changing that setting: plan_task update, all_vms.");
-      }
-    }
     Proposal proposal = draft.proposal();
     if (proposal != null
-        && proposal.request() instanceof Request.Maintenance emptied
-        && task.equals("empty_node")) {
-      List<String> stopped =
-          proposal.planned().inventory().guests().values().stream()
-              .filter(guest -> guest.node().equals(emptied.node()) && !guest.running())
-              .map(GuestListTool::named)
-              .toList();
+        && proposal.request() instanceof Request.UpdateAll
+        && !proposal.settled().isEmpty()) {
       lines.add(
-          stopped.isEmpty()
-              ? "It has no stopped guests."
-              : "Stopped there: " + NameList.some(stopped, MOST_NAMED) + ".");
+          "To include all VMs, first apply plan_change container_updates with vms=*, then plan this again.");
     }
-    lines.addAll(new ScheduleNotes(site).effects(draft));
+    lines.addAll(PlanNotes.of(draft));
+    if (task.equals("update")
+        && LaterStart.of(resolved) == null
+        && resolved.list("targets").stream()
+            .anyMatch(one -> EVERYTHING.contains(String.valueOf(one.asText())))) {
+      lines.add("It starts when it is applied. To start it later, plan it with at.");
+    }
     lines.addAll(always(resolved));
     return lines;
   }
@@ -68,6 +52,7 @@ record NextSteps(Workspace site) {
     if (resolved.text("task", "").equals("restore")) {
       lines.add("The guest was left stopped. To start it: plan_task start " + guest(resolved));
     }
+    lines.addAll(new ScheduleNotes(site).timers(ScheduleNotes.kinds(resolved)));
     lines.addAll(always(resolved));
     return lines;
   }
@@ -86,15 +71,9 @@ record NextSteps(Workspace site) {
                   + name);
       case "empty_node" ->
           lines.add(
-              "Stopped guests stay on the node (use plan_task move to move them). It is out"
-                  + " of service until plan_task bring_back_node, which moves the other guests"
-                  + " back.");
+              "It is out of service until plan_task bring_back_node, which moves the guests back. To move stopped guests too: plan_task move.");
       default -> {}
     }
-    resolved.get("changes").objects().stream()
-        .map(change -> change.text("kind", ""))
-        .distinct()
-        .forEach(kind -> lines.addAll(new ScheduleNotes(site).timer(kind)));
     return lines;
   }
 

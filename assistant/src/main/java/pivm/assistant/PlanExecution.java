@@ -10,6 +10,7 @@ import pivm.engine.manager.PlanRecord.Needs;
 import pivm.engine.manager.PlanRecord.State;
 import pivm.engine.manager.PlanRecords;
 import pivm.gitops.plan.ApprovalNeed;
+import pivm.gitops.plan.LaterStart;
 import pivm.gitops.plan.PlanDraft;
 import pivm.gitops.plan.PlanRuns;
 import pivm.gitops.plan.UserRights;
@@ -33,6 +34,16 @@ record PlanExecution(
     }
     if (kept.state() != State.OPEN) {
       return status.show(kept.id(), kept.state() != State.PROPOSED);
+    }
+    LaterStart later = LaterStart.of(kept.resolved());
+    if (later != null) {
+      return ToolAnswer.of(
+              "Plan "
+                  + kept.id()
+                  + " needs: person\nNothing was done. It starts on "
+                  + later.calendar()
+                  + " if the user sets its timer; show_plan has the command. To update now, plan it without at.")
+          .with(status.data(kept, Needs.PERSON));
     }
     PlanDraft draft;
     try {
@@ -75,7 +86,7 @@ record PlanExecution(
   private @Nullable ToolAnswer refusal(PlanDraft draft, PlanRecord kept)
       throws InterruptedException {
     if (!draft.isStill(kept)) {
-      return status.stale(kept, "Its effects have changed since it was planned.");
+      return status.stale(kept, draft.whyChanged(kept));
     }
     ApprovalNeed verdict = verdict(draft, kept);
     boolean consents = kept.approved() || verdict.needs() == Needs.PERSON;

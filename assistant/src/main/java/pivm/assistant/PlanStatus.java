@@ -137,7 +137,7 @@ final class PlanStatus {
     if (start.changes().size() > MOST_CHANGES) {
       lines.add("and " + (start.changes().size() - MOST_CHANGES) + " more: list_changes");
     }
-    if (RunChanges.of(run).canBeUndone()) {
+    if (canUndo(run)) {
       lines.add("Undo: plan_task undo " + run.id());
     }
     return ToolAnswer.of(lines).with(PlanData.needs(Needs.NOTHING).with("run", Json.of(run.id())));
@@ -147,10 +147,14 @@ final class PlanStatus {
     // Undoing a snapshot would delete it, which isn't the way back.
     return !kept.run().isEmpty()
         && !kept.resolved().text("task", "").equals("snapshot")
-        && new History(scene.store())
-            .run(kept.run())
-            .map(run -> RunChanges.of(run).canBeUndone())
-            .orElse(false);
+        && new History(scene.store()).run(kept.run()).map(this::canUndo).orElse(false);
+  }
+
+  private boolean canUndo(Run run) {
+    JournalRecord.RunStarted start = run.started();
+    return start != null
+        && RunChanges.of(run).canBeUndone()
+        && !scene.manager().undoneSince(start.at()).containsKey(run.id());
   }
 
   private ToolAnswer running(PlanRecord kept, String head) {
@@ -177,9 +181,7 @@ final class PlanStatus {
   private ToolAnswer open(PlanRecord kept) throws InterruptedException {
     try (PlanDraft draft =
         PlanDraft.of(scene.site().at(kept.directory(), kept.options()), kept.resolved(), caller)) {
-      return draft.isStill(kept)
-          ? shown(draft, kept)
-          : stale(kept, "Its effects have changed since it was planned.");
+      return draft.isStill(kept) ? shown(draft, kept) : stale(kept, draft.whyChanged(kept));
     }
   }
 
@@ -190,6 +192,7 @@ final class PlanStatus {
     List<String> notes = new ArrayList<>();
     if (proposal != null) {
       notes.addAll(new PlacementWarnings(scene).of(proposal.planned()));
+      notes.addAll(new PeerNotes(scene).of(draft.resolved(), proposal.planned()));
     }
     notes.addAll(new NextSteps(scene.site()).planned(draft));
     return new ToolAnswer(

@@ -25,6 +25,7 @@ import pivm.engine.rails.OwnSnapshot;
 import pivm.engine.run.history.History;
 import pivm.engine.run.history.Run;
 import pivm.gitops.plan.AssistantPolicy;
+import pivm.gitops.plan.LaterStart;
 import pivm.gitops.plan.PlanDraft;
 import pivm.gitops.plan.PlanRuns;
 import pivm.proxmox.TimeSource;
@@ -162,6 +163,9 @@ final class PlanTools {
               + kept.id()
               + (done
                   ? ": withdrawn"
+                      + (LaterStart.of(kept.resolved()) == null
+                          ? ""
+                          : ". If the user has set its timer, they have to stop it: systemctl list-timers 'pivm-*'")
                   : kept.state() == State.PROPOSED
                       ? " is a proposal in git; a person has to close it there: " + kept.told()
                       : " can't be withdrawn: you can only withdraw your own plans that"
@@ -173,6 +177,9 @@ final class PlanTools {
   ToolAnswer task(Json.Obj arguments) throws InterruptedException {
     if (arguments.text("task", "").equals("withdraw")) {
       return withdraw(arguments);
+    }
+    if (arguments.has("at")) {
+      return plan(arguments, LaterStart.resolve(arguments, now()));
     }
     PlanRecord same = same(arguments);
     if (same != null) {

@@ -45,7 +45,7 @@ record RequestCompletion(ToolContext scene, Set<Integer> planned) {
       } else if (action.equals("create")) {
         changes.addAll(new NewGuestCompletion(scene, planned).created(named(asked)));
       } else if (action.equals("change")) {
-        Json.Obj meant = meant(named(asked), action);
+        Json.Obj meant = meant(renamed(named(asked)), action);
         changes.addAll(adopted(meant));
         changes.addAll(absolute(meant));
       } else {
@@ -98,6 +98,17 @@ record RequestCompletion(ToolContext scene, Set<Integer> planned) {
 
   private static SortedSet<Integer> vmids(Json.Obj change) {
     return GuestChoice.plain(List.of(change.text("id", "").split(",")));
+  }
+
+  /** Accepts {@code name} for the field {@code hostname}. */
+  private static Json.Obj renamed(Json.Obj change) {
+    return change.has("set")
+        ? with(
+            change,
+            words(change).stream()
+                .map(word -> word.replaceFirst("^options[.]name=", "hostname="))
+                .toList())
+        : change;
   }
 
   /** Accepts Proxmox's keys with and without {@code options.}, and writes them as entries do. */

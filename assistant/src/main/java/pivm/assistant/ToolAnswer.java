@@ -24,7 +24,7 @@ public record ToolAnswer(String text, boolean error, Json.Obj data) {
     return of(String.join("\n", lines));
   }
 
-  static ToolAnswer error(String text) {
+  public static ToolAnswer error(String text) {
     return new ToolAnswer(text, true);
   }
 

@@ -25,6 +25,7 @@ import pivm.engine.model.plan.Obstacle;
 import pivm.engine.report.PlanReport;
 import pivm.gitops.plan.ApprovalNeed;
 import pivm.gitops.plan.GitPlanRecords;
+import pivm.gitops.plan.LaterStart;
 import pivm.gitops.plan.PlanDraft;
 import pivm.gitops.plan.RequestedChanges;
 import pivm.proxmox.json.Json;
@@ -60,7 +61,10 @@ final class ToolPlanText {
       }
     }
     lines.addAll(afterwards);
-    lines.add(next(id, verdict.needs(), link));
+    lines.add(
+        LaterStart.of(draft.resolved()) == null
+            ? next(id, verdict.needs(), link)
+            : nextIfLater(id, verdict.needs(), link));
     return lines;
   }
 
@@ -99,15 +103,28 @@ final class ToolPlanText {
         + ".";
   }
 
+  /** Variant for a plan that a timer starts. */
+  private static String nextIfLater(String id, Needs needs, String link) {
+    return switch (needs) {
+      case PERSON ->
+          approval(id, link)
+              + "\nThen the user runs the systemd-run command. Don't call apply_plan.";
+      case NOTHING -> "It is approved. The user runs the systemd-run command, if they haven't yet.";
+      case WINDOW, RIGHT, RETRY -> next(id, needs, link);
+    };
+  }
+
+  private static String approval(String id, String link) {
+    return "The user approves it "
+        + (link.isEmpty() ? "in their own shell: " : "at " + link + " or with: ")
+        + "pivm approve "
+        + id;
+  }
+
   static String next(String id, Needs needs, String link) {
     return switch (needs) {
       case NOTHING -> "Show the user the plan, then call apply_plan.";
-      case PERSON ->
-          "The user approves it "
-              + (link.isEmpty() ? "in their own shell: " : "at " + link + " or with: ")
-              + "pivm approve "
-              + id
-              + "\nThen apply_plan.";
+      case PERSON -> approval(id, link) + "\nThen apply_plan.";
       case WINDOW -> "It can be applied in the maintenance window.";
       case RIGHT -> "Tell the user: no other call can bypass it.";
       case RETRY -> "Resolve what blocks it, then plan again.";

@@ -136,6 +136,26 @@ class ApprovalPageTest {
     assertThat(get(link)).contains("It is applied", "/run/");
   }
 
+  @Test
+  void theApproverLearnsWhichTimersAreOffAndThatNoVmIsSelected() throws Exception {
+    String change =
+        "{'action': 'change', 'kind': 'container_updates', 'set': ['schedule=Sun 04:00']}";
+    String link = link(tool("plan_change", "{'changes': [" + change + "]}"));
+    assertThat(login(link, "root@pam", "simulated"))
+        .contains("systemctl enable --now pivm-containers.timer pivm-vms.timer", "vms=* for all");
+  }
+
+  @Test
+  void aPlanThatIsOutOfDateNamesTheChangeThatOvertookIt() throws Exception {
+    String change =
+        "{'changes': [{'action': 'change', 'kind': 'guest', 'id': '100', 'set': ['%s']}]}";
+    String first = link(tool("plan_change", change.formatted("options.onboot=1")));
+    String second = link(tool("plan_change", change.formatted("memory=768")));
+    answer(second, login(second, "root@pam", "simulated"), "do=approve");
+    assertThat(tool("apply_plan", apply(second))).contains("done");
+    assertThat(get(first)).contains("other runs have changed 100 (memory)");
+  }
+
   /** Whoever approved it has seen for whom. */
   @Test
   void anApprovalIsForTheClientThatAskedForIt() throws Exception {

@@ -52,6 +52,12 @@ record ProtocolForms(ToolCalls calls, ToolCatalog offer) {
     } catch (InterruptedException cancelled) {
       Thread.currentThread().interrupt();
       throw new IllegalStateException("cancelled", cancelled);
+    } catch (Error broken) {
+      // The SDK doesn't answer after an Error, so the client would wait forever.
+      return ToolAnswer.error(
+          "PIVM failed with an internal error ("
+              + broken.getClass().getSimpleName()
+              + "). Tell the user. A run that has started may be incomplete: check list_changes.");
     }
   }
 

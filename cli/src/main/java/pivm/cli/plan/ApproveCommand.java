@@ -25,8 +25,8 @@ import pivm.engine.report.PrintableText;
 import pivm.engine.report.TextTable;
 import pivm.gitops.plan.ApprovalNeed;
 import pivm.gitops.plan.PlanDraft;
+import pivm.gitops.plan.PlanNotes;
 import pivm.gitops.plan.PlanTopic;
-import pivm.gitops.plan.ScheduleNotes;
 
 /** {@code pivm approve ID}: approves a plan that an assistant or a timer will apply. */
 public final class ApproveCommand implements Command {
@@ -228,12 +228,15 @@ public final class ApproveCommand implements Command {
         PlanDraft.toApprove(
             call.workspace().at(kept.directory(), kept.options()), kept, CommandCall.version())) {
       if (!draft.isStill(kept)) {
-        records.expire(kept.id(), "Its effects have changed since it was planned.");
+        String why = draft.whyChanged(kept);
+        records.expire(kept.id(), why);
         throw new PivmException(
             ExitCode.FAILED,
             "Plan "
                 + kept.id()
-                + " has changed. Nothing was approved; ask the assistant to plan again.");
+                + " has changed. "
+                + why
+                + " Nothing was approved; ask the assistant to plan again.");
       }
       String by = PrintableText.line(kept.by().replace(':', ' '));
       call.output().line("Planned by " + by + ": " + PlanTopic.words(kept));
@@ -243,7 +246,8 @@ public final class ApproveCommand implements Command {
         proposal.settled().forEach(one -> call.output().line(PrintableText.line(one) + "."));
       }
       draft.lines().forEach(line -> call.output().line("  " + PrintableText.line(line)));
-      new ScheduleNotes(call.workspace()).of(draft).forEach(call.output()::line);
+      // They contain commands to copy, which must not be wrapped.
+      PlanNotes.of(draft).forEach(note -> call.output().text(note + "\n"));
       List<String> lasting = ApprovalNeed.consents(kept.resolved());
       lasting.forEach(one -> call.output().line("Permanent settings: " + PrintableText.line(one)));
       var prompt = new Prompt(call);
@@ -256,7 +260,7 @@ public final class ApproveCommand implements Command {
         return ExitCode.UNCONFIRMED;
       }
       draft.approve(records, kept, call.caller().actor(), answers);
-      call.output().line("Approved. The assistant can apply it once, within 7 days.");
+      call.output().line("Approved. " + PlanNotes.onceApproved(kept.resolved()));
       return ExitCode.DONE;
     }
   }

@@ -1,5 +1,6 @@
 package pivm.engine.manager;
 
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -122,6 +123,11 @@ public final class ClusterManager implements AutoCloseable {
    */
   public Request.Undo undo(List<String> words) {
     return new UndoTarget(around().store()).of(words, this::guests);
+  }
+
+  /** Returns the runs that were undone completely since a point in time, each with its undo. */
+  public SortedMap<String, String> undoneSince(Instant since) {
+    return new UndoTarget(around().store()).undoneSince(since);
   }
 
   /**

@@ -1,7 +1,9 @@
 package pivm.engine.manager;
 
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -104,6 +106,23 @@ final class UndoTarget {
     JournalRecord.RunStarted start = run.started();
     JournalRecord.RunEnded end = run.ended();
     return end != null && end.result().equals("done") && (start == null || !open.is(start.plan()));
+  }
+
+  /** Returns the runs that were undone completely since a point in time, each with its undo. */
+  SortedMap<String, String> undoneSince(Instant since) {
+    var undone = new TreeMap<String, String>();
+    for (Run run : history.latestFirst()) {
+      JournalRecord.RunStarted start = run.started();
+      if (start != null && start.at().isBefore(since)) {
+        break;
+      }
+      // An undo that was undone itself no longer counts.
+      Request.Undo undo = isWhole(run) && !undone.containsKey(run.id()) ? undone(run) : null;
+      if (undo != null && undo.guests().isEmpty()) {
+        undone.putIfAbsent(undo.run(), run.id());
+      }
+    }
+    return undone;
   }
 
   /** Returns a run with those that it completed, such as the parts of an interrupted undo. */

@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.function.Predicate;
 import pivm.engine.model.plan.Change;
 import pivm.engine.model.plan.ChangeEffect;
+import pivm.engine.model.plan.MaintenanceOperation;
 import pivm.engine.model.plan.Operation;
 import pivm.engine.model.plan.Work;
 import pivm.engine.model.plan.WorkDescription.Trait;
@@ -16,6 +17,10 @@ public enum ChangeImpact {
   RECREATED(PlanSign.DESTROYS, "re-created"),
   STOPS(PlanSign.DISTURBS, "stops"),
   RESTARTS(PlanSign.DISTURBS, "restarts"),
+  /** A node that keeps running, while its guests move away. */
+  EMPTIED(PlanSign.DISTURBS, "emptied"),
+  /** A node that keeps running, while its guests move back. */
+  BROUGHT_BACK(PlanSign.DISTURBS, "returns"),
   ROLLED_BACK(PlanSign.DISTURBS, "rolled back"),
   CONVERTED(PlanSign.DISTURBS, "template"),
   WAITS(PlanSign.DISTURBS, "waits"),
@@ -52,9 +57,10 @@ public enum ChangeImpact {
    */
   String predicate(boolean several) {
     return switch (this) {
-      case DESTROYED, RECREATED, CREATED, FETCHED -> (several ? "are " : "is ") + word;
+      case DESTROYED, RECREATED, CREATED, FETCHED, EMPTIED -> (several ? "are " : "is ") + word;
       case LIVE, CHANGED -> several ? "change" : "changes";
-      case STOPS, RESTARTS, WAITS, STARTS -> several ? word.substring(0, word.length() - 1) : word;
+      case STOPS, RESTARTS, WAITS, STARTS, BROUGHT_BACK ->
+          several ? word.substring(0, word.length() - 1) : word;
       case REHEARSED, ROLLED_BACK, CONVERTED, LATER, LEFT -> word;
     };
   }
@@ -88,6 +94,12 @@ public enum ChangeImpact {
   private static ChangeImpact changed(Change change, List<StepLine> steps) {
     if (any(steps, operation -> operation instanceof Operation.Rollback)) {
       return ROLLED_BACK;
+    }
+    if (any(steps, operation -> operation instanceof MaintenanceOperation.Empty)) {
+      return EMPTIED;
+    }
+    if (any(steps, operation -> operation instanceof MaintenanceOperation.BringBack)) {
+      return BROUGHT_BACK;
     }
     if (any(steps, ChangeImpact::restarts) || has(change, ChangeEffect.RESTART)) {
       return RESTARTS;

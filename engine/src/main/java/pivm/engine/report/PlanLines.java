@@ -131,10 +131,10 @@ final class PlanLines {
               case LEFT, UNCHECKED -> change.notes().stream().map(LossText::sentence).toList();
             });
     // The effects of work on a node on its guests are always shown, and so is what a backup holds.
-    boolean ofBackup = change.fields().stream().anyMatch(field -> field.path().equals("backup"));
+
     if (change.kind().ofNode()
         || change.kind().equals(PowerOperation.KIND)
-        || (ofBackup && category == Category.FREE)) {
+        || (isOfBackup(change) && category == Category.FREE)) {
       change.notes().stream()
           .map(LossText::sentence)
           .filter(note -> !notes.contains(note) && !note.endsWith(": none."))
@@ -159,6 +159,10 @@ final class PlanLines {
                 + ValueText.of(change, report.preflights().get(vmid(change))),
             notes,
             steps.stream().map(StepLine::id).toList()));
+  }
+
+  private static boolean isOfBackup(Change change) {
+    return change.fields().stream().anyMatch(field -> field.path().equals("backup"));
   }
 
   private static int vmid(Change change) {
@@ -265,6 +269,9 @@ final class PlanLines {
     List<String> notes = new ArrayList<>(RailRemarks.of(steps, report, check != null));
     if (steps.stream().noneMatch(step -> asked.contains(step.id()))) {
       before(steps, Standing.ASKS).ifPresent(name -> notes.add("Only after " + name + "."));
+    }
+    if (happening.destroys() && isOfBackup(change)) {
+      notes.add("It is restored from a backup. All data written since that backup is lost.");
     }
     if (check != null) {
       notes.addAll(

@@ -199,6 +199,9 @@ public record ApprovalNeed(Needs needs, String why) {
       List<String> consents = consents(kept.resolved());
       return consents.isEmpty() ? "" : "It permanently sets: " + String.join(", ", consents) + ".";
     }
+    if (LaterStart.of(kept.resolved()) != null) {
+      return "";
+    }
     if (policy.hasRead()) {
       return "An assistant has read untrusted text.";
     }

@@ -27,6 +27,7 @@ import pivm.engine.model.manifest.HostUpdates;
 import pivm.engine.rails.Actor;
 import pivm.engine.rails.Answer;
 import pivm.engine.rails.Question;
+import pivm.engine.run.history.History;
 import pivm.engine.workspace.FileEdits;
 import pivm.engine.workspace.ManifestEditLock;
 import pivm.engine.workspace.SafeFile;
@@ -125,7 +126,20 @@ public final class PlanDraft implements AutoCloseable {
 
   /** Returns true if the plan is unchanged: it does the same to the same guests. */
   public boolean isStill(PlanRecord kept) {
-    return id(kept.by(), kept.user()).equals(kept.id());
+    Proposal planned = proposal;
+    // Earlier versions bound every plan to the whole configuration of its guests.
+    return id(kept.by(), kept.user()).equals(kept.id())
+        || (planned != null
+            && id(kept.by(), kept.user(), planned.planned().plan().id()).equals(kept.id()));
+  }
+
+  /** Explains why the plan is no longer the one that was stored. */
+  public String whyChanged(PlanRecord kept) {
+    Proposal planned = proposal;
+    return planned == null
+        ? "Its manifest has been edited since it was planned."
+        : PlanEffect.whyChanged(
+            kept, planned.planned().plan(), new History(manager.around().store()));
   }
 
   /**
@@ -136,10 +150,14 @@ public final class PlanDraft implements AutoCloseable {
    */
   public String id(String by, String user) {
     Proposal planned = proposal;
+    return id(by, user, planned == null ? "" : PlanEffect.of(resolved, planned.planned()));
+  }
+
+  private String id(String by, String user, String effect) {
     var all = new StringBuilder(JsonText.write(resolved));
     all.append('\n').append(by).append('\n').append(user);
-    all.append('\n').append(planned == null ? "" : planned.planned().plan().id());
-    if (planned == null) {
+    all.append('\n').append(effect);
+    if (proposal == null) {
       changed().keySet().forEach(file -> all.append('\n').append(before.getOrDefault(file, "")));
     }
     return TextDigest.of(all.toString(), DIGITS);

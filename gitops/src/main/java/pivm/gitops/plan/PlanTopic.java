@@ -42,13 +42,15 @@ public final class PlanTopic {
   private static String words(Json.Obj resolved) {
     List<String> titles = new ArrayList<>();
     if (resolved.has("task")) {
+      LaterStart later = LaterStart.of(resolved);
       titles.add(
           resolved.text("task", "").replace('_', ' ')
               + " "
               + String.join(", ", AssistantRequests.targets(resolved)).replace('_', ' ')
               + (resolved.has("to")
                   ? (resolved.has("until") ? " from " : " to ") + resolved.text("to", "")
-                  : ""));
+                  : "")
+              + (later == null ? "" : " on " + later.calendar()));
     }
     for (Json.Obj change : resolved.get("changes").objects()) {
       String words = String.join(" ", AssistantChanges.words(change));

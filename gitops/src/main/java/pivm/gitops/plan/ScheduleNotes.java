@@ -12,32 +12,38 @@ import pivm.engine.model.settings.SettingKey;
 import pivm.engine.model.settings.UnitKeys;
 import pivm.engine.report.PrintableText;
 import pivm.engine.workspace.Workspace;
+import pivm.proxmox.json.Json;
 
 /** Explains the settings of updates to an assistant, and to the person who approves its plan. */
 public record ScheduleNotes(Workspace site) {
+  private static final String HOSTS = "host_updates";
+  private static final String GUESTS = "container_updates";
+
   /** Returns the effects of the settings that a plan changes, and the state of their timers. */
-  public List<String> of(PlanDraft draft) {
-    List<String> lines = effects(draft);
-    kinds(draft).forEach(kind -> lines.addAll(timer(kind)));
-    return lines;
-  }
-
-  /** Says what is updated and restarted under the settings that a plan changes. */
-  public List<String> effects(PlanDraft draft) {
+  List<String> of(PlanDraft draft) {
+    List<String> kinds = kinds(draft.resolved());
     List<String> lines = new ArrayList<>();
-    if (kinds(draft).contains("host_updates")) {
-      lines.add(reboots(draft.hostUpdates()));
+    if (kinds.contains(HOSTS)) {
+      lines.add(
+          runs(UnitKeys.HOST_UP, "nodes", draft.hostUpdates().schedule())
+              + reboots(draft.hostUpdates()));
     }
-    if (kinds(draft).contains("container_updates")) {
-      lines.add(guests(draft.containerUpdates()));
+    if (kinds.contains(GUESTS)) {
+      ContainerUpdates manifest = draft.containerUpdates();
+      lines.add(runs(UnitKeys.LXC_UP, "containers", manifest.schedule()) + guests(manifest));
     }
+    lines.addAll(timers(kinds));
     return lines;
   }
 
-  private static List<String> kinds(PlanDraft draft) {
-    return draft.resolved().get("changes").objects().stream()
+  private String runs(SettingKey unit, String what, String schedule) {
+    return timer(unit) + " updates " + what + " (" + PrintableText.line(schedule) + "). ";
+  }
+
+  /** Returns the kinds that a request changes. */
+  public static List<String> kinds(Json.Obj resolved) {
+    return resolved.get("changes").objects().stream()
         .map(change -> change.text("kind", ""))
-        .distinct()
         .toList();
   }
 
@@ -52,35 +58,44 @@ public record ScheduleNotes(Workspace site) {
         + " For updates without reboots: reboot=never.";
   }
 
-  /** Says which guests the schedule updates, and if they restart. */
-  public static String guests(ContainerUpdates manifest) {
+  /** Says if guests restart, and which VMs the schedule updates. */
+  public String guests(ContainerUpdates manifest) {
     return (manifest.reboot()
-            ? "Guests restart without asking if an update requires it."
-            : "Updates never restart guests.")
-        + " The timer only updates containers. VMs are updated on request"
+            ? "Guests restart without asking if an update requires it. "
+            : "Updates never restart guests. ")
+        + timer(UnitKeys.VM_UP)
         + (manifest.vms().isEmpty()
-            ? "; vms=* includes them in an update of everything."
-            : ", also in an update of everything.");
+            ? " updates no VM until the field vms selects some: vms=* for all."
+            : " updates only the VMs that the field vms selects, on the same schedule.");
   }
 
-  /** Reports whether a timer runs a kind's schedule; empty for kinds without updates. */
-  public List<String> timer(String kind) {
-    SettingKey key =
-        switch (kind) {
-          case "host_updates" -> UnitKeys.HOST_UP;
-          case "container_updates" -> UnitKeys.LXC_UP;
-          default -> null;
-        };
-    if (key == null) {
+  /** Says which timers of these kinds are off, and how to enable them; empty for other kinds. */
+  public List<String> timers(List<String> kinds) {
+    List<String> all = new ArrayList<>();
+    if (kinds.contains(HOSTS)) {
+      all.add(timer(UnitKeys.HOST_UP));
+    }
+    if (kinds.contains(GUESTS)) {
+      all.addAll(List.of(timer(UnitKeys.LXC_UP), timer(UnitKeys.VM_UP)));
+    }
+    List<String> off =
+        all.stream()
+            .filter(one -> !new TimerPart(Path.of(InstallLayout.UNITS), one, Systemd.none()).isOn())
+            .toList();
+    if (all.isEmpty()) {
       return List.of();
     }
-    String timer = PrintableText.line(site.settings().text(key) + ".timer");
-    boolean on = new TimerPart(Path.of(InstallLayout.UNITS), timer, Systemd.none()).isOn();
     return List.of(
-        on
-            ? timer + " is enabled here. A changed schedule takes effect when root runs: pivm setup"
-            : timer
-                + " is off here, so the schedule won't run. To enable it, as root on a node: pivm setup && systemctl enable --now "
-                + timer);
+        off.isEmpty()
+            ? "The timers are enabled on this machine. A changed schedule takes effect when root runs: pivm setup"
+            : (off.equals(all) && all.size() > 1
+                    ? "The timers are"
+                    : String.join(" and ", off) + (off.size() == 1 ? " is" : " are"))
+                + " off on this machine, so the schedule won't run until root runs this on a node: pivm setup && systemctl enable --now "
+                + String.join(" ", off));
+  }
+
+  private String timer(SettingKey unit) {
+    return PrintableText.line(site.settings().text(unit) + ".timer");
   }
 }

@@ -24,7 +24,9 @@ import pivm.engine.report.DateText;
 import pivm.engine.report.PlanGroup;
 import pivm.engine.report.PlanReport;
 import pivm.gitops.plan.ApprovalNeed;
+import pivm.gitops.plan.LaterStart;
 import pivm.gitops.plan.PlanDraft;
+import pivm.gitops.plan.PlanNotes;
 import pivm.gitops.plan.PlanTopic;
 import pivm.gitops.plan.UserRights;
 import pivm.proxmox.ProxmoxException;
@@ -44,7 +46,6 @@ record AssistantPlans(ManagerFactory managers, String version) {
   private static final int DIGITS = 12;
   private static final String CUT_OFF =
       "It was started, but is no longer being applied. See the history for what was done.";
-  private static final String CHANGED = "Its effects have changed since it was planned.";
 
   /** A user who views a plan or answers it. */
   private record Person(LoggedInUser visitor, AccessRights rights) {
@@ -116,10 +117,11 @@ record AssistantPlans(ManagerFactory managers, String version) {
           }
           try (PlanDraft draft = draft(manager, kept)) {
             if (!draft.isStill(kept)) {
-              boolean waited = records.expire(kept.id(), CHANGED);
+              String why = draft.whyChanged(kept);
+              boolean waited = records.expire(kept.id(), why);
               PlanRecord now = Objects.requireNonNullElse(records.find(kept.id()), kept);
               return view(
-                  now, waited ? CHANGED + " Ask the assistant to plan again." : state(now), null);
+                  now, waited ? why + " Ask the assistant to plan again." : state(now), null);
             }
             return view(kept, "", effect(manager, draft, kept, person));
           }
@@ -137,7 +139,12 @@ record AssistantPlans(ManagerFactory managers, String version) {
 
   private static String state(PlanRecord kept) {
     return switch (kept.state()) {
-      case OPEN -> kept.person() + " has approved it. The assistant can apply it once.";
+      case OPEN ->
+          kept.person()
+              + " has approved it. "
+              + (LaterStart.of(kept.resolved()) == null
+                  ? "The assistant can apply it once."
+                  : "It only starts if its timer was set.");
       case RUNNING -> "It is being applied.";
       case DONE -> "It is applied.";
       case FAILED -> "It could only be partly applied.";
@@ -152,6 +159,7 @@ record AssistantPlans(ManagerFactory managers, String version) {
     Proposal proposal = draft.proposal();
     List<PlanGroup> groups = List.of();
     List<String> questions = new ArrayList<>();
+    List<String> notes = new ArrayList<>(PlanNotes.of(draft));
     if (proposal != null) {
       PlanningResult planned = proposal.planned();
       var dates = new DateText(ZoneId.systemDefault(), manager.around().time().now(), false);
@@ -159,11 +167,15 @@ record AssistantPlans(ManagerFactory managers, String version) {
       var sight = new PlanFilter(planned, person.rights());
       groups = sight.of(PlanGroup.of(report(planned), dates));
       PlanApprovals.questions(planned).forEach(one -> questions.add(sight.text(one.question())));
+      notes.addAll(0, proposal.settled().stream().map(one -> one + ".").toList());
+      notes.replaceAll(sight::text);
     }
     return new Effect(
         groups,
         draft.lines(),
         ApprovalNeed.consents(kept.resolved()),
+        notes,
+        PlanNotes.onceApproved(kept.resolved()),
         questions,
         lost(proposal),
         backup(proposal),
@@ -289,7 +301,7 @@ record AssistantPlans(ManagerFactory managers, String version) {
                   "Type the name " + missing.name() + " to approve that. Nothing was approved.");
             }
             draft.approve(records, kept, person.actor(), answers);
-            return new RequestResult(true, "The assistant can apply it once, within 7 days.");
+            return new RequestResult(true, PlanNotes.onceApproved(kept.resolved()));
           }
         });
   }

@@ -34,10 +34,11 @@ public final class AssistantPlanPage {
 
   private static Html open(AssistantPlan plan, Effect effect, PageFrame frame) {
     return Html.of(
-        "<div class=\"halves\"><div class=\"stack\">{}{}{}</div>{}</div>",
+        "<div class=\"halves\"><div class=\"stack\">{}{}{}{}</div>{}</div>",
         // No safety rail asks about these, but an assistant needs approval for them.
         PlanPage.groups(effect.groups(), "Changes"),
         list("Permanent settings", effect.lasting()),
+        list("Before you approve", effect.notes()),
         effect.lines().isEmpty()
             ? Html.NONE
             : Html.of(
@@ -61,7 +62,7 @@ public final class AssistantPlanPage {
         """
         <form method="post" action="/plans/{}">{}<input type="hidden" name="seen" value="{}">
         {}{}{}{}
-        <ul class="decide"><li><button class="main" name="do" value="approve"{}>Approve</button><small>The assistant can apply exactly this plan, once, within 7 days.</small></li><li><button name="do" value="decline">Decline</button><small>Nothing is changed, and the assistant is notified.</small></li></ul></form>
+        <ul class="decide"><li><button class="main" name="do" value="approve"{}>Approve</button><small>{}</small></li><li><button name="do" value="decline">Decline</button><small>Nothing is changed, and the assistant is notified.</small></li></ul></form>
         """,
         plan.id(),
         frame.field(),
@@ -70,7 +71,8 @@ public final class AssistantPlanPage {
         may ? PlanForm.backup("backup", effect.backup(), true) : Html.NONE,
         may ? Html.all(effect.lost().stream().map(AssistantPlanPage::typed).toList()) : Html.NONE,
         may ? Html.NONE : Html.of("<p class=\"loss\">{}</p>", effect.against()),
-        Html.when(!may, new Html(" disabled")));
+        Html.when(!may, new Html(" disabled")),
+        effect.start());
   }
 
   private static Html typed(String name) {

@@ -29,6 +29,8 @@ public record AssistantPlan(
    *
    * @param lines removed and added lines of the manifests: {@code - …}, {@code + …}
    * @param lasting permanent effects: standing approvals, commands to run, new access
+   * @param notes consequences that the changes don't show, such as timers that are off
+   * @param start how the plan starts once it is approved
    * @param questions the consequences to approve
    * @param lost names of guests whose data would be lost; the approver types them
    * @param backup a backup of the lost data; null if nothing is lost, or a backup is made anyway
@@ -39,6 +41,8 @@ public record AssistantPlan(
       List<PlanGroup> groups,
       List<String> lines,
       List<String> lasting,
+      List<String> notes,
+      String start,
       List<String> questions,
       List<String> lost,
       BackupFirst.@Nullable Offer backup,

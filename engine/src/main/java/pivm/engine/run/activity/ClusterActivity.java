@@ -6,6 +6,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
@@ -21,18 +22,35 @@ import pivm.proxmox.json.Json;
  * The changes to a cluster in a period.
  *
  * @param deeds newest first
- * @param gaps sources that could not be read, with the reason
+ * @param unread sources that could not be read
  */
-public record ClusterActivity(List<ActivityEntry> deeds, List<String> gaps) {
+public record ClusterActivity(List<ActivityEntry> deeds, List<Gap> unread) {
   private static final int MOST = 10_000;
   private static final Duration PATIENCE = Duration.ofSeconds(30);
 
   /** The maximum time between the entries for one edit in two logs. */
   private static final Duration CLOSE = Duration.ofSeconds(5);
 
+  /**
+   * A source that could not be read.
+   *
+   * @param text the source and the reason
+   * @param only the only type of guest that it has changes of; null for both
+   */
+  public record Gap(String text, @Nullable GuestType only) {
+    Gap(String text) {
+      this(text, null);
+    }
+  }
+
   public ClusterActivity {
     deeds = List.copyOf(deeds);
-    gaps = List.copyOf(gaps);
+    unread = List.copyOf(unread);
+  }
+
+  /** Returns the sources that could not be read, each with the reason. */
+  public List<String> gaps() {
+    return unread.stream().map(Gap::text).toList();
   }
 
   /**
@@ -58,13 +76,15 @@ public record ClusterActivity(List<ActivityEntry> deeds, List<String> gaps) {
     all.removeIf(one -> one.task().isEmpty() && own.stream().anyMatch(edit -> isSame(one, edit)));
     all.addAll(own);
     all.sort(Comparator.comparing(ActivityEntry::at).reversed());
-    return new ClusterActivity(all, gaps);
+    return new ClusterActivity(all, unread);
   }
 
   /** Returns the sources that could not be read and may contain changes of a type of guest. */
   public List<String> gapsFor(GuestType type) {
-    String others = type == GuestType.LXC ? "edits of VMs" : "edits of containers";
-    return gaps.stream().filter(gap -> !gap.contains(others)).toList();
+    return unread.stream()
+        .filter(gap -> gap.only() == null || gap.only() == type)
+        .map(Gap::text)
+        .toList();
   }
 
   /** Returns true if a log entry without values describes the same edit. */
@@ -90,7 +110,7 @@ public record ClusterActivity(List<ActivityEntry> deeds, List<String> gaps) {
     private final NodeShell shell;
     private final Inventory inventory;
     private final List<ActivityEntry> deeds = new ArrayList<>();
-    private final List<String> gaps = new ArrayList<>();
+    private final List<Gap> gaps = new ArrayList<>();
 
     Reading(Instant since, Proxmox proxmox, NodeShell shell, Inventory inventory) {
       this.since = since;
@@ -104,7 +124,7 @@ public record ClusterActivity(List<ActivityEntry> deeds, List<String> gaps) {
       List<String> unlogged = new ArrayList<>();
       for (String node : inventory.nodes().keySet()) {
         if (!inventory.online(node)) {
-          gaps.add("changes on " + node + ": it is offline");
+          gaps.add(new Gap("changes on " + node + ": it is offline"));
           continue;
         }
         tasks(node, logged);
@@ -114,14 +134,16 @@ public record ClusterActivity(List<ActivityEntry> deeds, List<String> gaps) {
       }
       if (!unlogged.isEmpty()) {
         gaps.add(
-            "edits of containers, storages and users"
-                + (unlogged.size() == inventory.nodes().size()
-                    ? ""
-                    : " on " + String.join(", ", unlogged))
-                + ": only the nodes' own logs contain them, and "
-                + (unlogged.stream().allMatch(shell::reaches)
-                    ? "these can't be read"
-                    : "reading these requires root on a node"));
+            new Gap(
+                "edits of containers, storages and users"
+                    + (unlogged.size() == inventory.nodes().size()
+                        ? ""
+                        : " on " + String.join(", ", unlogged))
+                    + ": only the nodes' own logs contain them, and "
+                    + (unlogged.stream().allMatch(shell::reaches)
+                        ? "these can't be read"
+                        : "reading these requires root on a node"),
+                GuestType.LXC));
       }
       deeds.sort(Comparator.comparing(ActivityEntry::at).reversed());
       return new ClusterActivity(deeds, gaps);
@@ -142,7 +164,9 @@ public record ClusterActivity(List<ActivityEntry> deeds, List<String> gaps) {
     private Instant edits() {
       AccessRights rights = inventory.rights();
       if (!rights.has("/", "Sys.Syslog")) {
-        gaps.add("edits of VMs: reading the cluster log requires Sys.Syslog on /");
+        gaps.add(
+            new Gap(
+                "edits of VMs: reading the cluster log requires Sys.Syslog on /", GuestType.QEMU));
         return Instant.MAX;
       }
       List<Json.Obj> log;
@@ -152,7 +176,10 @@ public record ClusterActivity(List<ActivityEntry> deeds, List<String> gaps) {
         if (refused.concernsAllCalls()) {
           throw refused;
         }
-        gaps.add("edits of VMs: the cluster log can't be read: " + refused.getMessage());
+        gaps.add(
+            new Gap(
+                "edits of VMs: the cluster log can't be read: " + refused.getMessage(),
+                GuestType.QEMU));
         return Instant.MAX;
       }
       deeds.addAll(LoggedEdits.of(log, since, this::name));
@@ -160,7 +187,9 @@ public record ClusterActivity(List<ActivityEntry> deeds, List<String> gaps) {
       if (begins != null && !begins.isAfter(since)) {
         return since;
       }
-      gaps.add("the oldest edits of VMs: the cluster log doesn't go back that far");
+      gaps.add(
+          new Gap(
+              "the oldest edits of VMs: the cluster log doesn't go back that far", GuestType.QEMU));
       // The log may have lost entries of its first second.
       return begins == null ? Instant.MAX : begins.plusSeconds(1);
     }
@@ -180,11 +209,13 @@ public record ClusterActivity(List<ActivityEntry> deeds, List<String> gaps) {
         if (refused.concernsAllCalls()) {
           throw refused;
         }
-        gaps.add("changes on " + node + ": " + refused.getMessage());
+        gaps.add(new Gap("changes on " + node + ": " + refused.getMessage()));
         return;
       }
       if (rows.size() >= MOST) {
-        gaps.add("the oldest tasks of " + node + ": it has had more than " + MOST + " since then");
+        gaps.add(
+            new Gap(
+                "the oldest tasks of " + node + ": it has had more than " + MOST + " since then"));
       }
       for (Json.Obj row : rows) {
         String type = row.text("type", "");

@@ -1,0 +1,151 @@
+package pivm.assistant;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.manager.pipeline.PlanningResult;
+import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.manifest.DesiredGuest;
+import pivm.engine.model.manifest.NetworkCard;
+import pivm.engine.model.manifest.Setting;
+import pivm.engine.rails.rule.AutoName;
+import pivm.engine.report.NameList;
+import pivm.proxmox.ApiCall;
+import pivm.proxmox.ProxmoxException;
+import pivm.proxmox.json.Json;
+
+/** Compares new guests with the existing guests of the same service: tags, VLAN and backup job. */
+record PeerNotes(ToolContext scene) {
+  private static final Pattern PURPOSE = Pattern.compile("(?:auto-)?([a-z]{1,30})");
+  private static final int MOST_NAMED = 3;
+
+  /** Returns the service in a guest's name: {@code web} for {@code web-1}; empty if it has none. */
+  static String purpose(String name) {
+    Matcher purpose = PURPOSE.matcher(name.toLowerCase(Locale.ROOT));
+    return purpose.lookingAt() ? purpose.group(1) : "";
+  }
+
+  /** Returns the notes for the guests that a request creates. */
+  List<String> of(Json.Obj resolved, PlanningResult planned) {
+    List<DesiredGuest> created =
+        resolved.get("changes").objects().stream()
+            .filter(one ->
+                one.text("action", "").equals("create") && one.text("kind", "").equals("guest"))
+            .map(one -> planned.desired().guest(Integer.parseInt(one.text("id", "0"))))
+            .filter(Objects::nonNull)
+            .toList();
+    List<Json.Obj> jobs = created.isEmpty() ? List.of() : jobs();
+    return created.stream().flatMap(guest -> of(guest, planned, jobs).stream()).toList();
+  }
+
+  private static List<String> of(DesiredGuest guest, PlanningResult planned, List<Json.Obj> jobs) {
+    String purpose = purpose(Objects.requireNonNullElse(guest.hostname(), ""));
+    List<ObservedGuest> peers =
+        planned.inventory().guests().values().stream()
+            .filter(one -> !one.template() && !one.rehearsalCopy() && !purpose.equals("guest"))
+            .filter(one -> purpose(one.name()).equals(purpose) || one.tags().contains(purpose))
+            .toList();
+    List<String> fields = new ArrayList<>();
+    String declared = Setting.values(guest.settings()).getOrDefault("tags", "");
+    var tags = new TreeSet<>(List.of(declared.split("[;, ]")));
+    if (tags.addAll(usual(peers, ObservedGuest::tags))) {
+      tags.removeAll(List.of("", AutoName.TAG));
+      fields.add("options.tags=" + UntrustedText.value(String.join(";", tags)));
+    }
+    if (vlan(guest).isEmpty()) {
+      usual(peers, one -> vlan(planned.desired().guest(one.vmid())))
+          .forEach(vlan -> fields.add("net0.tag=" + UntrustedText.value(vlan)));
+    }
+    boolean unsaved =
+        !jobs.isEmpty()
+            && guest.backupJob().id().isEmpty()
+            && covering(jobs, guest.vmid(), guest.pool()).isEmpty();
+    List<String> theirs =
+        unsaved ? usual(peers, one -> covering(jobs, one.vmid(), one.pool())) : List.of();
+    jobs.stream()
+        .filter(job -> theirs.contains(job.text("id", "")))
+        .limit(1)
+        .forEach(job ->
+            fields.add(
+                job.has("pool")
+                    ? "pool=" + UntrustedText.value(job.text("pool", ""))
+                    : "backup_job=" + UntrustedText.value(job.text("id", ""))));
+    List<String> lines = new ArrayList<>();
+    if (!fields.isEmpty()) {
+      lines.add(
+          guest.vmid()
+              + " lacks settings of similar guests ("
+              + NameList.some(peers.stream().map(GuestListTool::named).toList(), MOST_NAMED)
+              + "). To match them, plan again with: "
+              + String.join(" ", fields));
+    }
+    if (unsaved) {
+      lines.add(
+          "No backup job includes "
+              + guest.vmid()
+              + (theirs.isEmpty() ? "; to add it: backup_job=ID." : "."));
+    }
+    return lines;
+  }
+
+  /** Returns the values that more than half of the peers have. */
+  private static List<String> usual(
+      List<ObservedGuest> peers, Function<ObservedGuest, Collection<String>> values) {
+    var counts = new TreeMap<String, Integer>();
+    peers.forEach(
+        peer -> values.apply(peer).forEach(value -> counts.merge(value, 1, Integer::sum)));
+    counts.values().removeIf(count -> 2 * count <= peers.size());
+    return List.copyOf(counts.keySet());
+  }
+
+  /** Returns the VLAN of an entry's first card; empty if it has none. */
+  private static List<String> vlan(@Nullable DesiredGuest entry) {
+    return entry == null
+        ? List.of()
+        : NetworkCard.of(entry.type(), new TreeMap<>(Setting.values(entry.settings()))).stream()
+            .filter(card -> card.key().equals("net0"))
+            .map(NetworkCard::vlan)
+            .filter(Objects::nonNull)
+            .toList();
+  }
+
+  /** Returns the enabled backup jobs; empty if they can't be read, so that nothing is claimed. */
+  private List<Json.Obj> jobs() {
+    try {
+      return scene
+          .manager()
+          .connection()
+          .proxmox()
+          .call(ApiCall.get("/cluster/backup"))
+          .objects()
+          .stream()
+          .filter(job -> !job.text("enabled", "1").equals("0"))
+          .toList();
+    } catch (ProxmoxException unreadable) {
+      return List.of();
+    }
+  }
+
+  /** Returns the ids of the jobs that select a guest. */
+  private static List<String> covering(List<Json.Obj> jobs, int vmid, @Nullable String pool) {
+    return jobs.stream()
+        .filter(job ->
+            job.text("all", "0").equals("1")
+                ? !lists(job, "exclude", vmid)
+                : lists(job, "vmid", vmid) || (pool != null && pool.equals(job.text("pool"))))
+        .map(job -> job.text("id", ""))
+        .toList();
+  }
+
+  private static boolean lists(Json.Obj job, String member, int vmid) {
+    return List.of(job.text(member, "").split("[,; ]")).contains(String.valueOf(vmid));
+  }
+}

@@ -1,0 +1,131 @@
+package pivm.gitops.plan;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.time.format.DateTimeFormatter;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.manager.PlanRecord;
+import pivm.engine.manager.Request;
+import pivm.engine.rails.Answer;
+import pivm.engine.report.PrintableText;
+import pivm.engine.text.calendar.CalendarExpression;
+import pivm.engine.workspace.Workspace;
+import pivm.proxmox.command.NodeCommand;
+import pivm.proxmox.json.Json;
+
+/**
+ * The start of an update at a later time. No assistant is there to apply the plan then, so a person
+ * sets a systemd timer that runs the same update once.
+ */
+public record LaterStart(Instant at) {
+  private static final String MEMBER = "start";
+  private static final DateTimeFormatter DAY =
+      DateTimeFormatter.ofPattern("EEE uuuu-MM-dd HH:mm VV", Locale.ROOT);
+  private static final DateTimeFormatter UNIT =
+      DateTimeFormatter.ofPattern("uuuuMMdd-HHmm", Locale.ROOT);
+
+  /** Returns the start of a complete request; null if it starts when it is applied. */
+  public static @Nullable LaterStart of(Json.Obj resolved) {
+    String start = resolved.text(MEMBER);
+    return start == null ? null : new LaterStart(Instant.parse(start));
+  }
+
+  /**
+   * Resolves a task's {@code at} to the next matching moment.
+   *
+   * @throws PivmException if the task can't start then
+   */
+  public static Json.Obj resolve(Json.Obj task, Instant now) {
+    if (!task.text("task", "").equals("update")) {
+      throw AssistantChanges.refused(
+          "Only update takes at. Other tasks start when they are applied; an approval lasts 7 days.");
+    }
+    Instant start = next(task.text("at", ""), now);
+    if (start == null || start.isAfter(now.plus(Answer.VALID))) {
+      throw AssistantChanges.refused(
+          "at must be a time within the next 7 days, such as 22:00, Sat 22:00 or "
+              + now.plus(Duration.ofDays(1)).atZone(ZoneId.systemDefault()).toLocalDate()
+              + " 22:00. For regular updates, set schedule in container_updates and host_updates.");
+    }
+    return task.with(MEMBER, Json.of(start.toString()));
+  }
+
+  private static @Nullable Instant next(String words, Instant now) {
+    // Without a time of day, systemd would choose midnight.
+    if (!words.contains(":")) {
+      return null;
+    }
+    try {
+      String calendar = words.strip().replaceFirst("(?<=\\d)T(?=\\d)", " ");
+      return CalendarExpression.parse(calendar, ZoneId.systemDefault()).next(now);
+    } catch (IllegalArgumentException wrong) {
+      return null;
+    }
+  }
+
+  /** Returns the start as a calendar expression that matches once, on a machine in any zone. */
+  public String calendar() {
+    return DAY.format(at.atZone(zone()));
+  }
+
+  /** Systemd only knows the zones that have names. */
+  private static ZoneId zone() {
+    ZoneId local = ZoneId.systemDefault();
+    return local.getId().contains("/") && !local.getId().equals("Etc/UTC")
+        ? local
+        : ZoneId.of("UTC");
+  }
+
+  /** Says how a person sets the timer, what it does, and how to cancel it. */
+  public List<String> instructions(PlanDraft draft) {
+    List<String> update = update(draft.request());
+    String unit = "pivm-" + update.get(1) + "-" + UNIT.format(at.atZone(zone()));
+    Workspace site = draft.site();
+    List<String> words = new ArrayList<>(List.of("systemd-run", "--unit", unit));
+    words.addAll(List.of("--on-calendar", calendar(), "-E", "PIVM_ACTOR=timer:" + unit));
+    if (draft.installs()) {
+      words.addAll(List.of("--working-directory", site.directory().toString()));
+    }
+    words.add("pivm");
+    words.addAll(update);
+    words.add("--yes");
+    if (draft.installs()) {
+      PlanRecord.manifests(site).forEach((option, file) -> words.addAll(List.of(option, file)));
+      String cluster = site.options().get(Workspace.CLUSTER);
+      words.addAll(cluster == null ? List.of() : List.of(Workspace.CLUSTER, cluster));
+    }
+    return List.of(
+        "Approving doesn't start it. To start it once, on "
+            + calendar()
+            + ", run this as root on "
+            + (draft.installs() ? "the node where it was approved:" : "a node with PIVM:"),
+        PrintableText.line(
+            words.stream().map(NodeCommand::quoted).collect(Collectors.joining(" "))),
+        "It installs the updates available then; whatever needs a new approval by then is left out."
+            + " An earlier update can use the approval too. The timer is lost if that node restarts first. To cancel: systemctl stop "
+            + unit
+            + ".timer");
+  }
+
+  /** Returns the command line of an update. */
+  private static List<String> update(@Nullable Request request) {
+    return switch (request) {
+      case Request.UpdateAll _ -> update("all", List.of());
+      case Request.UpdateHosts hosts -> update("hosts", hosts.nodes());
+      case Request.UpdateContainers containers -> update("containers", containers.vmids());
+      case Request.UpdateVms vms -> update("vms", vms.vmids());
+      case null, default -> throw new IllegalArgumentException("only updates can start later");
+    };
+  }
+
+  private static List<String> update(String kind, Collection<?> named) {
+    return Stream.concat(Stream.of("update", kind), named.stream().map(Object::toString)).toList();
+  }
+}
