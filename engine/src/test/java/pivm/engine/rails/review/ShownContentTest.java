@@ -1,5 +1,6 @@
 package pivm.engine.rails.review;
 
+import java.util.stream.Stream;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.Arrays;
@@ -70,14 +71,20 @@ class ShownContentTest {
     return change(HostOperation.KIND, "node pve-01", "pve-01", "reboot", notes);
   }
 
+  private static Change checked(List<String> momentary, String lasting) {
+    Change node = host();
+    List<String> notes = Stream.concat(momentary.stream(), Stream.of(lasting)).toList();
+    return new Change(node.kind(), node.subject(), null, node.node(), node.action(), node.reason(), node.fields(), notes, momentary);
+  }
+
   @Test
   void whatPassesByItselfOnANodeDoesNotVoidIt() {
-    World then = reboot(host("up for 3 h 1 min", "services: sshd", "held packages: none"));
+    World then = reboot(checked(List.of("up for 3 h 1 min", "services: sshd"), "held packages: none"));
     assertThat(
-            holds(then, reboot(host("up for 3 h 2 min", "services: cron", "held packages: none"))))
+            holds(then, reboot(checked(List.of("up for 3 h 2 min", "services: cron"), "held packages: none"))))
         .isTrue();
     assertThat(
-            holds(then, reboot(host("up for 3 h 1 min", "services: sshd", "held packages: linux"))))
+            holds(then, reboot(checked(List.of("up for 3 h 1 min", "services: sshd"), "held packages: linux"))))
         .isFalse();
   }
 
