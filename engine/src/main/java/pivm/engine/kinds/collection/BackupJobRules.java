@@ -131,7 +131,7 @@ final class BackupJobRules implements CollectionRules {
     if (!"1".equals(after.get("all")) && !after.containsKey("pool") && !after.containsKey("vmid")) {
       review.block(
           "it would not back up any existing guest, which Proxmox doesn't allow; set all,"
-              + " pool or vmid, or use it as a guest's backup_job");
+              + " pool or vmid, or name the job in a guest's backup_job");
     }
     if (change.written().get("storage") instanceof Setting.Value(String id)
         && ClusterCollections.STORAGES.toSee(id).holds(inventory.rights())) {

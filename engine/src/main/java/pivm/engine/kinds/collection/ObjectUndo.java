@@ -45,7 +45,7 @@ public final class ObjectUndo {
     } else if (done.removed()) {
       create(now, declared.others());
     } else if (now == null) {
-      remain("it has been removed since", "");
+      remain("it has been removed since the run", "");
     } else {
       change(now, named);
     }
@@ -85,7 +85,7 @@ public final class ObjectUndo {
     }
     if (now != null
         && !done.values().stream().allMatch(one -> has(row.values(now), one.path(), one.from()))) {
-      remain("another one with this id has been created since", "");
+      remain("another object with this id has been created since the run", "");
       return;
     }
     planned = true;

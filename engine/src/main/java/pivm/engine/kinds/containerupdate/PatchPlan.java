@@ -175,7 +175,7 @@ final class PatchPlan {
     } else if (reason != null) {
       left.put(vmid, reason);
     } else if (scope.stage() == PatchScope.Stage.AFTER_NODES) {
-      left.put(vmid, "it wasn't patched before the nodes; to do it now: " + again(guest));
+      left.put(vmid, "it wasn't patched before the nodes were updated; to patch it now: " + again(guest));
     } else if (scope.spare()
         && found.get(vmid) instanceof Found.Runs runs
         && runs.lately() != null) {

@@ -272,7 +272,7 @@ public record PatchResult(
     if (!dead.isEmpty()) {
       said.add(
           CountedNouns.of(dead.size(), "package source")
-              + " could not be read, so updates from there are unknown ("
+              + " could not be read, so some updates may have been missed ("
               + String.join("; ", dead)
               + ")");
     }

@@ -18,7 +18,7 @@ final class SetupEnd {
   /** Describes the result of a setup by cloud-init. */
   static String done(CloudInit.End end, SetupOperation setup) {
     return end.answer() == null
-        ? "cloud-init runs it; its result is unknown, since the guest agent is off"
+        ? "cloud-init runs the setup; the result is unknown because the guest agent is off"
         : done(setup);
   }
 

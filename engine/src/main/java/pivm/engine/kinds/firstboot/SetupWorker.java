@@ -137,7 +137,7 @@ public final class SetupWorker implements OperationWorker {
       if (!cloudInit.answers(setup.vmid(), node, context)) {
         due.begun(setup.vmid());
         return WorkEnd.failed(
-            "it was started before cloud-init had its setup, and its guest agent is off"
+            "it was started before its setup was passed to cloud-init, and its guest agent is off"
                 + SetupEnd.again(setup));
       }
     }

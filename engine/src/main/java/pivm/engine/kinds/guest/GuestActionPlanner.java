@@ -244,7 +244,7 @@ public sealed interface GuestActionPlanner {
                   later,
                   null,
                   ChangeEffect.NONE,
-                  "PIVM took it later; it would prevent the rollback"));
+                  "PIVM took this snapshot later, and it would prevent the rollback"));
         }
         ChangeEffect effect = guest.running() ? ChangeEffect.RESTART : ChangeEffect.NONE;
         chain.add(

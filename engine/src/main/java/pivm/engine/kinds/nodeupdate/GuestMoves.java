@@ -64,7 +64,7 @@ final class GuestMoves {
     }
     for (String name : judged.own()) {
       String snapshot = "the snapshot " + name + " of " + guest.subject();
-      context.log(snapshot + " is removed, since it can't be moved");
+      context.log(snapshot + " is removed because it can't be migrated with the guest");
       TaskEnd end = tried(ApiCall.delete(guest.path() + "/snapshot/" + name));
       if (!end.ok()) {
         return snapshot + " could not be removed: " + end.exitStatus();

@@ -116,7 +116,7 @@ final class MigrationQueue {
     }
     if (!waiting.isEmpty() && context.stopping()) {
       problems.add(
-          "it was stopped before " + CountedNouns.of(waiting.size(), "guest") + " had moved");
+          "the run was stopped before " + CountedNouns.of(waiting.size(), "guest") + " had moved");
     }
     return crowded;
   }

@@ -192,7 +192,7 @@ final class NodeDrain {
             .toList();
     for (Guest guest : ordered) {
       if (node.context().stopping()) {
-        problems.add("it was stopped before " + guest.subject() + " was shut down");
+        problems.add("the run was stopped before " + guest.subject() + " was shut down");
         break;
       }
       String problem =

@@ -315,7 +315,7 @@ final class PowerWorker implements OperationWorker {
     }
     if (!left.isEmpty()) {
       context.remark(
-          "this leaves " + left.words() + "; run pivm cluster start again, or with --forget");
+          "this leaves " + left.words() + "; run pivm cluster start again, or run it with --forget");
     }
     return WorkEnd.done(left.isEmpty() ? "the shutdown was undone" : "a part is left");
   }

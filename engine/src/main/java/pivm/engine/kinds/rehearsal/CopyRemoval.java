@@ -115,7 +115,7 @@ record CopyRemoval(WorkContext context, GuestUnlocker unlocker) {
           || (!context.now().isBefore(until) && !guest.beingMade())) {
         return guest;
       }
-      context.waiting("a task works on " + guest.subject());
+      context.waiting("a task is running on " + guest.subject());
       context.pause(PAUSE);
     }
   }

@@ -232,7 +232,7 @@ final class CopyRun {
     ObservedGuest guest = context.observer().guest(copy);
     GuestConfig config = guest == null || !CopyMark.isOn(guest) ? null : guest.config();
     if (config == null) {
-      throw new NotTried(member.copy() + " is no longer its copy");
+      throw new NotTried("guest " + member.copy() + " is no longer marked as a copy");
     }
     return config;
   }

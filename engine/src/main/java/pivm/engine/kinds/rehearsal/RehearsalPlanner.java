@@ -176,7 +176,7 @@ public final class RehearsalPlanner {
     List<String> nodes = nodes(group);
     if (nodes.isEmpty()) {
       if (upgrades(group)) {
-        return "its upgrades can only be tested on its own node, which can't read all the backups";
+        return "its upgrades can only be tested on its own node, but that node can't read all the required backups";
       }
       return "no node can read both its latest backup and those of the guests it depends on; back"
           + " them up to a shared storage";

@@ -105,7 +105,7 @@ public final class CloudInitSetup {
               content.add(SetupSnippet.CONTENT);
               return "pvesm set " + one.id() + " --content " + String.join(",", content);
             })
-            .orElse("add a storage for files");
+            .orElse("add a file-based storage");
     return "its setup needs a storage for snippets, and no storage of "
         + node
         + " allows them; to allow them: "

@@ -68,7 +68,7 @@ public final class FirstSetup {
   private static String unseen(GuestType type, @Nullable GuestConfig config) {
     return type == GuestType.LXC || config == null || GuestAgent.on(config)
         ? ""
-        : "its result can't be checked without its guest agent: \"options\": {\"agent\": 1}";
+        : "the result can't be checked without the guest agent; to enable it, add \"options\": {\"agent\": 1}";
   }
 
   /** Describes the setup: {@code install nginx, run setup/web.sh}. */

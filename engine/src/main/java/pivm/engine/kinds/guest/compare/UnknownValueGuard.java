@@ -74,6 +74,6 @@ public final class UnknownValueGuard {
     return doubt.message()
         + " ("
         + doubt.place()
-        + "); that is only accepted if the guest already has it";
+        + "); this value is only accepted if the guest already has it";
   }
 }

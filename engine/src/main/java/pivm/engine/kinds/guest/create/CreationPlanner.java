@@ -327,7 +327,7 @@ public final class CreationPlanner {
     notes.addAll(lostVolumes(guest));
     if (guest.setup() != null && guest.power() != Power.RUNNING) {
       notes.add(
-          "not started, so its setup doesn't run; once it is running: pivm guest setup "
+          "not started, so its setup doesn't run; once the guest is running, run: pivm guest setup "
               + guest.vmid());
     }
     String noLogin = NewGuestNotes.login(guest);

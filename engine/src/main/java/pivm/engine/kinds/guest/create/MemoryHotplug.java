@@ -40,7 +40,7 @@ final class MemoryHotplug {
                 + ": its hotplug setting includes memory, "
                 + lack
                 + "; otherwise Proxmox refuses to start it or to change its memory; declare"
-                + " that, or remove memory from hotplug");
+                + " the required settings, or remove memory from hotplug");
   }
 
   private static boolean affectsMemory(GuestPlan plan, @Nullable ObservedGuest after) {

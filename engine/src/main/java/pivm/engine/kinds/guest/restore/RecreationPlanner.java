@@ -83,7 +83,7 @@ public final class RecreationPlanner {
     ObservedGuest old = inventory.guest(vmid);
     if (old != null && old.type() != entry.type()) {
       return refused(
-          "it is not the " + entry.subject() + " of the manifest; use another vmid there");
+          "it is not the " + entry.subject() + " that the manifest declares; use another vmid in its entry");
     }
     KindPlanner.Fragment made =
         new GuestPlanner().plan(new DesiredState(List.of(entry)), without(vmid), options);
@@ -97,9 +97,9 @@ public final class RecreationPlanner {
       if (keeper != null && kept.containsKey(disk)) {
         return refused(
             keeper.subject()
-                + " has had its "
+                + " has been holding the guest's "
                 + disk
-                + " since an earlier re-creation was interrupted, and it has another "
+                + " since an earlier re-creation was interrupted, and the guest has another "
                 + disk
                 + " now; check which one has the data, and detach the other");
       }

@@ -43,7 +43,7 @@ public record RestorePlanner(int vmid, RestoreOptions choices) {
 
   static final String LIVE = "live-restore";
   static final String LEAVES_JOBS =
-      "backup jobs that listed its VMID no longer back it up; add it back to them";
+      "backup jobs that listed its VMID no longer back it up; add it to those jobs again";
   static final String RUNS_AT_ONCE =
       "it runs while its data is restored; if the restore fails, anything it has written"
           + " since is lost";
@@ -156,7 +156,7 @@ public record RestorePlanner(int vmid, RestoreOptions choices) {
     }
     if (inventory.cluster().withHaOrReplication().contains(old.vmid())) {
       notes.add(
-          "it is removed from HA and replication; it keeps them if it is restored on its own node, without --live");
+          "it is removed from HA and replication; to keep both, restore it on its own node without --live");
     }
     return notes;
   }

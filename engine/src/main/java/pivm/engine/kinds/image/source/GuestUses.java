@@ -30,7 +30,7 @@ final class GuestUses {
   static ImageObservation.Uses read(Proxmox proxmox, Observer observer, Inventory inventory) {
     VolumeUses read = observer.withUses(inventory).uses();
     if (read == null) {
-      throw new IllegalStateException("the use of files was not read");
+      throw new IllegalStateException("the files that guests use were not read");
     }
     Map<String, Set<String>> same = sameFiles(proxmox);
     List<ImageObservation.Uses.Used> used = new ArrayList<>();
