@@ -15,15 +15,15 @@ import pivm.engine.model.manifest.schema.SchemaFields;
 /**
  * The format of a kind's manifest.
  *
- * @param reader reads the files, with all errors
- * @param none the value where there is no manifest
+ * @param reader reads the files and reports all errors
+ * @param none the value to use if there is no manifest
  * @param entry the fields of an entry, for the documentation in tools
  * @param schemaName the name of the JSON schema: {@code pivm schema images}, {@code
  *     schemas/images.json}
  * @param schema the text of the JSON schema
  * @param list the top-level field that only this kind has; empty if there is none
  * @param identity the field that names an entry; empty if there are no entries
- * @param count counts the entries; null if their number says little
+ * @param count counts the entries; null if the count isn't meaningful
  */
 public record ManifestFormat<T>(
     Reader<T> reader,

@@ -8,8 +8,8 @@ import pivm.engine.model.plan.RequiredPrivileges;
  * iterate over {@link ResourceKinds#ALL} and get all details of a kind from here.
  *
  * @param <T> the declared resources
- * @param object the same kind in plans, with its names
- * @param toSee the privileges that a user needs to see it in Proxmox, and so in a plan
+ * @param object the corresponding kind of object in plans, which provides the names
+ * @param toSee the privileges that a user needs to see these resources in Proxmox, and therefore in a plan
  * @param docs its page in the documentation: {@code docs/images.md}
  */
 public record ResourceKind<T>(
@@ -21,7 +21,7 @@ public record ResourceKind<T>(
     Apply apply)
     implements Comparable<ResourceKind<?>> {
 
-  /** The treatment of a kind by {@code pivm plan} and {@code pivm apply}. */
+  /** Determines how {@code pivm plan} and {@code pivm apply} treat a kind. */
   public enum Apply {
     /** Compared by {@code pivm plan}, applied by {@code pivm apply}. */
     ALWAYS,
@@ -31,22 +31,22 @@ public record ResourceKind<T>(
     NEVER
   }
 
-  /** The word on the command line, in requests and in records: {@code images}. */
+  /** Returns the word that identifies the kind on the command line, in requests and in records: {@code images}. */
   public String word() {
     return object.word();
   }
 
-  /** The name in the assistant tools, singular if there can be several: {@code image}. */
+  /** Returns the kind's name in the assistant tools, which is singular if there can be several entries: {@code image}. */
   public String entry() {
     return object.entry();
   }
 
-  /** The name in sentences: {@code container updates}. */
+  /** Returns the name used in sentences: {@code container updates}. */
   public String noun() {
     return entry().replace('_', ' ');
   }
 
-  /** The plural in sentences: {@code networks}. */
+  /** Returns the plural used in sentences: {@code networks}. */
   public String plural() {
     return noun().endsWith("s") ? noun() : noun() + "s";
   }

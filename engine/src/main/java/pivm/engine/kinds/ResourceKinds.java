@@ -227,7 +227,7 @@ public final class ResourceKinds {
    * Recognizes the kind of a single manifest by its content, then by the name of the file.
    *
    * @param stem the file name without its extension
-   * @return null if neither tells
+   * @return null if neither identifies a kind
    */
   public static @Nullable ResourceKind<?> recognize(String stem, String text) {
     try {

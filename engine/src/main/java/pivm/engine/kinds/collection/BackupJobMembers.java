@@ -14,10 +14,10 @@ import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.Finding;
 import pivm.engine.model.manifest.Setting;
 
-/** Joins the guests that a backup job's entry lists with those whose own entries name the job. */
+/** Combines the guests listed in a backup job's entry with the guests whose own entries name the job. */
 public final class BackupJobMembers {
 
-  /** Returns the guests that name a job, by its id. */
+  /** Returns the guests that name a job, grouped by the job's id. */
   public static SortedMap<String, List<DesiredGuest>> named(DesiredState guests) {
     var named = new TreeMap<String, List<DesiredGuest>>();
     for (DesiredGuest guest : guests.guests()) {
@@ -70,7 +70,7 @@ public final class BackupJobMembers {
         .orElse(null);
   }
 
-  /** Returns the entries of all jobs that are declared or named, each with its whole selection. */
+  /** Returns the entries of all jobs that are declared or named, each with its complete selection of guests. */
   static SortedMap<String, DesiredObject> complete(
       SortedMap<String, DesiredObject> declared, DesiredState guests, ObjectFacts facts) {
     SortedMap<String, List<DesiredGuest>> named = named(guests);

@@ -19,7 +19,7 @@ import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.RequiredPrivileges;
 
 /**
- * Asks before a guest loses its only backup job, and validates what Proxmox would accept unchecked.
+ * Asks before a guest loses its only backup job, and validates values that Proxmox would accept without checking.
  */
 final class BackupJobRules implements CollectionRules {
   private static final List<String> FOR_ALL_GUESTS = List.of("all", "exclude");

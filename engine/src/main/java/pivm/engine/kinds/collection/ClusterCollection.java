@@ -21,11 +21,11 @@ import pivm.proxmox.schema.ApiTable;
 /**
  * A row of {@link ClusterCollections}: a collection of objects that Proxmox lists, creates, changes
  * and removes. Its fields and their types are the parameters in {@code api-calls.tsv}; the row adds
- * the facts that the API's schema lacks. Only the table calls the methods that set them.
+ * the facts that the API's schema lacks. The setters for these facts are only called from the table.
  */
 public final class ClusterCollection {
 
-  /** The ways in which calls name an object. */
+  /** The ways in which an API call can identify an object. */
   enum Addressing {
     /** Created by a call to the collection; changed and removed at {@code COLLECTION/ID}. */
     PATH,
@@ -38,8 +38,8 @@ public final class ClusterCollection {
   /**
    * A field that Proxmox never returns.
    *
-   * @param used tells from the other fields if an object has it, for an import
-   * @param sentWith fields whose change sends it again
+   * @param used determines from the other fields whether an object has this secret; used for imports
+   * @param sentWith the secret is sent again whenever one of these fields changes
    */
   record Secret(Predicate<Json.Obj> used, List<String> sentWith) {}
 
@@ -88,7 +88,7 @@ public final class ClusterCollection {
     return this;
   }
 
-  /** The list lacks fields, so each object is read individually. */
+  /** Declares that Proxmox's list omits some fields, so each object must be read individually. */
   ClusterCollection listedBriefly() {
     listedBriefly = true;
     return this;
@@ -109,7 +109,7 @@ public final class ClusterCollection {
   }
 
   /**
-   * Sets the pattern for the ids of new objects. Existing ones may be older than Proxmox's rule.
+   * Sets the pattern for the ids of new objects. Existing ids may predate Proxmox's rule.
    */
   ClusterCollection newIds(String pattern) {
     newIds = pattern;
@@ -156,7 +156,7 @@ public final class ClusterCollection {
     return this;
   }
 
-  /** Lists parameters that aren't fields, such as outdated spellings of others. */
+  /** Lists parameters that aren't fields, such as outdated spellings of other parameters. */
   ClusterCollection without(String... names) {
     leftOut.addAll(List.of(names));
     return this;
@@ -169,8 +169,7 @@ public final class ClusterCollection {
   }
 
   /**
-   * Declares that a field holds the id of another object, which is created before it and can't be
-   * removed.
+   * Declares that a field holds the id of another object. That object is created first, and can't be removed while the field refers to it.
    */
   ClusterCollection refers(String name, ClusterCollection other) {
     references.put(name, other);
@@ -186,7 +185,7 @@ public final class ClusterCollection {
     return kind;
   }
 
-  /** The word on the command line, and the name of its manifest: {@code backup-jobs}. */
+  /** Returns the collection's word on the command line, which is also the name of its manifest: {@code backup-jobs}. */
   public String word() {
     return kind.word();
   }
@@ -204,7 +203,7 @@ public final class ClusterCollection {
     return kind.noun() + " " + id;
   }
 
-  /** True if a subject in a plan is one of its objects, or all of them. */
+  /** True if a plan's subject refers to one of this collection's objects, or to the whole collection. */
   public boolean isSubject(String subject) {
     return subject.startsWith(kind.noun() + " ") || subject.equals(kind.noun() + "s");
   }
@@ -221,7 +220,7 @@ public final class ClusterCollection {
     return id.matches(newIds);
   }
 
-  /** The pattern of all ids. An id used in a path can't escape that path. */
+  /** Returns the pattern that every id must match. An id used in a path can't escape that path. */
   String ids() {
     return addressing == Addressing.PARAMETER
         ? "[A-Za-z0-9._-]+(/[A-Za-z0-9._-]+){0,2}"
@@ -237,12 +236,12 @@ public final class ClusterCollection {
     return on(toSee, "/" + id);
   }
 
-  /** The privileges to change all objects. */
+  /** The privileges needed to change all objects. */
   public RequiredPrivileges toChange() {
     return on(toChange, "");
   }
 
-  /** True if a form may set the field: it is one line, no secret, and PIVM may write it. */
+  /** True if a form may set the field: it fits on one line, isn't a secret, and may be written by PIVM. */
   public boolean isEditable(CollectionField field) {
     return field.form() != CollectionField.Form.SECRET
         && field.form() != CollectionField.Form.LINES
@@ -268,7 +267,7 @@ public final class ClusterCollection {
     return listed.text(idParameter, "");
   }
 
-  /** Returns a call about one object, without its fields. */
+  /** Returns an API call that addresses one object, without any of the object's fields. */
   public ApiCall call(ApiCall.Method method, String id) {
     boolean inPath =
         addressing == Addressing.PATH_ALWAYS

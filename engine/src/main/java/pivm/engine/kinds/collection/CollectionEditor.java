@@ -15,7 +15,7 @@ public final class CollectionEditor {
   private static final String STATE = "state";
 
   /**
-   * Sets fields as users type them, and adds the entry if there is none.
+   * Sets fields from values typed by a user, and adds the entry if there is none.
    *
    * @throws IllegalArgumentException if the id or a field is wrong
    */

@@ -24,10 +24,9 @@ import pivm.proxmox.schema.ValueConstraint;
 import pivm.proxmox.schema.ValueKind;
 
 /**
- * A field of a collection's objects. Values are compared in a normal form, which Proxmox accepts
- * too, and which is empty for a field that isn't set.
+ * A field of a collection's objects. Values are compared in a normalized form that Proxmox also accepts. The normalized form of an unset field is empty.
  *
- * @param firstPart of a property string, the part that may be written without its name
+ * @param firstPart for a property string, the part that may be written without its name
  * @param fixed true if it can't change after the object's creation
  * @param needed true if a new object must have it
  * @param description empty if the row has none
@@ -55,7 +54,7 @@ public record CollectionField(
     SECRET
   }
 
-  /** Numbers in a set are sorted by value, and come before longer ones. */
+  /** Sorts the numbers in a set by value, so shorter numbers come before longer ones. */
   private static final Comparator<String> WORDS =
       Comparator.comparingInt(
               (String word) -> word.matches("\\d+") ? word.length() : Integer.MAX_VALUE)
@@ -176,8 +175,7 @@ public record CollectionField(
   }
 
   /**
-   * Returns the reason why a normal value is invalid, to follow the field's name; null if it is
-   * valid.
+   * Returns why a normalized value is invalid, worded to follow the field's name; null if it is valid.
    */
   @Nullable String problem(String value) {
     if (value
@@ -205,7 +203,7 @@ public record CollectionField(
     return "pve-vmid-list".equals(constraint.format());
   }
 
-  /** Returns a normal value as it is written in manifests. */
+  /** Returns a normalized value as it is written in manifests. */
   Json written(String value) {
     return switch (form) {
       case FLAG -> Json.of(value.equals("1"));
@@ -222,7 +220,7 @@ public record CollectionField(
     return text.matches("-?\\d{1,18}") ? Json.of(Long.parseLong(text)) : Json.of(text);
   }
 
-  /** Returns a normal value for plans; null if it isn't set. */
+  /** Formats a normalized value for display in plans; null if it isn't set. */
   public @Nullable String shown(String value) {
     return value.isEmpty()
         ? null

@@ -28,7 +28,7 @@ public final class CollectionImport {
    * Returns the entries for objects, with references in place of secrets.
    *
    * @param seen the objects as Proxmox returns them, by id
-   * @param guests members that name an object themselves aren't listed again
+   * @param guests the declared guests; a guest whose entry names the object isn't listed again as a member
    */
   public static List<Json.Obj> entries(
       ClusterCollection row, SortedMap<String, Json.Obj> seen, DesiredState guests) {
@@ -56,7 +56,7 @@ public final class CollectionImport {
                 .replaceAll("[^A-Z0-9]", "_");
         entry.put(field.name(), Json.object().put("secret", "env:" + variable).build());
       } else if (value != null && field.problem(value) == null) {
-        // Anything else is left alone, like a word that only a newer Proxmox knows.
+        // Other values are left out, such as a word that only a newer Proxmox version knows.
         entry.put(field.name(), field.written(value));
       }
     }
@@ -64,10 +64,9 @@ public final class CollectionImport {
   }
 
   /**
-   * Adds the entries that a manifest lacks. A manifest that was empty is then complete, and reports
-   * objects that are added later.
+   * Adds the entries that a manifest lacks. A previously empty manifest then declares every object, so it is set to report objects that are added later.
    *
-   * @param update true to also set the differing fields of entries that it has
+   * @param update true to also update the fields that differ in existing entries
    * @throws IllegalArgumentException if the manifest has an error
    */
   public static String into(
@@ -87,7 +86,7 @@ public final class CollectionImport {
                   "others",
                   Json.of("report"));
     }
-    // Defaults of the manifest apply to new entries too, and may differ from their objects.
+    // The manifest's defaults also apply to new entries, and may differ from the objects' actual values.
     DesiredObjects now = read(row, edited);
     for (Json.Obj entry : update ? entries : added) {
       DesiredObject object = Objects.requireNonNull(now.objects().get(entry.text("id", "")));

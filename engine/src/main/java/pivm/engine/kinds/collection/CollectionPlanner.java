@@ -82,7 +82,7 @@ public record CollectionPlanner(
           .forEach((id, values) ->
               found.add(new ObjectDifference(id, ChangeAction.DESTROY, values, new TreeMap<>())));
     }
-    // An object inside another one has the longer id.
+    // A nested object has a longer id than its parent.
     found.sort(
         Comparator.comparing(ObjectDifference::action)
             .thenComparingInt(one -> one.removes() ? -one.id().length() : 0)
@@ -92,7 +92,7 @@ public record CollectionPlanner(
     return found;
   }
 
-  /** Proxmox omits objects that the user isn't allowed to see from its list. */
+  /** Proxmox's list omits objects that the user isn't allowed to see. */
   private boolean isHidden(String id) {
     return !seen.objects().containsKey(id) && !row.toSee(id).holds(seen.inventory().rights());
   }
@@ -150,7 +150,7 @@ public record CollectionPlanner(
     return row.rules().isNeededBy(write.id(), other.operation());
   }
 
-  /** Plans with the steps of other kinds known. */
+  /** Plans the collection, taking the steps of other kinds into account. */
   public Fragment among(Inventory inventory, List<Step> others) {
     var now = new ObjectFacts(inventory, seen.objects(), seen.answers(), seen.refusals(), others);
     List<Change> changes = new ArrayList<>();
@@ -165,7 +165,7 @@ public record CollectionPlanner(
         continue;
       }
       if (!review.equals(ObjectReview.of(row, difference, now))) {
-        // The review relies on earlier changes of this collection.
+        // The review assumes that the earlier changes to this collection have been made.
         steps.forEach(earlier -> review.after().add(earlier.id()));
       }
       steps.add(step(difference, review, inventory));

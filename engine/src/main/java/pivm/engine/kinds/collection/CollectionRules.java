@@ -27,8 +27,7 @@ public interface CollectionRules {
   }
 
   /**
-   * Prepares an import: removes values that Proxmox returns but doesn't accept, and those that
-   * guest entries declare.
+   * Prepares an import: removes values that Proxmox returns but doesn't accept, as well as values that guest entries declare.
    */
   default void dropDerived(String id, SortedMap<String, String> values, DesiredState guests) {}
 
@@ -51,10 +50,10 @@ public interface CollectionRules {
     return List.of();
   }
 
-  /** Checks a change: for the plan, and again right before it is made. */
+  /** Checks a change, once during planning and again right before the change is made. */
   default void review(ObjectDifference change, ObjectFacts facts, ObjectReview review) {}
 
-  /** Returns the privileges that a change needs besides those of the row. */
+  /** Returns the privileges that a change needs in addition to those in the collection's row. */
   default List<RequiredPrivileges> privileges(ObjectDifference change) {
     return List.of();
   }

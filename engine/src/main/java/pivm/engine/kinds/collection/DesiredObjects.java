@@ -9,7 +9,7 @@ import pivm.engine.model.manifest.DesiredGuest;
  * The manifest of a collection.
  *
  * @param objects by id
- * @param others the treatment of objects that it doesn't declare
+ * @param others what to do with objects that the manifest doesn't declare
  */
 public record DesiredObjects(SortedMap<String, DesiredObject> objects, DesiredGuest.Others others) {
   public static final DesiredObjects NONE =

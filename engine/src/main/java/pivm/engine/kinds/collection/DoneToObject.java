@@ -13,7 +13,7 @@ import pivm.engine.model.plan.FieldChange;
 /**
  * The changes that a run made to an object of a collection.
  *
- * @param fields in their normal form, without secrets; {@link #ID} if it was created or removed
+ * @param fields the changed fields in normalized form, without secrets; {@link #ID} if the object was created or removed
  */
 public record DoneToObject(ClusterCollection row, String id, List<FieldChange> fields) {
   private static final String ID = "id";
@@ -53,7 +53,7 @@ public record DoneToObject(ClusterCollection row, String id, List<FieldChange> f
     return fields.stream().anyMatch(one -> one.path().equals(ID) && one.to() == null);
   }
 
-  /** Returns the changes of the fields that the collection has. */
+  /** Returns only the changes to fields that the collection defines. */
   List<FieldChange> values() {
     return fields.stream().filter(one -> row.fields().containsKey(one.path())).toList();
   }

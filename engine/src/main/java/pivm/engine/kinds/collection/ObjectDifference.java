@@ -44,7 +44,7 @@ public record ObjectDifference(
       return new ObjectDifference(wanted.id(), ChangeAction.CREATE, new TreeMap<>(), written);
     }
     written.entrySet().removeIf(one -> isMet(row.field(one.getKey()), one.getValue(), seen));
-    // Proxmox can't unset every flag, but the default means the same.
+    // Proxmox can't unset every flag, but setting the default value has the same effect.
     written.replaceAll((name, setting) ->
         setting instanceof Setting.Unset && row.field(name).form() == CollectionField.Form.FLAG
             ? Setting.of(row.field(name).unset())
@@ -87,7 +87,7 @@ public record ObjectDifference(
     return action == ChangeAction.DESTROY;
   }
 
-  /** True if it changes this field of an existing object. */
+  /** True if this difference changes the given field of an existing object. */
   boolean changes(String field) {
     return action == ChangeAction.CHANGE && written.containsKey(field);
   }
@@ -106,7 +106,7 @@ public record ObjectDifference(
         action == ChangeAction.CREATE ? ApiCall.Method.POST : ApiCall.Method.PUT;
     Map<String, ApiTable.Parameter> known = row.parameters(method);
     SortedMap<String, String> values = Setting.values(written);
-    // Some calls want a field again although it doesn't change, alone or beside another one.
+    // Some calls require a field even if it is unchanged, either always or whenever a related field is sent.
     known.values().stream()
         .map(one ->
             one.required()

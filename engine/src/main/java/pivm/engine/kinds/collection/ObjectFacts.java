@@ -15,9 +15,9 @@ import pivm.proxmox.json.Json;
  * The facts needed to review a change.
  *
  * @param objects the fields of all visible objects of the collection, by id
- * @param answers to the calls that the review asked for, without the refused ones
+ * @param answers the responses to the calls that the review requested, except calls that were refused
  * @param refusals Proxmox's reasons for the refused calls
- * @param steps the other steps of the plan; empty right before the change, when they are done
+ * @param steps the other steps of the plan; empty right before the change is made, because they have finished by then
  */
 public record ObjectFacts(
     Inventory inventory,
@@ -37,7 +37,7 @@ public record ObjectFacts(
     return answer == null ? Json.Null.NULL : answer;
   }
 
-  /** Returns the facts after a change. */
+  /** Returns the facts as they will be after a change. */
   ObjectFacts after(ObjectDifference change) {
     var then = new TreeMap<>(objects);
     then.put(change.id(), change.after());

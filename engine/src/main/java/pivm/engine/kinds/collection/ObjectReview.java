@@ -14,7 +14,7 @@ import pivm.proxmox.json.Json;
 /**
  * The findings from reviewing a change to an object.
  *
- * @param hindrances the reasons why it must not be made
+ * @param hindrances the reasons why the change must not be made
  * @param risks the consequences that a person has to approve
  * @param after the steps that must be done first
  */

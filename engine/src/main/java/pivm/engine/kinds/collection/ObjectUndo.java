@@ -17,8 +17,7 @@ import pivm.engine.model.plan.UndoRemainder;
 import pivm.proxmox.json.Json;
 
 /**
- * Determines how an object and its entry return to their state before a run. What has changed since
- * is left alone. Pure.
+ * Determines how to return an object and its entry to their state before a run. Anything that has changed since the run is left alone. Free of side effects.
  */
 public final class ObjectUndo {
   private final DoneToObject done;
@@ -32,7 +31,7 @@ public final class ObjectUndo {
 
   /**
    * @param now the object as Proxmox returns it; null if it doesn't exist
-   * @param guests whose entries may name it
+   * @param guests the guests whose entries may name the object
    */
   public ObjectUndo(
       DoneToObject done, Json.@Nullable Obj now, DesiredObjects declared, DesiredState guests) {
@@ -163,7 +162,7 @@ public final class ObjectUndo {
     return List.copyOf(remains);
   }
 
-  /** Returns the change of its entry; null if there is none. */
+  /** Returns the edit to the object's entry; null if there is none. */
   public ManifestChange.@Nullable SetObject edit() {
     return edits.isEmpty() ? null : new ManifestChange.SetObject(row.word(), done.id(), edits);
   }

@@ -61,7 +61,7 @@ public final class ContainerPatching {
   /**
    * Reads the cluster and queries the running guests.
    *
-   * @param agent the way into VMs
+   * @param agent runs commands inside VMs
    * @throws InterruptedException if the thread is interrupted
    */
   public Prepared prepare(
@@ -151,7 +151,7 @@ public final class ContainerPatching {
             && last.equals(earlier));
   }
 
-  /** The input of a plan besides the cluster's inventory, which is read later. */
+  /** Holds all input for a plan except the cluster's inventory, which is read later. */
   public static final class Prepared {
     private final ContainerUpdates manifest;
     private final PatchScope scope;
@@ -163,7 +163,7 @@ public final class ContainerPatching {
     private SortedMap<Integer, String> left = new TreeMap<>();
 
     /**
-     * @param settled guests that are skipped regardless of their current state: the reason by VMID
+     * @param settled guests that are skipped regardless of their current state, as a map from VMID to reason
      */
     private Prepared(
         ContainerUpdates manifest,
@@ -194,7 +194,7 @@ public final class ContainerPatching {
       return made.plan();
     }
 
-    /** The guests skipped by the last plan: the reason by VMID. */
+    /** Returns the guests that the last plan skipped, as a map from VMID to reason. */
     public SortedMap<Integer, String> left() {
       return new TreeMap<>(left);
     }
@@ -267,7 +267,7 @@ public final class ContainerPatching {
     return table.build();
   }
 
-  /** Returns the heading of a table's column with guests of a type. */
+  /** Returns the heading for a table column that lists guests of the given type. */
   public static String heading(GuestType type) {
     return type == GuestType.LXC ? "Container" : "VM";
   }

@@ -68,7 +68,7 @@ final class PatchPlan {
   /**
    * The plan of a run.
    *
-   * @param left skipped guests: the reason by VMID
+   * @param left the skipped guests, as a map from VMID to reason
    */
   record Made(Plan plan, SortedMap<Integer, String> left) {}
 
@@ -88,7 +88,7 @@ final class PatchPlan {
     this.inventory = inventory;
     this.found = found;
     this.took = took;
-    // Containers come in hundreds, so they only wait for each other if the manifest says so.
+    // There can be hundreds of containers; they only wait for each other if the manifest says so.
     this.groups =
         new GuestGroups(
             new GuestRelations(entries, manifest.groups()),
@@ -100,7 +100,7 @@ final class PatchPlan {
   /**
    * Creates the plan.
    *
-   * @param settled guests that are skipped regardless of their current state: the reason by VMID
+   * @param settled maps the VMIDs of guests to skip, whatever their current state, to the reason
    */
   Made make(SortedMap<Integer, String> settled) {
     left.putAll(settled);
@@ -111,7 +111,7 @@ final class PatchPlan {
       unknown.addAll(scope.unmatched(manifest, inventory));
       PatchScope.unknownExclusions(manifest, inventory).forEach(one -> blockAll(one, meant));
     }
-    // A guest needs more than those that it needs, so these are its predecessors in a group.
+    // A guest has more dependencies than any guest it depends on, so this order puts its dependencies first in a group.
     meant.stream()
         .sorted(Comparator.comparingInt(guest -> order.needs(guest.vmid()).size()))
         .forEach(this::guest);
@@ -128,7 +128,7 @@ final class PatchPlan {
 
   /**
    * Starts long upgrades first, so that the run doesn't have to wait for a single one at the end.
-   * The guests of a group count together, and unknown durations count as long.
+   * The durations of a group's guests are added up, and an unknown duration is assumed to be long.
    */
   private void longestFirst() {
     var seconds = new HashMap<Integer, Long>();
@@ -140,7 +140,7 @@ final class PatchPlan {
     steps.sort(Comparator.comparingLong(step -> -seconds.getOrDefault(step.vmid(), 0L)));
   }
 
-  /** A first upgrade is estimated from the number of its packages. */
+  /** The duration of a first upgrade is estimated from the number of packages to upgrade. */
   private long seconds(int vmid) {
     Long before = took.get(vmid);
     if (before != null) {
@@ -261,8 +261,7 @@ final class PatchPlan {
   }
 
   /**
-   * A container restarts when it moves off its node, which saves a separate restart. PIVM doesn't
-   * wait for that if a rollback or the next guest of a group depends on the result.
+   * A container restarts when it moves off its node, which saves a separate restart. PIVM doesn't wait for the move if a rollback or the next guest of a group depends on the result.
    */
   private boolean waitsForNodes(ObservedGuest guest) {
     return scope.stage() != PatchScope.Stage.ALONE
@@ -274,12 +273,12 @@ final class PatchPlan {
   /**
    * Plans only the restart of a guest that an earlier run has upgraded, if it needs one.
    *
-   * @param reason null if that run belongs to the same update, which reports the guest
+   * @param reason null if the earlier run is part of the same update, which reports the guest
    */
   private void patchedAlready(ObservedGuest guest, @Nullable String reason) {
     String due = found.get(guest.vmid()) instanceof Found.Runs runs ? runs.restart() : null;
     if (due != null && !due.isEmpty() && manifest.reboot()) {
-      // There is no snapshot of this run to roll back to.
+      // This run has not taken a snapshot to roll back to.
       restart(guest, terms(false), turn(guest));
       change(
           guest,
@@ -386,7 +385,7 @@ final class PatchPlan {
           runs.manager().equals("none") ? "unsupported system: " + runs.name() : null;
       case Found.Windows _ -> WINDOWS;
       case Found.Unknown(String reason) -> "it can't be queried: " + reason;
-      // Without access to the guest, the safety rail for permissions explains the solution.
+      // If PIVM has no access to the guest, the permissions rail explains how to grant it.
       case null -> null;
     };
   }

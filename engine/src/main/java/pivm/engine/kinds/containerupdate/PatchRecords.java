@@ -146,7 +146,7 @@ final class PatchRecords {
   }
 
   /**
-   * Removes control characters from a guest's output, which could affect the terminal of a reader.
+   * Removes control characters from a guest's output, since they could affect the terminal of whoever reads the log.
    */
   private static String plain(String line) {
     return PrintableText.line(line.replace('\t', ' '));

@@ -36,7 +36,7 @@ final class PatchRestart {
     PatchResult result = run.result(reboot.vmid());
     boolean due;
     try {
-      // It may have restarted since its upgrade, for example to move to another node.
+      // The guest may have restarted since its upgrade, for example when it moved to another node.
       due = result == null || (result.reboot() != null && !guest.ask("restart").isBlank());
       result = result == null ? earlierUpgrade() : result;
     } catch (GuestSession.Silent silent) {
@@ -82,7 +82,7 @@ final class PatchRestart {
         : PatchResult.restarting(reason, List.of(guest.ask("services").split("\\s+")));
   }
 
-  /** The services that are not running again, after some time to start. */
+  /** Gives the services some time to start, then returns those that are still not running. */
   private List<String> failedServices(List<String> before)
       throws GuestSession.Silent, InterruptedException {
     var missing = new TreeSet<String>();

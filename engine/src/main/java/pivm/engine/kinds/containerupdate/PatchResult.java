@@ -59,7 +59,7 @@ public record PatchResult(
   public enum Outcome {
     UPGRADED,
     CURRENT,
-    /** Only restarted, to complete an earlier upgrade. */
+    /** The guest was only restarted, to complete an earlier upgrade. */
     RESTARTED,
     UNSUPPORTED,
     NO_NETWORK,
@@ -100,7 +100,7 @@ public record PatchResult(
         || (after == null && outcome == Outcome.FAILED);
   }
 
-  /** Returns the result for a failure before the script could report anything. */
+  /** Returns the result for a failure that occurred before the script could report anything. */
   public static PatchResult failed(String message) {
     return new PatchResult(
         Outcome.FAILED,
@@ -118,7 +118,7 @@ public record PatchResult(
         List.of());
   }
 
-  /** Returns the result before a restart that completes an earlier upgrade. */
+  /** Returns the initial result for a restart that completes an earlier upgrade. */
   static PatchResult restarting(String reason, List<String> services) {
     return new PatchResult(
         Outcome.RESTARTED,
@@ -237,7 +237,7 @@ public record PatchResult(
     }
   }
 
-  /** The text in summaries for a pending restart. */
+  /** Returns the text that summaries show for a pending restart. */
   public static String needed(String reason) {
     return "a restart is needed (" + reason + ")";
   }

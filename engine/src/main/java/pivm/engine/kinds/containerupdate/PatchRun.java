@@ -57,7 +57,7 @@ final class PatchRun {
   /**
    * Stores a guest's result and replaces an earlier one of the same run.
    *
-   * @param since start time of the work. For a restart, this is the start of the upgrade before it
+   * @param since start time of the work. For a restart, this is the start of the preceding upgrade
    */
   void keep(PatchResult result, GuestSession guest, Instant since, WorkContext context) {
     int vmid = guest.vmid();

@@ -22,9 +22,8 @@ import pivm.proxmox.GuestType;
  * @param named guests named on the command line; empty for all that the manifest selects
  * @param spare true to skip recently patched guests. If another node's timer or an interrupted run
  *     has patched them already, their earlier snapshot must not be replaced
- * @param stage the part of a longer update that the run is
- * @param earlier the guests that this update has worked on before it was interrupted: by VMID, true
- *     if that succeeded
+ * @param stage the stage of a longer update that this run belongs to
+ * @param earlier the guests that this update worked on before it was interrupted, by VMID; the value is true if the work succeeded
  */
 public record PatchScope(
     Set<GuestType> types,
@@ -41,7 +40,7 @@ public record PatchScope(
     AFTER_NODES
   }
 
-  /** The guests of one type, in a run of their own. */
+  /** Returns the scope of a standalone run for guests of one type. */
   public static PatchScope of(GuestType type, SortedSet<Integer> named, boolean spare) {
     return new PatchScope(Set.of(type), named, spare, Stage.ALONE, new TreeMap<>());
   }
@@ -54,7 +53,7 @@ public record PatchScope(
         .toList();
   }
 
-  /** Containers are selected by default, VMs never. */
+  /** Containers are selected by default; VMs must be selected explicitly. */
   private static boolean selects(ContainerUpdates manifest, ObservedGuest guest) {
     return guest.type() == GuestType.QEMU
         ? GuestChoice.any(manifest.vms(), guest)
@@ -85,8 +84,7 @@ public record PatchScope(
   }
 
   /**
-   * Excluded names that match no guest, which may have been renamed. Tags, pools and patterns may
-   * match nothing yet, and VMIDs don't change.
+   * Returns the excluded names that match no guest, possibly because a guest was renamed. Other selectors aren't checked: tags, pools and patterns may not match anything yet, and VMIDs don't change.
    */
   static List<GuestSelector> unknownExclusions(ContainerUpdates manifest, Inventory inventory) {
     boolean allNamed =

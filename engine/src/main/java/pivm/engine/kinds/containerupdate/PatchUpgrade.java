@@ -92,8 +92,7 @@ final class PatchUpgrade {
   }
 
   /**
-   * Returns a failure if the guest has stopped during the upgrade; it can't report a result any
-   * more.
+   * Returns a failure if the guest has stopped during the upgrade and can therefore no longer report a result.
    */
   private @Nullable PatchResult interrupted(GuestSession.Silent silent) {
     return guest.running()

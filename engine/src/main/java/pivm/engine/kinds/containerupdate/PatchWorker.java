@@ -13,8 +13,7 @@ import pivm.engine.run.work.WorkEnd;
 import pivm.proxmox.command.NodeShell;
 
 /**
- * Patches guests. The work inside a guest continues even if this process ends. Its id is recorded
- * before the start, so that a later run can find it.
+ * Patches guests. The work inside a guest continues even if this process ends. The job's id is recorded before the job starts, so that a later run can find it.
  */
 final class PatchWorker implements OperationWorker {
   private final PatchRun run;

@@ -73,7 +73,7 @@ public final class FileSystemWorker implements OperationWorker {
         : WorkEnd.failed("the guest agent doesn't report a larger file system" + next);
   }
 
-  /** Returns the largest file system on a disk that can grow; null if none is known. */
+  /** Returns the largest resizable file system on a disk; null if none is known. */
   private static @Nullable FileSystemUse largest(
       ObservedGuest guest, String disk, WorkContext context) {
     return new LoadReader(context.proxmox())

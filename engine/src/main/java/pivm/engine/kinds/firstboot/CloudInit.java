@@ -21,7 +21,7 @@ import pivm.proxmox.config.HotplugFeatures;
 
 /** Runs the setup of a new VM through cloud-init, before, during and after its first start. */
 final class CloudInit {
-  /** The system may install updates first, and its guest agent only after that. */
+  /** The system may install updates before it installs its guest agent. */
   private static final Duration PATIENCE = Duration.ofMinutes(20);
 
   private static final Duration PAUSE = Duration.ofSeconds(5);

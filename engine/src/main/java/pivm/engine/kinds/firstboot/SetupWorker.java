@@ -25,9 +25,7 @@ import pivm.proxmox.GuestType;
 import pivm.proxmox.command.NodeShell;
 
 /**
- * Sets up new guests. The work inside a guest continues even if this process ends. Its folder in
- * the guest is recorded before the start, so that a later run can check if it has started and
- * ended.
+ * Sets up new guests. The work inside a guest continues even if this process ends. The setup's folder in the guest is recorded beforehand, so that a later run can check whether the setup has started and finished.
  */
 public final class SetupWorker implements OperationWorker {
   /** Prefix of the journal entry with the folder's name. */
@@ -77,7 +75,7 @@ public final class SetupWorker implements OperationWorker {
     }
   }
 
-  /** Reads the script and checks that it is still the planned one. */
+  /** Reads the script and checks that it hasn't changed since the plan was made. */
   private String text(@Nullable String path, String digest) throws Changed {
     if (path == null) {
       return "";

@@ -34,8 +34,7 @@ import pivm.engine.rails.backup.BlockingSnapshots;
 import pivm.proxmox.GuestType;
 
 /**
- * Plans a single action on one guest, requested by a user ({@code pivm guest stop 210}). Such plans
- * pass the same safety rails and the same executor as all others.
+ * Plans a single action that a user has requested for one guest ({@code pivm guest stop 210}). These plans go through the same safety rails and executor as any other plan.
  */
 public sealed interface GuestActionPlanner {
   /** The usual time for a guest to shut down. */
@@ -75,12 +74,12 @@ public sealed interface GuestActionPlanner {
   /** Runs a guest's setup, even if it has run before. */
   record SetUp(GuestSetup setup) implements GuestActionPlanner {}
 
-  /** Returns true if Proxmox accepts the name for a snapshot (pve-configid, at most 40). */
+  /** Returns true if Proxmox accepts the name for a snapshot (pve-configid, at most 40 characters). */
   static boolean isSnapshotName(String name) {
     return name.matches("[A-Za-z][A-Za-z0-9_-]{1,39}");
   }
 
-  /** Returns the privileges on the guest, of which Proxmox requires at least one. */
+  /** Returns the privileges that allow this action on the guest; Proxmox requires at least one of them. */
   default List<String> privileges() {
     return switch (this) {
       case Start _, Shutdown _, Stop _, Reboot _ -> List.of("VM.PowerMgmt");
@@ -111,8 +110,7 @@ public sealed interface GuestActionPlanner {
   }
 
   /**
-   * Returns why there is nothing to do: the guest is already in the requested state. Null if there
-   * is something to do.
+   * Returns a message if the guest is already in the requested state, or null if there is something to do.
    */
   default @Nullable String settled(ObservedGuest guest) {
     boolean still = guest.power() == PowerState.STOPPED;
@@ -174,8 +172,7 @@ public sealed interface GuestActionPlanner {
   }
 
   /**
-   * The effect with which this action applies the guest's pending changes; null if it doesn't apply
-   * them.
+   * Returns the effect of the guest's pending changes if this action applies them; null if it doesn't.
    */
   private @Nullable ChangeEffect pendingEffect(ObservedGuest guest) {
     boolean vm = guest.type() == GuestType.QEMU;
@@ -299,7 +296,7 @@ public sealed interface GuestActionPlanner {
 
   /**
    * A running VM reads the secret from its cloud-init drive at the next boot, so the drive is
-   * regenerated. For a stopped VM, Proxmox does that at the start.
+   * regenerated. For a stopped VM, Proxmox regenerates it when the VM starts.
    */
   private static void sendSecret(
       ObservedGuest guest,

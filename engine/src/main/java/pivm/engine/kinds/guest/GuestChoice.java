@@ -32,7 +32,7 @@ public final class GuestChoice {
     }
     for (ObservedGuest one : there) {
       if (one.rehearsalCopy()) {
-        // It has the name of its original.
+        // A rehearsal copy has the same name as its original.
         continue;
       }
       Known declared = guests.get(one.vmid());

@@ -71,8 +71,7 @@ public final class GuestPlanner implements KindPlanner {
   }
 
   /**
-   * The plan for one guest, computed as far as possible without the other guests. Resources that
-   * earlier guests take (memory of a node, storage space, names) are added later.
+   * The plan for one guest, computed as far as possible without the other guests. The resources that earlier guests use up (node memory, storage space, names) are accounted for later.
    */
   private interface GuestDraft {
     GuestPlan with(CreationPlanner creation);
@@ -185,7 +184,7 @@ public final class GuestPlanner implements KindPlanner {
   }
 
   /**
-   * An adopted container without a root disk. Proxmox allows this, and the entry declares it so.
+   * True for an adopted container without a root disk. Proxmox allows this, and the entry declares that there is none.
    */
   private static boolean adoptedWithoutRootDisk(DesiredGuest guest, ObservedGuest observed) {
     return !observed.beingMade()
@@ -346,7 +345,7 @@ public final class GuestPlanner implements KindPlanner {
     }
 
     /**
-     * The entry without its position in the file, so that moving it doesn't change the plan's id.
+     * Returns the entry without its position in the file, so that moving the entry doesn't change the plan's id.
      */
     private static String canonical(DesiredGuest guest) {
       @Nullable String pool = guest.pool();

@@ -27,12 +27,12 @@ import pivm.engine.model.plan.Step;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.config.GuestConfig;
 
-/** Adds the steps and the order that a {@link RunManner} requests to a plan. */
+/** Extends a plan with the steps and ordering that a {@link RunManner} requests. */
 public record MannerSteps(RunManner manner, DesiredState declared, Inventory inventory) {
-  /** Time for a guest without a declared health check to come up. */
+  /** Time allowed for a guest to come up if it has no declared health check. */
   private static final Duration WITHIN = Duration.ofMinutes(3);
 
-  /** Returns the plan with these steps; the same plan if there is nothing to add. */
+  /** Returns the plan with the extra steps, or the unchanged plan if there is nothing to add. */
   public Plan in(Plan plan) {
     Plan grown = manner.growFileSystems() ? withFileSystems(plan) : plan;
     return manner.oneByOne() ? oneByOne(grown) : grown;
@@ -87,7 +87,7 @@ public record MannerSteps(RunManner manner, DesiredState declared, Inventory inv
     return Planner.revised(plan, plan.changes(), steps);
   }
 
-  /** Returns null if the guest doesn't run after its steps, or if they include the check. */
+  /** Returns null if the guest won't be running after its steps, or if those steps already include the check. */
   private @Nullable HealthOperation check(int vmid, List<Step> own) {
     ObservedGuest guest = inventory.guest(vmid);
     if (guest == null || own.stream().anyMatch(one -> one.operation() instanceof HealthOperation)) {

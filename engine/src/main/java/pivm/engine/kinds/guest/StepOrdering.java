@@ -73,7 +73,7 @@ final class StepOrdering {
   }
 
   /**
-   * If starts only fit into a node's memory after the plan's own stops, the starts wait for these.
+   * If a node only has enough memory to start guests after the plan has stopped others, the starts wait for those stops.
    */
   private Map<String, SortedSet<String>> stopsThatFreeMemory(List<Step> steps) {
     Map<String, Long> claimed = new HashMap<>();

@@ -36,7 +36,7 @@ public final class GuestHealthChecks {
   }
 
   /**
-   * Checks the running guests among those that are declared to run.
+   * Checks the guests that are declared to run and are actually running.
    *
    * @param vmids the guests to check
    */

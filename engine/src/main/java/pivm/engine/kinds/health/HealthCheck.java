@@ -17,7 +17,7 @@ import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.TimeSource;
 import pivm.proxmox.command.NodeShell;
 
-/** Checks once if a guest is healthy. */
+/** Runs a single health check on a guest. */
 public final class HealthCheck {
   private static final int WEB = 80;
 

@@ -25,7 +25,7 @@ public final class ChecksumList {
 
   private static final Pattern ALONE = Pattern.compile("[0-9A-Fa-f]{32,128}");
 
-  /** A checksum list for a single file: the suffix after the file's name. */
+  /** Matches the suffix that is appended to a file's name to name its own checksum list. */
   private static final Pattern OWN =
       Pattern.compile("(?i)[._-](?:sha-?(?:256|512)(?:sums?)?|checksums?)(?:\\.txt)?");
 
@@ -52,8 +52,7 @@ public final class ChecksumList {
    * Returns the strongest checksum for a file; null if the list doesn't contain it. A signature
    * around the list is ignored.
    *
-   * @param list the name of the list. A list named after the file applies to it, even if its
-   *     content uses the name of the release that the file links to
+   * @param list the name of the list. A list named after the file applies to that file, even if the list refers to it by the name of the release that the file links to
    */
   public static @Nullable Checksum find(String text, String name, String list) {
     Checksum named = find(text, name);

@@ -51,7 +51,7 @@ final class DownloadPlanner {
     return new Storage.Volume(volume(), file.content(), null, size == null ? 0 : size, "", 0);
   }
 
-  /** Creates the step that downloads the file to an unused name. */
+  /** Creates the step that downloads the file under an unused name. */
   Step bring() {
     return step(operation(), "fetch");
   }

@@ -110,7 +110,7 @@ final class ImageDraft {
   }
 
   /**
-   * The file to store for an offered one; null if it is invalid, which is reported as an obstacle.
+   * Returns the file under which an offered image is stored; null if the name is invalid, which is reported as an obstacle.
    */
   private @Nullable ImageFile file(DesiredImage image, OfferedFile offer) {
     try {
@@ -279,7 +279,7 @@ final class ImageDraft {
     }
   }
 
-  /** Compares checksums if both are known, else the source's ETag or date. */
+  /** Compares the checksums if both are known; otherwise compares the source's ETag or date. */
   private static boolean changed(ImageRecord kept, OfferedFile offer) {
     if (kept.source() != null
         && offer.checksum() != null

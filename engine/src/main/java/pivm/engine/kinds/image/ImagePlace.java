@@ -15,7 +15,7 @@ public record ImagePlace(String storage, String node, boolean shared)
           .thenComparing(ImagePlace::node)
           .thenComparing(ImagePlace::shared);
 
-  /** The node in a file's record; empty for shared storage. */
+  /** Returns the node name stored in a file's record; empty for shared storage. */
   public String owner() {
     return shared ? "" : node;
   }

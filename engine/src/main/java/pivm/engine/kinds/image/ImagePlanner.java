@@ -56,8 +56,7 @@ public final class ImagePlanner implements KindPlanner {
   }
 
   /**
-   * The storages with files that would be deleted or replaced if unused. For an exact plan, it must
-   * be known which guests use these files.
+   * Returns the storages that hold files which would be deleted or replaced if unused. An exact plan needs to know which guests use these files.
    */
   public Set<ImagePlace> endangered(Inventory inventory) {
     var draft =

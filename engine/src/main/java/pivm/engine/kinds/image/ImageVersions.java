@@ -31,7 +31,7 @@ record ImageVersions(DesiredImage image, @Nullable NamePattern pattern) {
     return kept != null ? kept.os().equals(image.os()) : fits(name);
   }
 
-  /** The name may also match with a compression extension, as the source may have it. */
+  /** Also tries the name with a compression extension, since the file at the source may have one. */
   private boolean fits(String name) {
     if (pattern == null) {
       return false;

@@ -42,7 +42,7 @@ public final class NamePattern {
   }
 
   /**
-   * The version in a matching name: the group {@code version}, else the first group, else a guess.
+   * Extracts the version from a matching name. Uses the group {@code version} if it exists, otherwise the first group, and guesses as a last resort.
    */
   public String version(String name) {
     Matcher matcher = matcher(name);
@@ -59,8 +59,7 @@ public final class NamePattern {
   }
 
   /**
-   * Guesses the version in a name: prefers numbers with a dot and dates, else takes the first
-   * number.
+   * Guesses the version in a name: prefers dates and dotted numbers, and otherwise takes the first number.
    */
   static String guess(String name) {
     Matcher found = VERSION.matcher(MACHINE.matcher(bare(name)).replaceAll("x"));
@@ -106,7 +105,7 @@ public final class NamePattern {
   }
 
   /**
-   * A text that aborts a match after too many steps, as protection from catastrophic backtracking.
+   * A character sequence that aborts a match after too many steps, to protect against catastrophic backtracking.
    */
   private static final class Patient implements CharSequence {
     private static final int MOST = 2_000_000;

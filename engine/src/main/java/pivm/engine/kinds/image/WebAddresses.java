@@ -24,7 +24,7 @@ public final class WebAddresses {
   }
 
   /**
-   * True if the URL may contain a secret. It is then not passed to a node, because it would appear
+   * True if the URL may contain a secret. Such a URL is never passed to a node, because it would appear
    * in the task log.
    */
   public static boolean secret(String address) {

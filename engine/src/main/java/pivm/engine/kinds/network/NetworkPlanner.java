@@ -90,7 +90,7 @@ public final class NetworkPlanner implements KindPlanner {
   }
 
   /**
-   * Plans to restore a node's interfaces from before the last confirmed change.
+   * Plans to restore a node's interfaces to their state before the last confirmed change.
    *
    * @param network the current network without pending changes
    * @param earlier the interfaces to restore
@@ -175,7 +175,7 @@ public final class NetworkPlanner implements KindPlanner {
     return making.fragment();
   }
 
-  /** True if the cluster has HA services, for which nodes may be fenced. */
+  /** True if the cluster has HA services, which means that nodes may be fenced. */
   public static boolean activeHa(Inventory inventory) {
     return inventory.guests().values().stream()
         .anyMatch(guest -> {
@@ -338,7 +338,7 @@ public final class NetworkPlanner implements KindPlanner {
     }
   }
 
-  /** The declaration without its position in the file. */
+  /** Returns the declaration without its position in the file. */
   private static String canonical(String node, DesiredNetwork.OfNode of) {
     var text = new StringBuilder("network of " + node);
     Map<String, DesiredInterface> sorted = new TreeMap<>();

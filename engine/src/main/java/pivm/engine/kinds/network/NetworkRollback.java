@@ -12,17 +12,16 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reverts a network change on the node itself if it is not confirmed in time. Installs a shell
- * script, a timer and a service that systemd runs when the time is over and at boot, so it works
- * without PIVM.
+ * script, a timer and a service that systemd runs when the time limit expires and at boot, so the rollback works without PIVM.
  */
 public final class NetworkRollback {
   /** Default time limit for the confirmation, in seconds. */
   public static final int DEFAULT_SECONDS = 90;
 
-  /** Allows for the time that the reload takes. */
+  /** The minimum time limit, which leaves enough time for the reload. */
   public static final int LEAST_SECONDS = 10;
 
-  /** Maximum on nodes with active HA services, which are fenced after 60 seconds without quorum. */
+  /** The maximum time limit on nodes with active HA services, which are fenced after 60 seconds without quorum. */
   public static final int MOST_WITH_HA = 40;
 
   private static final String FOLDER = "/var/lib/pivm/network-back";

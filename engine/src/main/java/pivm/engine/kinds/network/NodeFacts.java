@@ -30,7 +30,7 @@ public record NodeFacts(
     unseen = List.copyOf(unseen);
   }
 
-  /** Returns an empty record for a node without further information. */
+  /** Returns an empty record, for a node about which nothing else is known. */
   static NodeFacts none() {
     return new NodeFacts(
         new TreeMap<>(), new TreeSet<>(), new TreeMap<>(), new TreeMap<>(), List.of());

@@ -43,7 +43,7 @@ public record ObservedNetwork(
     return preflight == null ? List.of() : preflight.lines();
   }
 
-  /** Returns those of the lines that change by themselves. */
+  /** Returns the preflight lines whose content can change on its own over time. */
   List<String> momentaryLines() {
     return preflight == null ? List.of() : preflight.momentary();
   }

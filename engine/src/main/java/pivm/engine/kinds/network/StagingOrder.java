@@ -77,7 +77,7 @@ final class StagingOrder {
   }
 
   /**
-   * Removes settings from one interface that block others; returns false if there is nothing left
+   * Removes one interface's settings if they block other interfaces; returns false if there is nothing left
    * to remove.
    */
   private boolean release(List<String> open) {
@@ -130,7 +130,7 @@ final class StagingOrder {
   }
 
   /**
-   * An update keeps settings that it doesn't contain, except addresses, which are removed
+   * Settings omitted from an update are kept, except for addresses, which are removed
    * (update_network in pve-manager, PVE/API2/Network.pm). A flag can only be cleared by deleting
    * it.
    */

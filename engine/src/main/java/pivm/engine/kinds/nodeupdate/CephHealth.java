@@ -67,7 +67,7 @@ public final class CephHealth {
           problem, Math.max(complete, other.complete), groups, Math.min(objects, other.objects));
     }
 
-    /** The start of a sentence; empty if no placement group is known to be incomplete. */
+    /** Returns the recovery progress as the start of a sentence; empty if no placement group is known to be incomplete. */
     String progress() {
       return complete < groups
           ? complete + " of " + groups + " placement groups are complete. "
@@ -79,7 +79,7 @@ public final class CephHealth {
     try {
       Json.Obj status = proxmox.call(ApiCall.get("/nodes/" + node + "/ceph/status")).asObject();
       String problem = problem(status);
-      // A single node stops all of Ceph together with its guests.
+      // On a single node, all of Ceph stops together with the guests.
       if (problem == null && proxmox.call(ApiCall.get("/nodes")).objects().size() > 1) {
         List<String> objections = new CephDaemons(proxmox, node).objections(status);
         problem = objections.isEmpty() ? null : "Ceph depends on " + String.join(", ", objections);

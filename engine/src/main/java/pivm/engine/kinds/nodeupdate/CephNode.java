@@ -10,7 +10,7 @@ import pivm.proxmox.ApiCall;
 import pivm.proxmox.Proxmox;
 import pivm.proxmox.json.Json;
 
-/** Prepares Ceph for a node's downtime, and reverts this afterwards. */
+/** Prepares Ceph for a node's downtime, and undoes the preparations afterwards. */
 record CephNode(NodeUpdate node) {
   private static final String FLAG = "/cluster/ceph/flags/noout";
   private static final Duration PAUSE = Duration.ofSeconds(5);
@@ -60,7 +60,7 @@ record CephNode(NodeUpdate node) {
 
   /**
    * Unsets {@code noout} if PIVM has set it for this node. The flag applies to the whole cluster,
-   * so another node that is out of service takes it over.
+   * so if another node is out of service, that node takes over responsibility for the flag.
    */
   void allowRebalancing(DrainRecord record) {
     if (!record.read().flag(DrainRecord.NOOUT)) {
@@ -85,7 +85,7 @@ record CephNode(NodeUpdate node) {
     record.set(DrainRecord.NOOUT, false);
   }
 
-  /** Waits for the node's OSDs. One that stays down is reported, and left to Ceph's recovery. */
+  /** Waits for the node's OSDs. An OSD that stays down is reported and left for Ceph's recovery to handle. */
   void awaitOsds() {
     Instant deadline = node.context().now().plus(STARTING);
     while (true) {

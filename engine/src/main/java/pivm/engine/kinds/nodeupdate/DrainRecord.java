@@ -29,7 +29,7 @@ record DrainRecord(Supplier<Json.Obj> reader, Consumer<UnaryOperator<Json.Builde
   /** Guests for which start at boot was disabled. */
   static final String AUTOSTART = "autostart";
 
-  /** The node's total memory, and the part that its guests had before they left, in bytes. */
+  /** The node's total memory, and the amount allocated to its guests before they left, in bytes. */
   static final String MEMORY = "memory";
 
   static final String ALLOCATED = "allocated";

@@ -25,7 +25,7 @@ import pivm.proxmox.json.Json;
 
 /**
  * Reserves memory on other nodes for guests to be migrated, within the limit of the memory rail.
- * Reservations count until the memory appears in the node's statistics, so that parallel migrations
+ * A reservation is held until the memory appears in the node's statistics, so that parallel migrations
  * can't use the same memory.
  */
 final class FreeMemory {
@@ -51,7 +51,7 @@ final class FreeMemory {
    * Assigns nodes to all guests at once, so that no guest takes the room needed by one that moves
    * later.
    *
-   * @param vmids the guests that are hardest to place come first
+   * @param vmids the guests, with those that are hardest to place first
    * @param planned nodes to keep if they still have room, by VMID
    * @return the nodes by VMID, without the guests for which there is no room
    */
@@ -85,7 +85,7 @@ final class FreeMemory {
    * Reserves a guest's memory on another node.
    *
    * @param assigned the node to take if it still has room; null for none
-   * @param anywhere true to take another node otherwise
+   * @param anywhere true to choose another node if the assigned one has no room
    */
   Found away(
       int vmid,
@@ -153,8 +153,7 @@ final class FreeMemory {
   }
 
   /**
-   * True if the return of all recorded guests leaves the node no fuller than it was. They then
-   * return even if it was above the limit of the memory rail.
+   * True if bringing back all recorded guests leaves the node no fuller than it was before. In that case they return even if the node was above the memory rail's limit.
    */
   boolean fitsAsBefore(String node, Json.Obj record, WorkContext context) {
     SortedSet<Integer> vmids = DrainRecord.away(record);
@@ -172,7 +171,7 @@ final class FreeMemory {
       ObservedGuest guest = seen.guest(vmid);
       after += guest == null || memory.running().containsKey(vmid) ? 0 : guest.maxMemory();
     }
-    // Each kernel keeps a slightly different part of the memory for itself.
+    // Each kernel keeps a slightly different amount of memory for itself.
     return memory.total() >= record.integer(DrainRecord.MEMORY, Long.MAX_VALUE) / 100 * 98
         && after <= record.integer(DrainRecord.ALLOCATED, 0);
   }

@@ -24,7 +24,7 @@ import pivm.proxmox.Upid;
 import pivm.proxmox.config.GuestConfig;
 import pivm.proxmox.json.Json;
 
-/** Migrates, shuts down and starts guests for a node that is emptied or brought back. */
+/** Migrates, shuts down and starts guests while a node is being emptied or brought back. */
 final class GuestMoves {
   static final int SHUTDOWN_SECONDS = 180;
 
@@ -93,7 +93,7 @@ final class GuestMoves {
   }
 
   /**
-   * Waits for a guest's lock, such as one from a migration that an interrupted run started.
+   * Waits for a guest's lock to be released, such as a lock from a migration that an interrupted run started.
    *
    * @return its current state, which may still be locked; null if it is gone
    */
@@ -138,7 +138,7 @@ final class GuestMoves {
   /**
    * Shuts a guest down; returns the problem, or null.
    *
-   * @param begins is called right before
+   * @param begins called right before the shutdown starts
    */
   @Nullable String shutDown(Guest listed, Runnable begins) {
     Guest guest = unlocked(listed);
@@ -162,8 +162,7 @@ final class GuestMoves {
   }
 
   /**
-   * Waits for a shutdown that an interrupted run has started. The guest would otherwise count as
-   * running, and stop afterwards.
+   * Waits for a shutdown that an interrupted run has started. Otherwise the guest would be treated as running, only to stop a moment later.
    */
   void awaitShutdown(Guest guest) {
     ApiCall tasks =
@@ -200,7 +199,7 @@ final class GuestMoves {
   /**
    * Waits for the health checks of guests that have just started.
    *
-   * @param later the guests that start next; only those that they need are waited for
+   * @param later the guests that start next; PIVM only waits for the guests that these depend on
    */
   void awaitNeeded(Collection<Integer> started, Collection<Integer> later, GuestRelations declared)
       throws InterruptedException {
@@ -234,7 +233,7 @@ final class GuestMoves {
     return tried(() -> node.task(call));
   }
 
-  /** Without a connection, the effect of a call is unknown, so the step must end unsettled. */
+  /** Without a connection, the effect of a call is unknown, so the step must end without a definite result. */
   private static TaskEnd tried(Supplier<TaskEnd> task) {
     try {
       return task.get();

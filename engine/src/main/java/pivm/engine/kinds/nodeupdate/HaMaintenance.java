@@ -14,7 +14,7 @@ import pivm.proxmox.json.Json;
 
 /**
  * Turns HA maintenance mode on or off for a node. In this mode, HA moves its guests away, and
- * neither recovery nor balancing places any there; afterwards it moves them back (pve-ha-manager,
+ * neither recovery nor balancing places any guests on the node; afterwards it moves them back (pve-ha-manager,
  * src/PVE/HA/Manager.pm {@code select_service_node}).
  */
 record HaMaintenance(NodeUpdate node, DrainRecord record) {
@@ -27,7 +27,7 @@ record HaMaintenance(NodeUpdate node, DrainRecord record) {
   /** If no migration starts for this long, HA has finished moving guests back. */
   private static final Duration SETTLED = Duration.ofSeconds(60);
 
-  /** True if HA manages any guest. Otherwise no HA manager runs that could switch the mode. */
+  /** True if HA manages any guest. If it doesn't, no HA manager is running to switch the mode. */
   boolean inUse() {
     return services().anyMatch(one -> !"ignored".equals(one.text("state")));
   }
@@ -43,7 +43,7 @@ record HaMaintenance(NodeUpdate node, DrainRecord record) {
     SortedSet<Integer> left = leaving(stay);
     record.add(DrainRecord.BY_HA, left);
     if (!isOn()) {
-      // If an administrator has turned it on, it stays on afterwards.
+      // If an administrator turned maintenance mode on, it stays on afterwards.
       record.set(DrainRecord.MAINTENANCE, true);
       command("enable");
     }

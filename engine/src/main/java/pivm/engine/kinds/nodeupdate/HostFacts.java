@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param freeBootMib null if {@code /boot} is not a separate file system
  * @param quorumDevice algorithm of the QDevice in {@code corosync.conf}; null without a QDevice
  * @param removes packages that the upgrade would remove
- * @param essential those of them that are essential for the system
+ * @param essential the removed packages that are essential to the system
  */
 record HostFacts(
     String boot,

@@ -52,7 +52,7 @@ final class HostPlan {
    * @param inventory includes the configuration of running guests if they are to be migrated
    * @param told the nodes' system information, by node
    * @param evacuations by node; empty if guests are not migrated
-   * @param restarted nodes that have already restarted, so that only their guests are moved back
+   * @param restarted nodes that have already restarted, and only need their guests moved back
    */
   record Seen(
       Inventory inventory,
@@ -104,8 +104,7 @@ final class HostPlan {
     HostReader.Report said = seen.told().get(node);
     HostFacts facts = said == null ? null : said.facts();
     if (said == null || facts == null) {
-      // Without shell access to the node, the safety rail for permissions reports it and explains
-      // the solution.
+      // If PIVM has no shell access to the node, the permissions rail reports this and explains how to fix it.
       String reason = said == null ? "" : said.reason();
       if (!reason.startsWith("no shell") && !reason.isEmpty()) {
         obstacle(node, "it can't be queried: " + reason);
@@ -144,7 +143,7 @@ final class HostPlan {
     obstacles.add(new Obstacle(null, "node " + node, reason));
   }
 
-  /** A guest that stays keeps its node from restarting. */
+  /** A guest that stays on its node prevents the node from restarting. */
   private boolean restarts(String node) {
     return manifest.reboot() != HostUpdates.Reboot.NEVER
         && guests(node, fate -> fate.way() == Evacuation.Way.STAYS).isEmpty();

@@ -35,7 +35,7 @@ import pivm.proxmox.Proxmox;
 import pivm.proxmox.command.NodeShell;
 import pivm.proxmox.json.Json;
 
-/** The entry point to host updates for commands. */
+/** The entry point that commands use to update hosts. */
 public final class HostUpdate {
   private static final Duration REFRESH = Duration.ofMinutes(5);
 
@@ -171,7 +171,7 @@ public final class HostUpdate {
   }
 
   /**
-   * The guests that can't move and for which no choice was made yet.
+   * Returns the guests that can't move and that the user hasn't made a choice for yet.
    *
    * @param named empty for every node
    */

@@ -14,7 +14,7 @@ import pivm.engine.rails.move.Evacuation.Fate;
 import pivm.engine.rails.move.Evacuation.Way;
 
 /**
- * The predicted effects of emptying a node or bringing it back, with the plan.
+ * The predicted effects of emptying a node or bringing it back, together with the corresponding plan.
  *
  * @param out null if the node is in service
  * @param guests for a return: those that move back, those that were shut down and start, and those
@@ -55,7 +55,7 @@ public record MaintenanceForecast(
     return !returns && out != null && plan.isEmpty() && risks.isEmpty();
   }
 
-  /** The answer in a sentence or two: {@code pve-2 can be empty in about 9 minutes.} */
+  /** Summarizes the forecast in a sentence or two: {@code pve-2 can be empty in about 9 minutes.} */
   public String headline() {
     String node = guests.node();
     if (inventory.node(node) == null && out == null) {
@@ -105,8 +105,7 @@ public record MaintenanceForecast(
   }
 
   /**
-   * The headline, where each guest goes, which guests can't move, and the risks, as sentences
-   * without a full stop. They depend on the load of the cluster, so they are not part of the plan
+   * Returns sentences without a full stop that give the headline, each guest's destination, the guests that can't move, and the risks. They depend on the load of the cluster, so they are not part of the plan
    * that a user approves.
    */
   public List<String> sentences() {
@@ -130,7 +129,7 @@ public record MaintenanceForecast(
     return lines;
   }
 
-  /** The heading of a guest's move: {@code To pve-1}. */
+  /** Returns the heading under which a guest's move is listed: {@code To pve-1}. */
   public String route(Fate fate) {
     if (returns) {
       return "From " + fate.guest().node();

@@ -41,12 +41,12 @@ final class MaintenancePlan {
     remarks.add(note);
   }
 
-  /** The notes other than the lists of guests. */
+  /** Returns all notes except the lists of guests. */
   List<String> remarks() {
     return remarks;
   }
 
-  /** A hold protects a guest from its entry, not from the maintenance of its node. */
+  /** A hold stops PIVM from applying a guest's entry, but doesn't exempt the guest from node maintenance. */
   void held(Set<Integer> vmids) {
     List<ObservedGuest> held =
         guests.fates().stream()
@@ -62,7 +62,7 @@ final class MaintenancePlan {
     obstacles.add(reason);
   }
 
-  /** The plan if there is nothing to do, or nothing can be done. */
+  /** Returns the plan for the case where nothing needs to be done, or nothing can be done. */
   Plan withoutStep() {
     return assemble(List.of(), List.of());
   }
@@ -173,7 +173,7 @@ final class MaintenancePlan {
             effect,
             0,
             new TreeSet<>());
-    // A guest that nobody has decided on must not be left out of a plan that could be approved.
+    // If a guest still needs a decision, the plan gets no step; otherwise it could be approved with that guest left out.
     return obstacles.isEmpty() ? assemble(List.of(change), List.of(step)) : withoutStep();
   }
 

@@ -14,15 +14,14 @@ import pivm.proxmox.json.Json;
 import pivm.proxmox.json.JsonText;
 
 /**
- * Keeps the record of each node that is out of service in the comment of a resource pool. It is
- * part of the cluster, so any manager can end the maintenance, even one that only has a token.
+ * Keeps the record of each node that is out of service in the comment of a resource pool. The pool is stored in the cluster, so any manager can end the maintenance, even one that only has a token.
  */
 record MaintenancePools(Proxmox proxmox) {
   static final String SINCE = "since";
   static final String BY = "by";
   static final String REASON = "reason";
 
-  /** The user's choices, for a run that continues an interrupted one. */
+  /** The user's choices, saved so that an interrupted run can be continued. */
   static final String SHUT_DOWN = "shutDown";
 
   static final String STAY = "stay";
@@ -30,7 +29,7 @@ record MaintenancePools(Proxmox proxmox) {
   /** Flag: the node stores Ceph data. */
   static final String OSDS = "osds";
 
-  /** Flag: the last run has emptied the node, and none has started to bring it back. */
+  /** Flag: the last run has emptied the node, and no run has started to bring it back. */
   static final String EMPTIED = "emptied";
 
   private static final String HEAD = "PIVM: out of service. Don't edit: ";
@@ -38,7 +37,7 @@ record MaintenancePools(Proxmox proxmox) {
   /**
    * Reads all records, by node.
    *
-   * @throws PivmException if somebody has edited one so that it can't be read
+   * @throws PivmException if a record has been edited and can no longer be read
    */
   SortedMap<String, Json.Obj> all() {
     var all = new TreeMap<String, Json.Obj>();
@@ -67,7 +66,7 @@ record MaintenancePools(Proxmox proxmox) {
     }
   }
 
-  /** The record of a node. Its first change takes the node out of service. */
+  /** Returns a node's record. The first change to the record takes the node out of service. */
   DrainRecord of(String node) {
     return new DrainRecord(
         () -> all().getOrDefault(node, Json.object().build()),
@@ -85,7 +84,7 @@ record MaintenancePools(Proxmox proxmox) {
   }
 
   /**
-   * Takes over a node's returning guests from the records of nodes that went out of service later.
+   * Removes a node's returning guests from the records of nodes that went out of service later.
    * Those nodes only hosted them temporarily, and must not move them back or start them.
    */
   void reclaim(String node, Collection<Integer> guests) {

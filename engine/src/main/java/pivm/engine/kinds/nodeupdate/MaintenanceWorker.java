@@ -17,7 +17,7 @@ import pivm.engine.run.work.WorkEnd;
 import pivm.proxmox.command.NodeShell;
 import pivm.proxmox.json.Json;
 
-/** Takes a node out of service, and brings it back. Both can be repeated after an interruption. */
+/** Takes a node out of service, and brings it back. Both operations can be repeated after an interruption. */
 final class MaintenanceWorker implements OperationWorker {
   /** Only migrations that are still copying can take this long; other waits end sooner. */
   private static final Duration LIMIT = Duration.ofHours(24);
@@ -81,7 +81,7 @@ final class MaintenanceWorker implements OperationWorker {
         drain.drain(
             new NodeDrain.Terms(
                 empty.shutDown()::contains,
-                // A guest that was started since the plan is not moved without an approval.
+                // A guest that was started after the plan was made is not moved without approval.
                 vmid -> empty.targets().containsKey(vmid.toString()),
                 empty.targets(),
                 empty.stay(),

@@ -13,7 +13,7 @@ import pivm.engine.run.progress.RunEvent;
 import pivm.engine.run.work.WorkContext;
 
 /**
- * Migrates guests. The next one starts as soon as any has finished, but two containers of one group
+ * Migrates guests. The next migration starts as soon as any running one finishes, but two containers of one group
  * never restart at the same time.
  */
 final class MigrationQueue {
@@ -36,8 +36,8 @@ final class MigrationQueue {
     /**
      * Reserves room for the guest.
      *
-     * @param last true if it isn't asked again
-     * @return null if it needs no migration
+     * @param last true if this is the last attempt for the guest
+     * @return null if the guest doesn't need to be migrated
      */
     FreeMemory.@Nullable Found find(Guest guest, boolean last);
 
@@ -46,7 +46,7 @@ final class MigrationQueue {
   }
 
   /**
-   * @param total the number of guests in all calls of {@link #migrate}, for the progress
+   * @param total the number of guests in all calls of {@link #migrate}, for progress reports
    */
   MigrationQueue(
       WorkContext context,
@@ -67,7 +67,7 @@ final class MigrationQueue {
    * Migrates some guests, and waits for them.
    *
    * <p>A guest that is being migrated counts twice for a while: as a reservation, and in the memory
-   * that its new node uses. So a guest that finds no room is retried afterwards.
+   * that its new node uses. If there is no room for a guest, it is therefore retried later.
    *
    * @param persists true to continue with the other guests after a problem
    * @return the problems
@@ -91,7 +91,7 @@ final class MigrationQueue {
     return (persists || problems.isEmpty()) && !context.stopping();
   }
 
-  /** Returns the guests that have found no room, unless it was their last try. */
+  /** Returns the guests for which there was no room, unless this was their last attempt. */
   private List<Guest> round(
       List<Guest> guests, boolean last, boolean persists, List<String> problems) {
     List<Guest> waiting = new ArrayList<>(guests);

@@ -21,8 +21,7 @@ import pivm.proxmox.ApiCall;
 import pivm.proxmox.json.Json;
 
 /**
- * Migrates or shuts down the guests of a node, for maintenance or for an update. {@link NodeReturn}
- * reverts it.
+ * Migrates or shuts down the guests of a node, for maintenance or for an update. {@link NodeReturn} reverts these changes.
  */
 final class NodeDrain {
   private final NodeUpdate node;
@@ -36,8 +35,8 @@ final class NodeDrain {
    * The parameters of a drain.
    *
    * @param shutDown selects the guests to shut down
-   * @param moves selects the guests to migrate, among the others
-   * @param targets planned nodes by VMID; another one is taken if it has no room any more
+   * @param moves selects which of the remaining guests to migrate
+   * @param targets planned nodes by VMID; another node is chosen if the planned one no longer has room
    * @param stay guests that keep running on the node
    * @param ha true to use HA's maintenance mode
    * @param persists true to continue with the other guests after a problem
@@ -89,9 +88,7 @@ final class NodeDrain {
   }
 
   /**
-   * Finds the guests to shut down before any moves: those that HA would keep trying to move, and
-   * those that need a guest which stops in the meantime. The others are kept down as briefly as
-   * possible.
+   * Finds the guests that must be shut down before any migration: those that HA would keep trying to move, and those that depend on a guest that stops in the meantime. All other guests are shut down later, to keep their downtime short.
    */
   private Set<Integer> shutDownEarly(Terms terms) {
     var early = new TreeSet<Integer>();
@@ -133,7 +130,7 @@ final class NodeDrain {
     }
   }
 
-  /** Large guests move first, but a container only after the containers that it needs. */
+  /** Large guests move first, but a container only moves after the containers it depends on. */
   private List<String> migrate(Terms terms) throws InterruptedException {
     List<Guest> guests =
         node.running().stream()

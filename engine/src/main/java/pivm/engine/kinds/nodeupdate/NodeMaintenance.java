@@ -40,7 +40,7 @@ import pivm.proxmox.config.GuestConfig;
 import pivm.proxmox.json.Json;
 
 /**
- * Reads the cluster to plan the maintenance of a node, or its end.
+ * Reads the cluster to plan the start or end of a node's maintenance.
  *
  * @param own selects the guest that PIVM runs in
  * @param parallel the number of guests that move at the same time
@@ -91,12 +91,12 @@ public record NodeMaintenance(
     return all;
   }
 
-  /** Plans to take a node out of service, or to continue with that. */
+  /** Plans to take a node out of service, or to continue an earlier attempt. */
   public MaintenanceForecast emptying(Terms terms, String reason) throws InterruptedException {
     String node = terms.node();
     Json.Obj known = new MaintenancePools(proxmox).all().get(node);
     OutOfService out = known == null ? null : OutOfService.of(node, known);
-    // The cluster's list is some seconds old. Only the node itself can confirm that it is empty.
+    // The cluster's list is a few seconds old. Only the node itself can confirm that it is empty.
     Inventory inventory =
         inventory(
             guest ->
@@ -199,7 +199,7 @@ public record NodeMaintenance(
     return bound;
   }
 
-  /** A choice for a guest on another node is an error. */
+  /** Reports an error if the user has made a choice for a guest on another node. */
   private static void checkNamed(
       Terms terms, MaintenancePlan plan, Inventory inventory, @Nullable OutOfService out) {
     var named = new TreeSet<>(terms.chosen().shutDown());
@@ -271,7 +271,7 @@ public record NodeMaintenance(
   /**
    * Plans to bring a node back.
    *
-   * @param terms its choices name the guests that stay where they are
+   * @param terms the request, whose choices name the guests that stay where they are
    */
   public MaintenanceForecast returning(Terms terms) {
     String node = terms.node();
@@ -364,7 +364,7 @@ public record NodeMaintenance(
   /**
    * Reads the cluster, with the configuration and the snapshots of some guests.
    *
-   * @param fresh true to ask their nodes for their power states
+   * @param fresh true to get the guests' power states directly from their nodes
    */
   private Inventory inventory(Predicate<ObservedGuest> which, boolean fresh) {
     var vmids = new TreeSet<Integer>();

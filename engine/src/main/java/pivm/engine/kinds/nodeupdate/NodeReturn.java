@@ -44,7 +44,7 @@ final class NodeReturn {
    * Brings the guests back.
    *
    * @param returns selects the guests that return; the others are left where they are
-   * @param restarts selects the containers that may restart for that
+   * @param restarts selects the containers that may be restarted in order to return
    * @return the changes that could not be reverted
    */
   List<String> revert(Predicate<Integer> returns, Predicate<Integer> restarts)
@@ -60,7 +60,7 @@ final class NodeReturn {
     SortedSet<Integer> stopped = DrainRecord.vmids(known, DrainRecord.STOPPED);
     SortedSet<Integer> away = DrainRecord.away(known);
     boolean checked = !room.fitsAsBefore(node.name(), known, node.context());
-    // Guests that need none of the others don't wait for HA.
+    // Guests that don't depend on any of the other guests don't wait for HA.
     var waiting = new TreeSet<>(stopped);
     var involved = new TreeSet<>(away);
     involved.addAll(stopped);
@@ -116,7 +116,7 @@ final class NodeReturn {
     return room.home(guest.vmid(), node.name(), checked, node.context());
   }
 
-  /** Keeps only the guests in the record that another attempt has to bring back. */
+  /** Removes all guests from the record except those that a later attempt still has to bring back. */
   private void forget(SortedSet<Integer> away) {
     if (problems.isEmpty()) {
       record.change(form ->
@@ -161,7 +161,7 @@ final class NodeReturn {
     if (guest != null) {
       moves.awaitShutdown(guest);
     }
-    // HA may not have carried out the request to shut it down yet.
+    // HA may not have carried out the request to shut the guest down yet.
     if (guest != null && (guest.ha() || !node.runs(guest))) {
       FreeMemory.Found found =
           room.home(

@@ -21,7 +21,7 @@ import pivm.proxmox.json.Json;
 
 /** The state of one node during its update or its maintenance. */
 final class NodeUpdate {
-  /** An upgrade may restart the node's SSH server and API, so it may not respond for some time. */
+  /** An upgrade may restart the node's SSH server and API, so the node may not respond for some time. */
   private static final Duration SILENCE = Duration.ofMinutes(5);
 
   private static final Duration LIMIT = Duration.ofSeconds(60);
@@ -116,7 +116,7 @@ final class NodeUpdate {
   }
 
   /**
-   * A guest in a list of the cluster or of a node.
+   * A guest as it appears in the cluster's or a node's guest list.
    *
    * @param active false if it is known to be stopped
    * @param lock the guest's lock; null if not locked

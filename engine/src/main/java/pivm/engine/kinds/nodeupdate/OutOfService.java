@@ -15,7 +15,7 @@ import pivm.proxmox.json.Json;
  * @param since null if unknown
  * @param by empty if unknown
  * @param reason as a user gave it; may be empty
- * @param emptied false while it is emptied or brought back, or if that was interrupted
+ * @param emptied false while the node is being emptied or brought back, or if that was interrupted
  * @param away guests that have left it
  * @param off guests that were shut down
  */
@@ -47,7 +47,7 @@ public record OutOfService(
     }
   }
 
-  /** Describes it, for the end of a sentence: {@code out of service since 09:41, by mara@pam}. */
+  /** Describes the node's state, worded for the end of a sentence: {@code out of service since 09:41, by mara@pam}. */
   public String words(DateText dates) {
     return "out of service"
         + (since == null ? "" : " since " + dates.since(since))

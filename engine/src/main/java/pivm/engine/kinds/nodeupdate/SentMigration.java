@@ -14,8 +14,7 @@ import pivm.proxmox.Upid;
 import pivm.proxmox.json.Json;
 
 /**
- * A migration in progress. The API answers at once with a task, but the commands of a node only
- * return at the end, and may not report a task. The call is therefore sent from a separate thread.
+ * A migration in progress. The API returns a task immediately, but a node's commands only return when the migration has finished, and may not report a task. The call is therefore sent from a separate thread.
  */
 record SentMigration(Guest guest, String target, ApiCall call, FutureTask<Json> answer) {
   private static final int ANSWER_SECONDS = 3;
@@ -31,14 +30,14 @@ record SentMigration(Guest guest, String target, ApiCall call, FutureTask<Json> 
     try {
       answer.get(ANSWER_SECONDS, TimeUnit.SECONDS);
     } catch (ExecutionException | TimeoutException later) {
-      // The result is taken in task().
+      // The result is retrieved in task().
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
     }
     return new SentMigration(guest, target, call, answer);
   }
 
-  /** Returns false if the state is unknown, since following the task deals with that. */
+  /** Returns false if the state is unknown, since that case is handled when the task is followed. */
   boolean runs(Proxmox proxmox) {
     if (!answer.isDone()) {
       return true;
@@ -62,7 +61,7 @@ record SentMigration(Guest guest, String target, ApiCall call, FutureTask<Json> 
   /**
    * Waits for the answer.
    *
-   * @return null if a command has run the task to its end
+   * @return null if a command has already run the task to completion
    * @throws ProxmoxException if the call has failed
    */
   @Nullable Upid task() {

@@ -23,7 +23,7 @@ public final class TaskTimes {
   public record Source(String node, String type) {}
 
   /**
-   * Returns the seconds by VMID. It doesn't matter who started a task. A node that doesn't respond
+   * Returns the durations in seconds, by VMID. It doesn't matter who started a task. A node that doesn't respond
    * only makes the forecast less accurate.
    */
   public static Map<Integer, Long> read(Proxmox proxmox, Stream<Source> sources) {

@@ -38,7 +38,7 @@ public record ClusterPower(
   public static final int PARALLEL = PowerWaves.IN_TOTAL;
 
   /**
-   * @param records keeps what a start has to take back
+   * @param records stores the changes that the next cluster start has to revert
    */
   public OperationWorker worker(Store records) {
     return new PowerWorker(records, shell);
@@ -55,7 +55,7 @@ public record ClusterPower(
     return plan(inventory, entries, PowerTimes.read(proxmox, running, "shutdown"))
         .shutdown(
             options,
-            // Without the privilege, the safety rail for permissions explains the solution.
+            // If the privilege is missing, the permissions rail explains how to grant it.
             audits ? switches.arming() : ClusterSwitches.Arming.ARMED,
             switches.noout(),
             running.stream().filter(runsPivm).findFirst().orElse(null),
@@ -63,7 +63,7 @@ public record ClusterPower(
   }
 
   /**
-   * @param forget true to start no guest, and only take back the flags of HA and Ceph
+   * @param forget true to only reset the HA and Ceph flags, without starting any guests
    */
   public Plan start(DesiredState entries, boolean forget) {
     ShutdownRecord record = ShutdownRecord.read(store);
@@ -90,7 +90,7 @@ public record ClusterPower(
     return observer.observe(ObservationRequest.of(new TreeSet<>()));
   }
 
-  /** Returns the changes of a shutdown that haven't been reverted yet; null if there are none. */
+  /** Returns the changes made by a shutdown that haven't been reverted yet; null if there are none. */
   public @Nullable String unfinished() {
     ShutdownRecord record = ShutdownRecord.read(store);
     return record.isEmpty()
@@ -123,7 +123,7 @@ public record ClusterPower(
     return oneOnEach.isEmpty() ? null : SpelledNumbers.list(oneOnEach.keySet()) + " to answer";
   }
 
-  /** A booting node is online in the cluster some time before its API is up. */
+  /** A booting node appears online in the cluster some time before its API is up. */
   private boolean nodeAnswers(ObservedGuest guest) {
     String path = new GuestLocation(guest.type(), guest.vmid(), guest.node()).path();
     try {

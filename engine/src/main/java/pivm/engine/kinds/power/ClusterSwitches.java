@@ -15,12 +15,12 @@ record ClusterSwitches(Proxmox proxmox) {
 
   /** The states of HA (pve-ha-manager, src/PVE/API2/HA/Status.pm). */
   enum Arming {
-    /** This version of Proxmox can't disarm it. */
+    /** This version of Proxmox can't disarm HA. */
     UNSUPPORTED,
     ARMED,
-    /** It is disarmed, and refuses to start or stop its guests. */
+    /** HA is disarmed, and refuses to start or stop its guests. */
     FROZEN,
-    /** It leaves its guests alone, but some watchdogs are still active. */
+    /** HA leaves its guests alone, but some watchdogs are still active. */
     DISARMING,
     DISARMED;
 
@@ -54,7 +54,7 @@ record ClusterSwitches(Proxmox proxmox) {
     return Arming.UNSUPPORTED;
   }
 
-  /** In this mode, guests can be shut down without a change of their requested state. */
+  /** Disarms HA in a mode that lets guests be shut down without changing their requested state. */
   void disarm() {
     proxmox.call(ApiCall.post(HA + "disarm-ha").with("resource-mode", "ignore"));
   }
@@ -76,7 +76,7 @@ record ClusterSwitches(Proxmox proxmox) {
     proxmox.call(ApiCall.put(NOOUT).with("value", set));
   }
 
-  /** Returns why Ceph doesn't serve all its data yet; null if it does. */
+  /** Returns why Ceph isn't serving all of its data yet; null if it is. */
   @Nullable String cephInactive() {
     Json.Obj groups =
         proxmox.call(ApiCall.get("/cluster/ceph/status")).asObject().get("pgmap").asObject();

@@ -53,7 +53,7 @@ final class PowerPlan {
   private final List<Obstacle> obstacles = new ArrayList<>();
 
   /**
-   * @param inventory with the configs of the guests to shut down or start
+   * @param inventory includes the configs of the guests to shut down or start
    * @param entryNode the node that answers PIVM's calls. All steps are placed on it, so that the
    *     loss of another node doesn't end the run
    */
@@ -151,7 +151,7 @@ final class PowerPlan {
     return plan(ChangeAction.STOP, "running", "off");
   }
 
-  /** In a power cut, HA is no reason to leave the cluster on. */
+  /** During a power cut, problems with HA must not prevent the shutdown. */
   private void describe(Arming arming, boolean quorate, boolean unattended) {
     if (!quorate && !arming.leavesGuestsAlone()) {
       notes.add(
@@ -254,7 +254,7 @@ final class PowerPlan {
   }
 
   /**
-   * @param forget true to start no guest, and to take the flags back even if nodes are missing
+   * @param forget true to reset the flags even if nodes are missing, without starting any guests
    */
   Plan start(ShutdownRecord record, boolean forget) {
     if (record.isEmpty()) {

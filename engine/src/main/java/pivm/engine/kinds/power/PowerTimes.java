@@ -9,11 +9,11 @@ import pivm.proxmox.GuestType;
 import pivm.proxmox.Proxmox;
 
 /**
- * The time that guests took at their last shutdown or start, from the task lists of the nodes. It
+ * The duration of each guest's last shutdown or start, taken from the nodes' task lists. It
  * doesn't matter who started the task.
  *
  * @param measured seconds by VMID
- * @param starts true for the times of starts
+ * @param starts true if these are start times rather than shutdown times
  */
 record PowerTimes(Map<Integer, Long> measured, boolean starts) {
 

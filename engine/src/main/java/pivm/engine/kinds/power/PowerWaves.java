@@ -17,9 +17,9 @@ import pivm.engine.model.inventory.StartupSetting;
 import pivm.engine.model.manifest.StartOrder;
 
 /**
- * The guests of a cluster in groups that start one after the other. Free of side effects.
+ * Divides a cluster's guests into groups that start one after the other. Free of side effects.
  *
- * @param waves in the order in which they are worked on
+ * @param waves the groups, in the order in which they are processed
  */
 record PowerWaves(List<List<ObservedGuest>> waves) {
   /** The number of guests of one node that start or shut down at the same time. */
@@ -30,11 +30,11 @@ record PowerWaves(List<List<ObservedGuest>> waves) {
 
   private static final int NAMES_SHOWN = 8;
 
-  /** Sorts guests by Proxmox's start order, but always after the guests that they need. */
+  /** Sorts guests by Proxmox's start order, but always places a guest after the guests it depends on. */
   static PowerWaves toStart(Collection<ObservedGuest> guests, StartOrder needs) {
     var orders = new TreeMap<Integer, Integer>();
     guests.forEach(guest -> orders.put(guest.vmid(), StartupSetting.of(guest).order()));
-    // A needed guest is as early as the earliest guest that needs it.
+    // A dependency starts at least as early as the earliest guest that depends on it.
     var earliest = new TreeMap<>(orders);
     orders.forEach((vmid, order) ->
         needs
@@ -61,7 +61,7 @@ record PowerWaves(List<List<ObservedGuest>> waves) {
   }
 
   /**
-   * Returns the time for all guests, assuming that the slowest go first and each takes the first
+   * Returns the total time for all guests, assuming that the slowest guests go first and each takes the first
    * free slot.
    */
   Duration duration(ToLongFunction<ObservedGuest> seconds) {

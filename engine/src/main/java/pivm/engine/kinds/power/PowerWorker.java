@@ -37,7 +37,7 @@ final class PowerWorker implements OperationWorker {
   private static final Duration HA = Duration.ofMinutes(2);
 
   /**
-   * Four rounds of HA's manager. If its node has failed, another one only takes over in minutes.
+   * Allows for four rounds of the HA manager. If the manager's node has failed, another node needs minutes to take over.
    */
   private static final Duration HA_IN_A_HURRY = Duration.ofSeconds(40);
 
@@ -76,7 +76,7 @@ final class PowerWorker implements OperationWorker {
 
   /** A check that is repeated. */
   private interface Problem {
-    /** Returns null if there is none. */
+    /** Returns the problem, or null if there is none. */
     @Nullable String find() throws InterruptedException;
   }
 
@@ -148,8 +148,7 @@ final class PowerWorker implements OperationWorker {
   }
 
   /**
-   * HA remembers a request to stop a guest. If it were disarmed afterwards, it would stop the guest
-   * again when the next start arms it.
+   * HA remembers a request to stop a guest. If HA were disarmed after such a request, it would stop the guest again as soon as the next cluster start rearms it.
    */
   private static @Nullable String shutDown(ObservedGuest guest, int seconds, WorkContext context)
       throws InterruptedException {
@@ -207,7 +206,7 @@ final class PowerWorker implements OperationWorker {
       attempt("Ceph's noout could not be set", problems, () -> switches.noout(true));
     }
     context.mark(TOLD);
-    // At the same time, since the lock can't be kept once the quorum is lost.
+    // The nodes are powered off at the same time, since the lock can't be kept once the quorum is lost.
     List<Thread> calls =
         off.first().stream()
             .map(node -> WorkThreads.start(node, () -> powerOff(node, context, problems)))
@@ -258,13 +257,13 @@ final class PowerWorker implements OperationWorker {
       } catch (ProxmoxException refused) {
         problem = refused.getMessage();
       }
-      // Its node may have started it at the same moment, because of onboot.
+      // The node may have started the guest at the same moment, because of onboot.
       ObservedGuest now = problem == null ? null : context.observer().guest(on.guest());
       if (problem != null && (now == null || !now.running())) {
         return WorkEnd.failed(
             name + " could not be started: " + problem + "; to retry: pivm cluster start");
       }
-      // For a guest of an armed HA, the task only sends a request.
+      // If HA is armed and manages the guest, the task only sends a request to HA.
       if (guest.byHa()) {
         await(
             context,

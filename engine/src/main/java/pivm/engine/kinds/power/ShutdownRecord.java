@@ -11,7 +11,7 @@ import pivm.engine.store.Store;
 import pivm.proxmox.json.Json;
 
 /**
- * The changes of a shutdown that haven't been reverted yet. Each is stored before it is made.
+ * The changes made by a shutdown that haven't been reverted yet. Each change is stored before it is made.
  *
  * @param guests those that were running
  * @param nodes those that were online
@@ -35,7 +35,7 @@ record ShutdownRecord(
     return RecordCodec.COMMON.read(ShutdownRecord.class, stored.asObject());
   }
 
-  /** Adds a shutdown. An earlier one may have been interrupted, or not followed by a start. */
+  /** Adds a shutdown to the record. The record may still hold an earlier shutdown that was interrupted or never followed by a start. */
   static void add(Store store, PowerOperation.BeginShutdown begin) {
     store.change(
         DOCUMENT,
@@ -55,7 +55,7 @@ record ShutdownRecord(
         });
   }
 
-  /** Stores what is left after a start. */
+  /** Stores the changes that a start has not reverted. */
   static void keep(Store store, SortedSet<Integer> guests, boolean disarmed, boolean noout) {
     store.change(
         DOCUMENT,

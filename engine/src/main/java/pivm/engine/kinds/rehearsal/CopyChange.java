@@ -28,7 +28,7 @@ record CopyChange(NodeShell shell, WorkContext context, CopyNetwork network, Gue
   private static final int NOT_TRIED = 3;
 
   /**
-   * @return if the changes were made, with the number of packages as the reason
+   * @return whether the changes were made; the result's reason holds the number of packages
    */
   InsideCheck.Result make(RehearsalOperation.Trial trial, int original, GuestConfig config)
       throws IOException, InterruptedException {

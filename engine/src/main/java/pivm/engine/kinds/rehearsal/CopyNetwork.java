@@ -13,7 +13,7 @@ import pivm.proxmox.config.PropertyString;
 
 /**
  * The network of one rehearsal: a bridge without ports for each bridge and VLAN of the originals.
- * The copies keep their addresses, and reach each other but nothing else.
+ * The copies keep their addresses, and can reach each other but nothing else.
  */
 final class CopyNetwork {
 
@@ -32,7 +32,7 @@ final class CopyNetwork {
     this.prefix = prefix;
   }
 
-  /** With the longest VMID and a letter, a name has the 15 characters that Linux allows. */
+  /** Even with the longest VMID and a letter, a bridge name fits in the 15 characters that Linux allows. */
   static CopyNetwork of(NodeShell shell, String node, RehearsalOperation.Rehearse rehearsal) {
     return new CopyNetwork(shell, node, "pivmr" + rehearsal.members().getFirst().copy());
   }

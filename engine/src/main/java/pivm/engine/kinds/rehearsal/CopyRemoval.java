@@ -39,7 +39,7 @@ record CopyRemoval(WorkContext context, GuestUnlocker unlocker) {
               context.proxmox().answer(calls.of(call, node, digest), lines::add).data().asText());
       return upid == null ? new TaskEnd(true, "OK", List.of()) : context.follow(upid, _ -> {});
     } catch (ProxmoxException.Refused | ProxmoxException.TaskFailed failed) {
-      // A node's own commands wait for their task, and end with its error.
+      // A node's own commands wait for their task, and fail if the task fails.
       return new TaskEnd(false, String.valueOf(failed.getMessage()), lines);
     }
   }
@@ -75,8 +75,7 @@ record CopyRemoval(WorkContext context, GuestUnlocker unlocker) {
   }
 
   /**
-   * Proxmox writes the marks at the end of a restore. A guest that is still locked when our restore
-   * has died is ours, unless another task has used the VMID since.
+   * Proxmox writes the marks at the end of a restore. If PIVM's restore has died and the guest is still locked, the guest is PIVM's copy, unless another task has used the VMID since.
    */
   private boolean isCutOff(ObservedGuest guest, Upid restore) {
     if (!"create".equals(guest.lock())
@@ -127,7 +126,7 @@ record CopyRemoval(WorkContext context, GuestUnlocker unlocker) {
     }
     calls.add(new Operation.Destroy(guest.type(), guest.vmid()));
     String problem = null;
-    // A copy may have stopped by itself meanwhile, so only the destruction's result counts.
+    // A copy may have stopped by itself meanwhile, so only the result of destroying it matters.
     for (Operation.Call call : calls) {
       try {
         TaskEnd end = send(context, call, guest.node(), null);

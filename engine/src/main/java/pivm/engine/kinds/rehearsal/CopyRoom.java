@@ -20,7 +20,7 @@ import pivm.engine.rails.SpelledNumbers;
 /**
  * The memory and storage that copies may use. Disks are counted at their full size.
  *
- * @param storagePercent the use that no storage may exceed
+ * @param storagePercent the maximum usage of any storage, in percent
  */
 public record CopyRoom(RailPolicy policy, int storagePercent) {
 
@@ -82,8 +82,7 @@ public record CopyRoom(RailPolicy policy, int storagePercent) {
   }
 
   /**
-   * Reads a node's free resources again. Other copies are left out, since the plan has reserved
-   * theirs.
+   * Reads a node's free resources again. Other copies are left out, since the plan has already reserved resources for them.
    *
    * @return why the copy doesn't fit any more; null if it does
    */

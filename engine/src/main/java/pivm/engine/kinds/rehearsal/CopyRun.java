@@ -35,7 +35,7 @@ final class CopyRun {
   private static final int MOST_LINES = 12;
   private static final int LONGEST_LINE = 200;
 
-  /** Thrown if a rehearsal says nothing about the backup, so that no result is recorded. */
+  /** Thrown if a rehearsal ends without showing whether the backup works. No result is recorded in that case. */
   static final class NotTried extends Exception {
     private static final long serialVersionUID = 1L;
 
@@ -55,7 +55,7 @@ final class CopyRun {
   private @Nullable GuestCopy made;
   private RehearsedCopy.CopyPhase phase = RehearsedCopy.CopyPhase.NEEDS;
 
-  /** Null if it is gone, or its node is offline. */
+  /** The original guest; null if it no longer exists or its node is offline. */
   private final @Nullable ObservedGuest original;
 
   CopyRun(
@@ -72,7 +72,7 @@ final class CopyRun {
     this.copy = new GuestLocation(member.type(), member.copy(), node);
   }
 
-  /** Leaves the copy as it is, even after a failure. */
+  /** Runs the rehearsal. Doesn't remove the copy, even after a failure. */
   RehearsalResult run(CopyRoom room, @Nullable String storage)
       throws NotTried, IOException, InterruptedException {
     if (original == null || original.type() != member.type() || original.config() == null) {
@@ -188,7 +188,7 @@ final class CopyRun {
     return said;
   }
 
-  /** Trusts only the configuration that Proxmox has written, not the parameters that it got. */
+  /** Trusts only the configuration that Proxmox has written, not the parameters that were sent to it. */
   private GuestConfig isolated() throws NotTried, IOException, InterruptedException {
     GuestConfig config = config();
     var cards = new TreeMap<String, Setting>();

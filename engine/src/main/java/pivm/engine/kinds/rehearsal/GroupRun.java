@@ -27,7 +27,7 @@ final class GroupRun {
   private boolean failed;
   private boolean unknown;
 
-  /** The needed guest that didn't come back. */
+  /** The dependency that didn't come back up. */
   private @Nullable String missing;
 
   GroupRun(
@@ -80,7 +80,7 @@ final class GroupRun {
   private void rehearse(RehearsalOperation.Member member)
       throws CopyRun.NotTried, IOException, InterruptedException {
     var run = new CopyRun(parts.shell(), context, network, member, node);
-    // A needed guest may not need the missing one, so it gets a result of its own.
+    // Another dependency may not depend on the missing guest, so it is still rehearsed and gets its own result.
     RehearsalResult result =
         missing == null || member.needed()
             ? run.run(parts.room(), rehearsal.storage())

@@ -33,7 +33,7 @@ record InsideCheck(NodeShell shell, WorkContext context, GuestLocation copy, Gue
   /**
    * The result of checking a copy.
    *
-   * @param output what the guest said about a failure
+   * @param output the guest's output if the check failed
    */
   record Result(HealthDiagnosis.State state, String reason, List<String> output) {
     static Result unknown(String reason) {

@@ -18,9 +18,9 @@ import pivm.engine.model.manifest.StartOrder;
 import pivm.engine.model.plan.RehearsalOperation;
 
 /**
- * Guests that are rehearsed on one node. The needed ones stay up while the others take their turns.
+ * Guests that are rehearsed on one node. Dependencies keep running while the other guests are rehearsed in turn.
  *
- * @param needed in the order of their starts
+ * @param needed the dependencies, in the order in which they start
  * @param trial changes to try on its only guest; null for none
  */
 record RehearsalGroup(
@@ -29,10 +29,10 @@ record RehearsalGroup(
     @Nullable String storage,
     RehearsalOperation.@Nullable Trial trial) {
 
-  /** Limits the time that a group takes, so that several nodes share guests with the same needs. */
+  /** Limits the time that a group takes, so that guests with the same dependencies are spread over several nodes. */
   private static final int MOST = 5;
 
-  /** Groups guests by what they need. A guest that another one needs doesn't get its own group. */
+  /** Groups guests by their dependencies. A guest that another guest depends on doesn't get its own group. */
   static List<RehearsalGroup> of(
       List<ObservedGuest> guests,
       StartOrder order,
@@ -55,7 +55,7 @@ record RehearsalGroup(
     return groups;
   }
 
-  /** Returns one group with the guests of both; null if they don't belong together. */
+  /** Merges the guests of both groups into one group; null if they don't belong together. */
   @Nullable RehearsalGroup with(RehearsalGroup other) {
     return trial != null
             || needed.isEmpty()
@@ -70,7 +70,7 @@ record RehearsalGroup(
     return Stream.concat(needed.stream(), guests.stream()).toList();
   }
 
-  /** Assumes that the backup has today's configuration; the run checks again with the real one. */
+  /** Assumes that the backup has the guest's current configuration; the run checks again with the real one. */
   GuestCopy copy(ObservedGuest guest) {
     return new GuestCopy(Objects.requireNonNull(guest.config()), storage);
   }

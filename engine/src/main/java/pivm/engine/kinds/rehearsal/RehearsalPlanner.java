@@ -53,7 +53,7 @@ public final class RehearsalPlanner {
   private int nextCopy;
 
   /**
-   * @param seen with the configurations of the guests and the copies, and with all backups
+   * @param seen includes all backups and the configurations of the guests and copies
    * @param made when guests were created, by VMID, as far as that is known
    * @param trials changes to try, by VMID
    */
@@ -74,7 +74,7 @@ public final class RehearsalPlanner {
 
   /**
    * @param vmids the guests, the most urgent first
-   * @param most the number of guests to rehearse; those that can't be don't count
+   * @param most the number of guests to rehearse; guests that can't be rehearsed don't count
    * @param named true if a guest that can't be rehearsed is an obstacle
    */
   public Plan plan(List<Integer> vmids, int most, boolean named) {
@@ -153,7 +153,7 @@ public final class RehearsalPlanner {
     }
   }
 
-  /** Returns why a guest can't be rehearsed with those that it needs; null if it can. */
+  /** Returns why a guest can't be rehearsed together with its dependencies; null if it can. */
   private @Nullable String problem(int vmid) {
     String own = ownProblem(vmid);
     if (own != null) {
@@ -260,7 +260,7 @@ public final class RehearsalPlanner {
         .orElseGet(() -> settings.room().lack(seen, node, group.memory(), group.disks()));
   }
 
-  /** Joins a group that restores the same needed guests if possible. */
+  /** If possible, merges the group into one that restores the same dependencies. */
   private void place(RehearsalGroup group) {
     List<String> nodes = nodes(group).stream().filter(node -> unfit(group, node) == null).toList();
     for (int i = 0; i < placed.size(); i++) {
@@ -279,7 +279,7 @@ public final class RehearsalPlanner {
     group.needed().forEach(guest -> members.add(member(guest, true, null)));
     group.guests().forEach(guest -> members.add(member(guest, false, group.trial())));
     var rehearsal = new RehearsalOperation.Rehearse(members, settings.storage());
-    // Only a removal on the same node frees memory, and a failed one must not stop all others.
+    // Only a removal on the same node frees memory, and a failed removal must not block all rehearsals.
     var after = new TreeSet<>(first);
     after.retainAll(
         steps.stream().filter(step -> step.node().equals(one.node())).map(Step::id).toList());

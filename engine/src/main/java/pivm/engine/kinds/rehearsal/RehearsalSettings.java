@@ -9,12 +9,12 @@ import pivm.engine.model.settings.Settings;
  * The settings of rehearsals.
  *
  * @param firstVmid the lowest VMID of a copy
- * @param storage for the copies' disks; null for the storages of the originals
+ * @param storage the storage for the copies' disks; null to use the storages of the originals
  */
 public record RehearsalSettings(int firstVmid, @Nullable String storage, CopyRoom room) {
 
   /**
-   * @param storage overrides the setting; null to use it
+   * @param storage overrides the setting; null to use the setting
    */
   public static RehearsalSettings of(Settings settings, @Nullable String storage) {
     return new RehearsalSettings(

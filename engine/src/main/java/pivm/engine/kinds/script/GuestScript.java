@@ -21,8 +21,7 @@ import pivm.proxmox.json.JsonText;
 
 /**
  * Runs the subcommands of a script in guests, with {@code pct exec} in containers and through the
- * guest agent in VMs. Two scripts are assembled from the same parts: one upgrades a system, the
- * other sets up a new one.
+ * guest agent in VMs. Two scripts are assembled from the same parts: one upgrades a system, and the other sets up a new one.
  */
 public final class GuestScript {
   private static final Duration LONGEST = Duration.ofSeconds(60);
@@ -148,7 +147,7 @@ public final class GuestScript {
 
   /**
    * Returns the input for a shell that runs a subcommand. The API accepts at most 64 KiB, so the
-   * script's text is sent once even if it is an argument too.
+   * script's text is only sent once, even if it is also passed as an argument.
    */
   public String forAgent(String... words) {
     var line = new StringBuilder("exec /bin/sh -c \"$script\" " + name);

@@ -26,7 +26,7 @@ public final class GuestSession {
   private static final Duration PAUSE = Duration.ofSeconds(5);
 
   /**
-   * The script waits for the end of the work, so that the result arrives immediately and few
+   * The script waits for the work to finish, so that the result arrives immediately and few
    * commands are needed.
    */
   private static final int WAIT_SECONDS = 8;
@@ -153,7 +153,7 @@ public final class GuestSession {
     context.log(line);
   }
 
-  /** True if the guest is running, as far as known. All nodes are searched for it. */
+  /** True if the guest is running, as far as PIVM can tell. Looks for the guest on all nodes. */
   public boolean running() {
     for (Json.Obj one :
         context.proxmox().call(ApiCall.get("/cluster/resources").with("type", "vm")).objects()) {
@@ -174,7 +174,7 @@ public final class GuestSession {
     }
   }
 
-  /** Starts a Proxmox task and waits for its end. */
+  /** Starts a Proxmox task and waits for it to finish. */
   public TaskEnd task(ApiCall call) {
     Upid upid = Upid.parse(context.proxmox().call(call).asText());
     return upid == null ? new TaskEnd(true, "OK", List.of()) : context.follow(upid);
@@ -201,7 +201,7 @@ public final class GuestSession {
   }
 
   /**
-   * Waits while a VM boots. The task of a reboot ends with the shutdown, and Proxmox starts the VM
+   * Waits while a VM boots. A reboot task ends once the VM has shut down, and Proxmox starts the VM
    * a moment later (qemu-server, src/PVE/CLI/qm.pm {@code cleanup}).
    */
   private void awaitAgent() {

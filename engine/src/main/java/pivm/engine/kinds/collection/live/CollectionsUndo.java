@@ -33,7 +33,7 @@ import pivm.proxmox.json.Json;
  * The plan that reverts a run's changes to the objects of collections.
  *
  * @param plan includes the undo of the guests
- * @param edits of the objects' entries
+ * @param edits the edits to the objects' entries
  */
 public record CollectionsUndo(
     Plan plan, List<UndoRemainder> remains, List<ManifestChange.SetObject> edits) {
@@ -82,7 +82,7 @@ public record CollectionsUndo(
         planners.isEmpty() ? ofGuests : together(ofGuests, planners, then), remains, edits);
   }
 
-  /** A collection is listed after those that it refers to, whose removals wait for its steps. */
+  /** Merges the plans. Each collection is listed after the collections it refers to, because removals from those must wait for its steps. */
   private static Plan together(Plan guests, List<CollectionPlanner> planners, Inventory then) {
     List<Change> changes = new ArrayList<>(guests.changes());
     List<Step> steps = new ArrayList<>(guests.steps());

@@ -28,7 +28,7 @@ import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.json.Json;
 
 /**
- * Writes an object of a collection. Most of them have no digest, so it reads the object and reviews
+ * Writes an object of a collection. Most objects have no digest, so the worker reads the object and reviews
  * the change again right before the call.
  */
 public record ObjectWorker(ClusterCollection row, SecretReader secrets) implements OperationWorker {
@@ -69,7 +69,7 @@ public record ObjectWorker(ClusterCollection row, SecretReader secrets) implemen
     } catch (ProxmoxException.DigestMismatch changed) {
       return overtaken(write);
     } catch (ProxmoxException.InvalidParameters | ProxmoxException.NotFound refused) {
-      // Proxmox removes a backup job together with its last guest, which the same run may destroy.
+      // Proxmox removes a backup job when its last guest is destroyed, which may happen in the same run.
       if (write.action() == ChangeAction.DESTROY && !reading.objects().containsKey(write.id())) {
         return WorkEnd.done(write.subject() + " is already removed");
       }
@@ -127,7 +127,7 @@ public record ObjectWorker(ClusterCollection row, SecretReader secrets) implemen
     if (isDone(write, seen)) {
       return new CallSettlement.Done(write.subject() + " is as declared", List.of());
     }
-    // A repetition reads the object first, and is refused if it has changed.
+    // A retry reads the object first, and is refused if the object has changed.
     return new CallSettlement.NotDone(
         write.subject()
             + (isUntouched(write, seen)

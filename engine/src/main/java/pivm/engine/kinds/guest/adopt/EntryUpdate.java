@@ -30,7 +30,7 @@ import pivm.proxmox.json.Json;
 public final class EntryUpdate {
 
   /**
-   * A value may also come from a default of the manifest, so that removing it from the entry is not
+   * A value may also come from a default in the manifest, in which case removing it from the entry is not
    * enough. Each further round checks the result and writes what still differs.
    */
   private static final int ROUNDS = 3;
@@ -125,7 +125,7 @@ public final class EntryUpdate {
         : ManifestEditor.unset(text, guest.vmid(), path);
   }
 
-  /** The path of the entry's field for a config key. */
+  /** Returns the path of the entry field that corresponds to a config key. */
   private List<String> path(String key, String whole) {
     return switch (key) {
       case "power", "state" -> List.of("state");

@@ -41,7 +41,7 @@ public final class GuestImport {
   /**
    * A manifest entry.
    *
-   * @param json with the fields in the usual order
+   * @param json the entry, with its fields in the usual order
    * @param notes settings that can't be declared, one sentence each
    */
   public record Entry(Json.Obj json, List<String> notes) {
@@ -53,7 +53,7 @@ public final class GuestImport {
   /** Keys with a field of their own, in the order of the entry's fields. */
   private static final List<String> SIZE_FIELDS = List.of("memory", "swap", "cores", "sockets");
 
-  /** The fields of {@code cloud_init} by the VM's config key. */
+  /** Maps a VM's config keys to the fields of {@code cloud_init}. */
   private static final Map<String, String> CLOUD_INIT =
       Map.of(
           "ciuser", "user",
@@ -69,7 +69,7 @@ public final class GuestImport {
       Pattern.compile(
           "([A-Za-z0-9]([A-Za-z0-9-]*[A-Za-z0-9])?\\.)*[A-Za-z0-9]([A-Za-z0-9-]*[A-Za-z0-9])?");
 
-  /** Proxmox keeps the plus sign of a number, which JSON doesn't allow. */
+  /** Proxmox keeps a number's leading plus sign, but JSON doesn't allow one. */
   private static final Pattern SIGNED = Pattern.compile("\\+\\d{1,15}");
 
   private static final Set<String> COUNTS =
@@ -78,7 +78,7 @@ public final class GuestImport {
   /** Keys that hold text, even if it consists of digits. */
   private static final Set<String> WORDS = Set.of("description", "tags", "searchdomain");
 
-  /** Keys that are declared in another field, or never. */
+  /** Keys that are either declared in another field or never declared at all. */
   private static final Set<String> ELSEWHERE =
       Set.of("name", "hostname", "template", "vmgenid", "cipassword", GuestConfig.RAW);
 

@@ -18,7 +18,7 @@ enum NaturalOrder implements Comparator<String> {
     return lengths == 0 ? one.compareTo(other) : lengths;
   }
 
-  /** The position of the number at the end. */
+  /** Returns the index at which the key's trailing number starts. */
   private static int digits(String key) {
     int start = key.length();
     while (start > 0 && Character.isDigit(key.charAt(start - 1))) {

@@ -31,7 +31,7 @@ final class ConfigSteps {
   private final StepChain chain;
   private final List<String> notes;
 
-  /** True if the guest runs when the steps are applied. */
+  /** True if the guest is running when the steps are applied. */
   private boolean running;
 
   ConfigSteps(
@@ -63,7 +63,7 @@ final class ConfigSteps {
   /**
    * Adds the steps for all differences except {@link KeyDifference.Keep}.
    *
-   * @param runs true if the guest runs by then
+   * @param runs true if the guest will be running by then
    * @param stopped true if the guest was stopped for changes that require it
    */
   void change(List<KeyDifference> differences, boolean runs, boolean stopped) {
@@ -101,7 +101,7 @@ final class ConfigSteps {
     regenerateCloudInit(differences);
   }
 
-  /** If a disk's options change as well, it is grown first: the new value contains its size. */
+  /** If a disk's options change as well, the disk is grown first, because the new value includes its size. */
   private void grow(List<KeyDifference> differences, boolean withOptions) {
     for (KeyDifference difference : differences) {
       if (difference instanceof KeyDifference.Grow grow

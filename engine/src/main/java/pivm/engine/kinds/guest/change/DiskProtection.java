@@ -76,7 +76,7 @@ final class DiskProtection {
             });
   }
 
-  /** Turns the protection off in a separate call before all others, if needed. */
+  /** If necessary, turns the protection off in a separate call that precedes all other calls. */
   void giveUpFirst(List<KeyDifference> differences, StepChain chain, ChangeEffect effect) {
     if (!hinders(differences) || !givenUp(differences)) {
       return;

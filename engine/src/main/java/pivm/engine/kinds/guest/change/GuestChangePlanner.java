@@ -193,7 +193,7 @@ public final class GuestChangePlanner {
     };
   }
 
-  /** Adds to each pending change whether the guest will be restarted, or why not. */
+  /** Annotates each pending change to say that the guest will be restarted, or why it won't be. */
   private List<FieldChange> withRestartPolicy(List<FieldChange> changes, boolean restart) {
     return changes.stream()
         .map(field ->
@@ -250,8 +250,7 @@ public final class GuestChangePlanner {
   }
 
   /**
-   * True if the setup still has to run: the run that created the guest was interrupted or failed
-   * before it started.
+   * True if the setup still has to run: the run that created the guest was interrupted or failed before the setup started.
    */
   private boolean needsSetup() {
     return desired.setup() != null

@@ -30,7 +30,7 @@ public record GuestPlan(
     return new GuestPlan(null, List.of(), List.of(), new UnreadPart(subject, reason));
   }
 
-  /** Variant for a guest that depends on a node that is offline. */
+  /** Returns the plan for a guest that depends on an offline node. */
   public static GuestPlan offline(String subject, String reason) {
     return new GuestPlan(null, List.of(), List.of(), UnreadPart.offline(subject, reason));
   }

@@ -31,7 +31,7 @@ final class PinnedNode {
   private final Inventory inventory;
 
   /**
-   * @param running true if the guest runs when it is migrated
+   * @param running true if the guest will be running when it is migrated
    */
   PinnedNode(
       DesiredGuest desired,

@@ -65,7 +65,7 @@ final class UnrelatedPendingChanges {
         .noneMatch(one -> one.path().equals(field.path()) || one.path().equals(key));
   }
 
-  /** The effect with which the plan's own steps apply the pending changes; null if they don't. */
+  /** Returns the effect of the pending changes if the plan's own steps apply them; null if they don't. */
   private @Nullable ChangeEffect appliedEffect(List<Step> steps) {
     boolean stops = steps.stream().anyMatch(step -> stops(step.operation()));
     boolean starts = steps.stream().anyMatch(step -> step.operation() instanceof Operation.Start);

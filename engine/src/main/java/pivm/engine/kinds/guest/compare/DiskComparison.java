@@ -30,7 +30,7 @@ final class DiskComparison {
   private record Read(String name, String text, DiskSetting disk) {}
 
   /**
-   * @param running true if the guest will run when the changes are made
+   * @param running true if the guest will be running when the changes are made
    */
   DiskComparison(
       GuestConfig config,
@@ -90,8 +90,7 @@ final class DiskComparison {
       return unreadable(name);
     }
     List<KeyDifference> differences = readable(key, name, declared, next);
-    // An unreadable current value that the next stop replaces only matters if something else has
-    // to change.
+    // If the current value is unreadable but will be replaced at the next stop, it only matters when something else has to change.
     return held || differences.stream().allMatch(KeyDifference.Waiting.class::isInstance)
         ? differences
         : unreadable(name);
@@ -140,7 +139,7 @@ final class DiskComparison {
   }
 
   /**
-   * The volume with its current size. The value of a pending change still contains the size at the
+   * Returns the volume with its current size. The value of a pending change still contains the size at the
    * time of that change.
    */
   private DiskSetting.Attach held(String name, DiskSetting.Attach pending) {
@@ -273,7 +272,7 @@ final class DiskComparison {
             fields(comparer, name, declared, next, differing, outcome)));
   }
 
-  /** Changes that Proxmox already holds as declared and applies at the guest's next stop. */
+  /** Returns the declared changes that are already pending in Proxmox and will be applied at the guest's next stop. */
   private List<KeyDifference> waiting(
       ValueComparer comparer, String name, DiskSetting declared, DiskSetting next) {
     String now = config.value(name);

@@ -64,7 +64,7 @@ public final class EffectRules {
     return hotplug.contains(feature) ? "" : feature + " is not in hotplug";
   }
 
-  /** The effect of a key that PIVM's table doesn't know: unknown for a running guest. */
+  /** Returns the effect of changing a key that isn't in PIVM's table. For a running guest, the effect is unknown. */
   Outcome ofUnknownKey() {
     return running
         ? new Outcome(
@@ -74,8 +74,7 @@ public final class EffectRules {
   }
 
   /**
-   * The effect of a value that Proxmox already holds as pending: it applies from the guest's next
-   * stop or start.
+   * Returns the effect of a value that is already pending in Proxmox, and so applies at the guest's next stop or start.
    */
   Outcome alreadyPending() {
     if (!running) {

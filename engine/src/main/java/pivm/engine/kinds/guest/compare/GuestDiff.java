@@ -31,7 +31,7 @@ public final class GuestDiff {
 
   /**
    * @param before the previously applied entries
-   * @param running true if the guest will run when the changes are made
+   * @param running true if the guest will be running when the changes are made
    */
   public GuestDiff(
       DesiredGuest desired,

@@ -28,7 +28,7 @@ import pivm.proxmox.schema.GuestKeys;
  */
 final class UndeclaredKeys {
 
-  /** Internal marks of Proxmox, secrets, and keys that entries declare in another field. */
+  /** Proxmox's internal markers, secrets, and keys that entries declare in another field. */
   private static final Set<String> NOT_REPORTED =
       Set.of("name", "hostname", "template", "vmgenid", "cipassword", GuestConfig.RAW);
 
@@ -77,7 +77,7 @@ final class UndeclaredKeys {
   }
 
   /**
-   * Determines the settings that the guest got on creation, as far as its entry still shows them.
+   * Determines the settings that the guest got on creation, to the extent that they can still be derived from its entry.
    */
   private void readInitialSettings(Inventory inventory) {
     if (desired.origin() instanceof Origin.Clone(int source, _)) {
@@ -152,7 +152,7 @@ final class UndeclaredKeys {
             && explicitParts(key, value).equals(explicitParts(key, start == null ? "" : start)));
   }
 
-  /** The value's parts without defaults and without parts that Proxmox writes itself. */
+  /** Returns the value's parts, excluding defaults and parts that Proxmox writes itself. */
   private static Map<String, String> explicitParts(GuestKey key, String value) {
     var chosen = new TreeMap<>(ValueComparison.normalParts(key, value));
     chosen.keySet().removeAll(ProxmoxWrittenParts.of(key));

@@ -77,7 +77,7 @@ final class UnusedDiskForecast {
 
   /**
    * The volume that Proxmox would keep; null for CD-ROM drives, host paths and keys that are not
-   * disks. A disk whose removal is pending is kept before it is moved.
+   * disks. If a disk's removal is pending, the removal is cancelled before the disk is moved.
    */
   private @Nullable String ownVolume(String key) {
     String next = config.next(key);

@@ -61,7 +61,7 @@ final class ValueComparer {
         : ValueComparison.same(key, declared, actual);
   }
 
-  /** A property string that only repeats defaults requests nothing, unless it adds a device. */
+  /** A property string that only repeats defaults doesn't require a change, unless it adds a device. */
   private boolean defaultsOnly(String declared) {
     return !key.numbered() && ValueComparison.normalParts(key, declared).isEmpty();
   }
@@ -87,10 +87,10 @@ final class ValueComparer {
   }
 
   /**
-   * The names of undeclared parts in the current value, sorted, without those that only repeat a
+   * Returns the sorted names of the undeclared parts in the current value, except parts that only repeat a
    * default.
    *
-   * @param fate selects the parts by what is done with them
+   * @param fate selects the parts according to how they are handled
    */
   Set<String> beyond(String declared, @Nullable String actual, OmittedParts.Fate fate) {
     var beyond = new TreeSet<String>();
@@ -118,7 +118,7 @@ final class ValueComparer {
         : omitted.of(key, name, part);
   }
 
-  /** The declared value, plus the undeclared parts that the current value may keep. */
+  /** Returns the declared value, plus any undeclared parts of the current value that may be kept. */
   String merged(String declared, @Nullable String actual) {
     if (!composite() || actual == null) {
       return declared;

@@ -14,7 +14,7 @@ import pivm.proxmox.config.ByteSize;
 /**
  * Compares a disk volume's storage and size.
  *
- * @param running true if the guest will run when the changes are made
+ * @param running true if the guest will be running when the changes are made
  */
 record VolumeComparison(GuestType type, DiskFormats formats, boolean running) {
   private static final Set<String> FIXED_SIZE = Set.of("efidisk0", "tpmstate0");
@@ -33,8 +33,7 @@ record VolumeComparison(GuestType type, DiskFormats formats, boolean running) {
   }
 
   /**
-   * Adjusts pending options of a disk that is also moved or grown, as their value contains the old
-   * volume. A grown disk gets its new size. For a moved disk, the options are set after the move
+   * Adjusts pending options of a disk that is also moved or grown, because the pending value still refers to the old volume. A grown disk gets its new size. For a moved disk, the options are set after the move
    * and without the volume's name; otherwise the guest would get its old volume back at the next
    * stop.
    */

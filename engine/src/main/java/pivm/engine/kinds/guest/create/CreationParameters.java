@@ -26,7 +26,7 @@ final class CreationParameters {
    */
   private static final long FIRMWARE_BYTES = 1L << 30;
 
-  /** A VM's cloud-init password. It is set by a change after the VM was created. */
+  /** A VM's cloud-init password. It is set in a separate call after the VM has been created. */
   static final String PASSWORD = "cipassword";
 
   private final DesiredGuest guest;

@@ -56,7 +56,7 @@ public final class CreationPlanner {
   /** Memory allocated to the guests planned so far, in bytes by node. */
   private final Map<String, Long> promised = new HashMap<>();
 
-  /** Number of guests placed on each node by PIVM's choice. */
+  /** Number of guests that PIVM has chosen to place on each node. */
   private final Map<String, Integer> spread = new HashMap<>();
 
   /** The predicted guests after this plan, by VMID. */
@@ -113,7 +113,7 @@ public final class CreationPlanner {
   }
 
   /**
-   * An adopted guest that no longer exists. Its entry doesn't contain an image or template to
+   * Handles an adopted guest that no longer exists. Its entry doesn't contain an image or template to
    * create it from.
    */
   private static GuestPlan lostAdoptedGuest(DesiredGuest guest) {
@@ -190,9 +190,8 @@ public final class CreationPlanner {
   }
 
   /**
-   * Adds a change after the creation. It removes keys that Proxmox sets by default but the entry
-   * declares as unset, and sets a VM's password. Proxmox stores a password in clear text if it is
-   * part of the creation, and as a hash if it is set by a change (qemu-server, src/PVE/API2/Qemu.pm
+   * Adds a step that runs after the guest is created. The step removes keys that Proxmox sets by default but the entry
+   * declares as unset, and sets a VM's password. Proxmox stores a password in clear text if it is passed at creation, but as a hash if it is set later (qemu-server, src/PVE/API2/Qemu.pm
    * update_vm_api).
    */
   private static void complete(DesiredGuest guest, Map<String, Setting> settings, StepChain chain) {

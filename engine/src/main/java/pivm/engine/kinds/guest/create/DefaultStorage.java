@@ -79,7 +79,7 @@ public final class DefaultStorage {
     return inventory.nodes().keySet().stream().filter(storage::onNode).count();
   }
 
-  /** The free space on the node with the least. */
+  /** Returns the storage's free space on the node where it has the least. */
   private static long free(Storage storage) {
     return storage.use().values().stream()
         .mapToLong(use -> use.available() == null ? 0 : use.available())

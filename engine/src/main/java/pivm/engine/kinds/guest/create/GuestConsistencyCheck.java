@@ -24,7 +24,7 @@ final class GuestConsistencyCheck {
   private GuestConsistencyCheck() {}
 
   /**
-   * Returns the plan, or the obstacles instead.
+   * Returns the plan if it is consistent, and otherwise its obstacles.
    *
    * @param after the guest after the plan; null if not known
    */

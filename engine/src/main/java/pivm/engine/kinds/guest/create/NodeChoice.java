@@ -16,7 +16,7 @@ import pivm.proxmox.config.PropertyString;
 import pivm.proxmox.schema.GuestKey;
 import pivm.proxmox.schema.GuestKeys;
 
-/** Chooses the node for a new guest: the declared one, else by {@link NodePlacement}. */
+/** Chooses the node for a new guest: the declared node if there is one, and otherwise the node that {@link NodePlacement} picks. */
 final class NodeChoice {
   private final DesiredGuest guest;
   private final Inventory inventory;
@@ -58,7 +58,7 @@ final class NodeChoice {
     return best(settings, volume, memory);
   }
 
-  /** Chooses as if the entry named no node. */
+  /** Chooses a node as if the entry didn't name one. */
   NodeChoice best(Map<String, Setting> settings, @Nullable String volume, long memory) {
     var volumes = new TreeSet<String>();
     if (volume != null) {

@@ -15,8 +15,8 @@ public final class OtherNode {
   /**
    * Returns the node that PIVM would choose among the others; null if none fits.
    *
-   * @param memory that the guest takes, in bytes
-   * @param promised memory that other changes take, in bytes by node
+   * @param memory the memory that the guest needs, in bytes
+   * @param promised memory reserved for other changes, in bytes by node
    */
   public static @Nullable String of(
       DesiredGuest guest,

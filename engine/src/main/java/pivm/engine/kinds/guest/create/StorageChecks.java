@@ -17,7 +17,7 @@ import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.plan.Obstacle;
 import pivm.proxmox.GuestType;
 
-/** Finds storages named in a guest's manifest that don't exist or can't hold it. */
+/** Checks that the storages named in a guest's manifest exist and can hold the guest. */
 final class StorageChecks {
   private final DesiredGuest guest;
   private final Inventory inventory;
@@ -113,7 +113,7 @@ final class StorageChecks {
     return storage != null && lacks(storage, template);
   }
 
-  /** A storage whose content could not be listed doesn't count as missing the file. */
+  /** If a storage's content could not be listed, the file isn't considered missing. */
   private boolean lacks(Storage storage, String template) {
     String node = guest.node();
     if (node != null && !storage.shared()) {

@@ -29,11 +29,10 @@ import pivm.proxmox.GuestType;
 import pivm.proxmox.config.GuestConfig;
 
 /**
- * Plans the restore of a backup as a new guest. The original isn't touched. The copy has the same
- * addresses inside, so its network cards are disconnected.
+ * Plans the restore of a backup as a new guest. The original isn't touched. The copy has the same IP addresses as the original, so its network cards are disconnected.
  *
  * @param copy the new guest's VMID
- * @param byAssistant true if it must be named and tagged as made by an assistant
+ * @param byAssistant true if the copy's name and tags must show that an assistant created it
  */
 public record CopyPlanner(int vmid, int copy, RestoreOptions choices, boolean byAssistant) {
 
@@ -84,7 +83,7 @@ public record CopyPlanner(int vmid, int copy, RestoreOptions choices, boolean by
     String name = name(made.saved());
     parameters.put(type == GuestType.QEMU ? "name" : "hostname", Setting.of(name));
     if (type == GuestType.QEMU) {
-      // For a VM, the given cards win, and this only renews its SMBIOS UUID.
+      // For a VM, the network cards that are passed explicitly take precedence, so "unique" only generates a new SMBIOS UUID.
       parameters.put("unique", Setting.of("1"));
     }
     if (byAssistant) {

@@ -26,8 +26,7 @@ import pivm.proxmox.schema.GuestKeys;
 import pivm.proxmox.schema.ValueKind;
 
 /**
- * A guest's configuration with the changes of a run undone. Later changes by others are kept, part
- * by part, as are changes that can't be undone.
+ * A guest's configuration with the changes of a run undone. Any part of a value that someone else changed later is kept, and so are changes that can't be undone.
  */
 final class FormerConfig {
   private static final Pattern FIELD =
@@ -182,7 +181,7 @@ final class FormerConfig {
     }
     DiskSetting disk = read(name, before);
     if (disk != null && disk.makesVolume()) {
-      // The value as it was requested. In a config, it would name the created volume.
+      // This is the value as it was requested; a config would name the created volume instead.
       String volume = disk.storage() + ":vm-" + vmid + "-disk-" + name;
       values.put(name, new DiskSetting.Attach(volume, disk.bytes(), disk.options()).text());
       return;

@@ -25,7 +25,7 @@ import pivm.proxmox.schema.GuestKeys;
  * A guest that is restored alongside its original, without any resources that the two would share.
  *
  * @param saved the configuration in the backup
- * @param storage for all disks; null for their previous storages
+ * @param storage the storage for all disks; null to use their previous storages
  */
 public record GuestCopy(GuestConfig saved, @Nullable String storage) {
 
@@ -60,9 +60,8 @@ public record GuestCopy(GuestConfig saved, @Nullable String storage) {
 
   /**
    * Returns the parameters of the restore. Every network card is specified in full and {@code
-   * unique} is not used: with it, a container gets the cards of its backup, regardless of the
-   * parameters (pve-container, src/PVE/LXC/Create.pm {@code sanitize_and_merge_config}). If a
-   * container's disks are named, Proxmox doesn't restore its bind mounts.
+   * unique} is not used, because it would give a container the cards from its backup, regardless of the
+   * parameters (pve-container, src/PVE/LXC/Create.pm {@code sanitize_and_merge_config}). If a container's disks are specified explicitly, Proxmox doesn't restore its bind mounts.
    *
    * @param card changes each network card
    */
@@ -111,7 +110,7 @@ public record GuestCopy(GuestConfig saved, @Nullable String storage) {
   }
 
   /**
-   * Returns the disks that a restore leaves on the original's volumes: an EFI disk without OVMF,
+   * Returns the disks that still point to the original's volumes after a restore: an EFI disk without OVMF,
    * which no backup holds, and disks with a space in an option (qemu-server, src/PVE/QemuServer.pm
    * {@code restore_update_config_line}).
    */
@@ -196,7 +195,7 @@ public record GuestCopy(GuestConfig saved, @Nullable String storage) {
     return Objects.requireNonNullElse(disk.size(), 0L);
   }
 
-  /** Proxmox falls back to {@code local} for a disk that was a device of the node. */
+  /** Proxmox falls back to {@code local} for a disk that was a physical device on the node. */
   private String place(GuestDisk disk) {
     return storage != null ? storage : Objects.requireNonNullElse(disk.storage(), "local");
   }

@@ -271,8 +271,7 @@ public final class RecreationPlanner {
     List<String> made = new ArrayList<>(before);
     List<Step> starts = new ArrayList<>();
     for (Step step : making) {
-      // The data disks are reattached before the start; the steps after the start stay in their
-      // place.
+      // The data disks are reattached before the start; the steps that follow the start keep their position.
       if (step.operation() instanceof Operation.Start || !starts.isEmpty()) {
         starts.add(step);
         continue;

@@ -37,7 +37,7 @@ import pivm.proxmox.config.GuestConfig;
 /**
  * Plans the restore of a guest from a backup, at a user's request. An existing guest is backed up
  * first, then destroyed or, if it has HA or replication, overwritten. Unless the restore is live,
- * the guest is left stopped, and is checked for sufficient memory when it is started.
+ * the guest is left stopped, and the memory check happens when it is started.
  */
 public record RestorePlanner(int vmid, RestoreOptions choices) {
 

@@ -230,7 +230,7 @@ public final class ImageFetcher {
       throw WebClient.failure(URI.create(WebAddresses.shown(wanted.url()).replace("?…", "")), slow);
     } catch (IOException broken) {
       if (answer.head().length() != null) {
-        // The connection was closed early. The caller notices this by the missing bytes.
+        // The connection was closed early. The caller detects this because bytes are missing.
         return -1;
       }
       throw WebClient.failure(

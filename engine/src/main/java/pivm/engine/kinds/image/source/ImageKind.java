@@ -191,7 +191,7 @@ public final class ImageKind implements KindObserver {
     }
 
     /**
-     * True if the stored file is up to date without asking the source. A file without a record is
+     * True if the stored file can be considered up to date without querying the source. A file without a record is
      * left unchanged; one with a known checksum can be compared directly.
      */
     private boolean settled(
@@ -207,7 +207,7 @@ public final class ImageKind implements KindObserver {
       return there && (kept == null || isConclusive(kept, image, offer));
     }
 
-    /** True if the known data is enough to detect a change at the source. */
+    /** True if the data already available is enough to detect a change at the source. */
     private static boolean isConclusive(ImageRecord kept, DesiredImage image, OfferedFile offer) {
       if (kept.source() != null && offer.checksum() != null) {
         return true;

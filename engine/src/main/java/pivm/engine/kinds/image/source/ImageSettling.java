@@ -248,7 +248,7 @@ final class ImageSettling {
       if (!status.text("status", "").equals("running")) {
         return false;
       }
-      // The log contains the target only after the checksum was verified.
+      // The target only appears in the log after the checksum has been verified.
       context.pause(LOOK_AGAIN);
     }
   }

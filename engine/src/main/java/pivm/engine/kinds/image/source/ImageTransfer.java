@@ -35,7 +35,7 @@ public final class ImageTransfer {
     this.copies = new NodeCopies(shell);
   }
 
-  /** Checks again if the name is still unused; returns null if it is. */
+  /** Rechecks that the name is still unused, and returns null if so. */
   @FunctionalInterface
   interface LastLook {
     @Nullable WorkEnd taken();

@@ -5,7 +5,7 @@ import pivm.engine.model.plan.ImageOperation;
 import pivm.engine.run.work.WorkContext;
 import pivm.engine.run.work.WorkEnd;
 
-/** Downloads files through PIVM's cache and uploads them to an unused name. */
+/** Downloads files through PIVM's cache and uploads them under an unused name. */
 final class ImageUpload {
   private final StoredImages stored;
   private final ImageDeletion deletions;

@@ -18,7 +18,7 @@ final class NodeCopies {
 
   /**
    * Arguments: the volume, the checksum's algorithm and its value. Also deletes temporary files of
-   * interrupted copies after a day, when no copy can still be running.
+   * interrupted copies once they are a day old, since no copy can run for that long.
    */
   private static final String SCRIPT =
       """

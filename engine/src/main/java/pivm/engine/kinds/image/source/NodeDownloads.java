@@ -46,7 +46,7 @@ final class NodeDownloads {
   }
 
   /**
-   * Checks the URL from the node first, since a failed download takes long because of its retries.
+   * Checks the URL from the node first, since retries make a failing download slow.
    * If this check fails for any reason, PIVM transfers the file itself, which also shows if the
    * node is reachable.
    */

@@ -55,13 +55,13 @@ final class NodeFetcher {
                 + StoredImages.why(end, fetch.storage(), node));
   }
 
-  /** True if the file already existed. PIVM didn't create it then and must never delete it. */
+  /** True if the file already existed. In that case, PIVM didn't create it and must never delete it. */
   private static boolean alreadyExisted(TaskEnd end) {
     return end.log().stream().anyMatch(line -> line.contains("no need to download"));
   }
 
   /**
-   * Reports the progress of a download from the lines of its task. A shell command prints these
+   * Reports a download's progress by parsing the output of its task. A shell command prints these
    * lines during the download, and they appear again in the task log.
    */
   private static final class ProgressLog {

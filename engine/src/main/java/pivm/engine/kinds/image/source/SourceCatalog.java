@@ -20,7 +20,7 @@ import pivm.proxmox.Proxmox;
 import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.json.Json;
 
-/** Queries the sources of all types for their files. */
+/** Queries any type of source for the files it offers. */
 final class SourceCatalog {
   private final SourceReader web;
   private final Proxmox proxmox;

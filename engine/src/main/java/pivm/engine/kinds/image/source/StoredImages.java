@@ -172,7 +172,7 @@ final class StoredImages {
     return Objects.requireNonNullElse(ClusterIdentity.of(proxmox), "");
   }
 
-  /** The node in a file's record; empty for shared storage. */
+  /** Returns the node name stored in a file's record; empty for shared storage. */
   static String owner(String storage, String node, Proxmox proxmox) {
     return status(storage, node, proxmox).flag("shared") ? "" : node;
   }

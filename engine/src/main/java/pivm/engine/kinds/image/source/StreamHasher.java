@@ -12,13 +12,12 @@ import java.util.concurrent.LinkedBlockingDeque;
 import pivm.engine.model.manifest.Checksum;
 
 /**
- * Computes a checksum in a separate thread, in parallel with reading and writing. Buffers are
- * borrowed with {@link #buffer}, by a single thread, and are reused after hashing.
+ * Computes a checksum in a separate thread, in parallel with reading and writing. A single thread borrows buffers with {@link #buffer}; they are reused after hashing.
  */
 final class StreamHasher implements AutoCloseable {
   static final int BUFFER = 1 << 18;
 
-  /** Enough buffers to keep reading while the JVM still compiles the hash function. */
+  /** Enough buffers to keep reading while the JVM is still compiling the hash function. */
   private static final int BUFFERS = 64;
 
   private static final Piece LAST = new Piece(new byte[0], -1);

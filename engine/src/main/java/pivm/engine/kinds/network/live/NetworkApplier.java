@@ -237,7 +237,7 @@ final class NetworkApplier {
     return status.state() == NetworkRollback.State.CONFIRMED && id.equals(status.id());
   }
 
-  /** The node is unreachable. Waits until it has reverted the change. */
+  /** Waits until an unreachable node has reverted the change. */
   private WorkEnd awaitRevert(
       NetworkOperation.Apply apply, String id, String problem, WorkContext context)
       throws InterruptedException {
@@ -275,7 +275,7 @@ final class NetworkApplier {
         store.forget(node);
       }
     } catch (ProxmoxException away) {
-      // the next read shows if PIVM's changes are still pending
+      // The next read shows whether PIVM's changes are still pending
     }
   }
 

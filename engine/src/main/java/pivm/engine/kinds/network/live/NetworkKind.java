@@ -33,7 +33,7 @@ import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.config.Subnet;
 import pivm.proxmox.json.Json;
 
-/** Reads the declared nodes for the kind "network", a few in parallel. */
+/** Reads the declared nodes for the kind "network", a few nodes at a time. */
 public final class NetworkKind implements KindObserver {
   private static final int AT_ONCE = 4;
 
@@ -154,7 +154,7 @@ public final class NetworkKind implements KindObserver {
   }
 
   /**
-   * Reads a node for a change of all its interfaces.
+   * Reads a node's network in preparation for replacing all of its interfaces.
    *
    * @throws ProxmoxException if the node can't be read
    */

@@ -14,7 +14,7 @@ import pivm.engine.run.work.WorkContext;
 import pivm.engine.run.work.WorkEnd;
 
 /**
- * Restores the interfaces from before the last confirmed change. The restore is a network change
+ * Restores the interfaces to their state before the last confirmed change. The restore is a network change
  * like any other.
  */
 public final class NetworkRestore {

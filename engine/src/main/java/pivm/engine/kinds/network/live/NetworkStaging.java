@@ -14,7 +14,7 @@ import pivm.engine.run.work.WorkEnd;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.ProxmoxException;
 
-/** Writes interfaces as pending changes, either all or none. */
+/** Writes interfaces as pending changes. Either all of them are written or none is. */
 final class NetworkStaging {
   private final NodeNetworks networks;
   private final StagedStore store;
@@ -78,7 +78,7 @@ final class NetworkStaging {
     return networks.read(node).pending();
   }
 
-  /** Returns the network without pending changes. Reverts earlier pending changes of PIVM. */
+  /** Returns the network without pending changes. Reverts any pending changes that PIVM made earlier. */
   private NodeNetwork withoutOwnChanges(NetworkOperation.Stage stage)
       throws Wrong, InterruptedException {
     String node = stage.node();
@@ -180,7 +180,7 @@ final class NetworkStaging {
     return null;
   }
 
-  /** Checks after an interruption if everything was written, and reverts a partial write. */
+  /** After an interruption, checks whether everything was written, and reverts a partial write. */
   CallSettlement settle(NetworkOperation.Stage stage) throws InterruptedException {
     String node = stage.node();
     NodeNetwork now = networks.read(node);

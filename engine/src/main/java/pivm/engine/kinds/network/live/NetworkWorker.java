@@ -29,7 +29,7 @@ public final class NetworkWorker implements OperationWorker {
     this.applying = new NetworkApplier(networks, store, back, reach, attendant);
   }
 
-  /** Restores the interfaces from before the last confirmed change. */
+  /** Restores the interfaces to their state before the last confirmed change. */
   public NetworkRestore returning() {
     return returning;
   }

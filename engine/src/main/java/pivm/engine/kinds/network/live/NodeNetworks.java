@@ -25,7 +25,7 @@ public final class NodeNetworks {
 
   /**
    * @param byShell true if pending changes must be read with a shell command: pvesh returns only
-   *     the data of a call, and the pending changes are next to it in the response
+   *     the data of a call, and the pending changes are in a separate field of the response
    */
   public NodeNetworks(Proxmox proxmox, NodeShell shell, boolean byShell) {
     this.proxmox = proxmox;

@@ -62,7 +62,7 @@ public final class StagedStore {
     store.change(DOCUMENT, all -> all.asObject().with(node, CODEC.write(staged)));
   }
 
-  /** Removes the record once no changes of PIVM are pending. */
+  /** Removes the record once none of PIVM's changes are pending. */
   public void forget(String node) {
     store.change(DOCUMENT, all -> all.asObject().without(node));
   }
