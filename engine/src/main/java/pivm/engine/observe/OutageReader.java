@@ -71,7 +71,7 @@ public final class OutageReader {
         .forEach(node ->
             unread.add(
                 new UnreadPart(
-                    "guests on " + node, "the node doesn't report whether all of them run")));
+                    "guests on " + node, "the node doesn't report the power state of every guest")));
     var images = new TreeSet<String>();
     var mappings = new TreeSet<String>();
     for (ObservedGuest guest : inventory.guests().values()) {

@@ -127,7 +127,7 @@ public record QuestionBinding(
     note(changed, !snapshots.equals(now.snapshots), "its snapshots have changed");
     note(changed, protection != now.protection, "its protection has changed");
     note(changed, !ha.equals(now.ha), "its HA state has changed");
-    note(changed, !ports.equals(now.ports), "it listens on other ports");
+    note(changed, !ports.equals(now.ports), "it now listens on different ports");
     return changed;
   }
 

@@ -152,6 +152,6 @@ class UnitFilesTest {
         .hasMessageContaining("x.json")
         .hasMessageContaining("'Sum 02:30' is not a calendar expression");
     assertThatThrownBy(() -> JobSchedules.of("x.json", "{\"schedule\": 7}", "daily"))
-        .hasMessageContaining("must be a text");
+        .hasMessageContaining("must be a string");
   }
 }

@@ -116,7 +116,7 @@ public record NetworkCard(
                   + gateway
                   + " outside its network "
                   + network
-                  + "; correct one of them, unless a route leads there");
+                  + "; correct one of them, unless there is a route to the gateway");
         }
       }
     }

@@ -24,6 +24,6 @@ public final class TopLevelFields {
     if (member.value() instanceof JsonTree.Text text) {
       return text.value();
     }
-    throw new IllegalArgumentException(name + " must be a text");
+    throw new IllegalArgumentException(name + " must be a string");
   }
 }

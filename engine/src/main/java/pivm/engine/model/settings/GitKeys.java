@@ -18,10 +18,10 @@ public final class GitKeys {
           "the manifest folder in the repository");
   public static final SettingKey INTERVAL =
       new SettingKey(
-          "gitops", "interval", new SettingType.Duration(), "60s", "how often it is checked");
+          "gitops", "interval", new SettingType.Duration(), "60s", "how often the repository is checked");
   public static final SettingKey KEY =
       new SettingKey(
-          "gitops", "key", new SettingType.AbsolutePath(), null, "the ssh key for reading it");
+          "gitops", "key", new SettingType.AbsolutePath(), null, "the ssh key for reading the repository");
   public static final SettingKey HOSTS =
       new SettingKey(
           "gitops",
@@ -86,7 +86,7 @@ public final class GitKeys {
           "the ssh key for pushing proposals");
   public static final SettingKey SECRETS =
       new SettingKey(
-          "gitops", "secrets", new SettingType.Text(), null, "secrets that its manifests may use");
+          "gitops", "secrets", new SettingType.Text(), null, "secrets that manifests from git may use");
 
   static final List<SettingKey> ALL =
       List.of(

@@ -103,14 +103,14 @@ public final class SettingKeys {
           "blastMinimum",
           new SettingType.Whole(0, 10_000),
           "3",
-          "number of guests that never needs approval");
+          "guests that can always change without approval");
   public static final SettingKey MAX_FAILURES =
       key(
           "rails",
           "maxFailures",
           new SettingType.Whole(1, 10_000),
           "5",
-          "number of failed steps that stops a run");
+          "failed steps after which a run stops");
   public static final SettingKey LOCK_WAIT =
       key("rails", "lockWait", new SettingType.Duration(), "2m", "time to wait for a locked guest");
   public static final SettingKey WINDOW =
@@ -155,9 +155,9 @@ public final class SettingKeys {
           "storagePercent",
           new SettingType.Whole(1, 100),
           "90",
-          "when a storage counts as full");
+          "usage at which a storage counts as full");
   public static final SettingKey TASK_LIMIT =
-      key("health", "longTask", new SettingType.Duration(), "12h", "when a task counts as stuck");
+      key("health", "longTask", new SettingType.Duration(), "12h", "time after which a task counts as stuck");
 
   public static final SettingKey INSTALL_DIR =
       key(
@@ -219,7 +219,7 @@ public final class SettingKeys {
           "GROW_FILESYSTEMS",
           new SettingType.Flag(),
           "false",
-          "enlarge a VM's file system with its disk");
+          "enlarge a VM's file system when its disk grows");
   public static final SettingKey DRY_RUN =
       key("proxmox_dsc", "DRY_RUN", new SettingType.Flag(), "false", "only plan, never apply");
 
@@ -239,7 +239,7 @@ public final class SettingKeys {
           "CONFIRM_SECONDS",
           new SettingType.Whole(10, 3600),
           "90",
-          "time to confirm a network change");
+          "time allowed to confirm a network change");
   public static final SettingKey IMAGE_MANIFEST =
       key("proxmox_iso_sync", "MANIFEST", new SettingType.Text(), null, "the images' manifest");
   public static final SettingKey IMAGE_STORAGE =

@@ -56,7 +56,7 @@ public interface ContainerShell {
         String said = result.errors().strip();
         throw new IOException(
             said.isEmpty()
-                ? "the command in it exited with " + result.exitCode()
+                ? "the command in the container exited with " + result.exitCode()
                 : "pct exec failed: " + said);
       }
       return result.output();

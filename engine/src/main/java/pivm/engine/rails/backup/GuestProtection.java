@@ -211,7 +211,7 @@ public final class GuestProtection {
       strict.forEach(step ->
           made.blocked(
               step,
-              "Proxmox refuses it while "
+              "Proxmox refuses this change while "
                   + of.subject()
                   + " has the snapshot "
                   + SpelledNumbers.list(others)

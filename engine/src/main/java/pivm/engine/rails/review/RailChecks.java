@@ -268,10 +268,10 @@ public final class RailChecks {
         Rail.ADDRESSES,
         unread == 0,
         "no other guest has "
-            + (gained == 1 ? "the new MAC or IP address" : "one of " + gained + " new addresses")
+            + (gained == 1 ? "the new MAC or IP address" : "any of the " + gained + " new addresses")
             + (unread == 0
                 ? ""
-                : ", as far as can be seen: "
+                : ", as far as PIVM can tell: "
                     + CountedNouns.of(unread, "configuration is", "configurations are")
                     + " not readable"));
   }

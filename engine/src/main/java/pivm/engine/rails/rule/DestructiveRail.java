@@ -49,7 +49,7 @@ public final class DestructiveRail implements RailRule {
     if (step.operation().destroysGuest() && made != null && made.ours()) {
       return List.of(
           Verdict.allowed(
-              Rail.DESTRUCTIVE, step.id(), made.subject() + " is only there for this run"));
+              Rail.DESTRUCTIVE, step.id(), made.subject() + " only exists during this run"));
     }
     String hindrance = hindrance(step, actions, before);
     if (hindrance != null) {
@@ -119,7 +119,7 @@ public final class DestructiveRail implements RailRule {
         return before.subject(step)
             + " has no backup younger than "
             + SpelledNumbers.age(before.request().policy().recentBackup())
-            + ", which rails.requireBackupBeforeDestroy asks for; back it up first";
+            + ", but rails.requireBackupBeforeDestroy requires one; back it up first";
       }
     }
     return null;
@@ -174,11 +174,11 @@ public final class DestructiveRail implements RailRule {
   private static List<String> unchecked(Step step, ProjectedCluster before) {
     Preflight preflight = before.request().preflights().get(step.vmid());
     if (preflight == null) {
-      return List.of("no pre-flight was made, so this needs a person");
+      return List.of("no pre-flight check was run, so this needs a person's approval");
     }
     return preflight.services() instanceof Preflight.Reading.Unreadable(String reason)
             && !preflight.complete()
-        ? List.of(reason + ", so this needs a person")
+        ? List.of(reason + ", so this needs a person's approval")
         : List.of();
   }
 
@@ -216,7 +216,7 @@ public final class DestructiveRail implements RailRule {
             guest.origin() instanceof Origin.Clone clone
                 && clone.source() == vmid
                 && before.guest(guest.vmid()) == null)
-        .map(guest -> guest.subject() + " is declared as a copy of it")
+        .map(guest -> guest.subject() + " is declared as a clone of this guest")
         .toList();
   }
 

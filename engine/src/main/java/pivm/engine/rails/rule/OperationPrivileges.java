@@ -95,7 +95,7 @@ final class OperationPrivileges {
   private static void judging(Step step, ProjectedCluster before, List<RequiredPrivileges> all) {
     all.add(
         RequiredPrivileges.on(
-            "/vms", "see every guest, to check existence and memory", "VM.Audit"));
+            "/vms", "see which guests exist and their memory", "VM.Audit"));
     MemoryEffect memory = MemoryEffect.of(step, before);
     Long bytes = memory.bytes();
     if (bytes == null || bytes > 0) {

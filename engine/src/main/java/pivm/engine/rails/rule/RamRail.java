@@ -89,7 +89,7 @@ public final class RamRail implements RailRule {
                     left(memory, promised - credit + bytes, policy)
                         + ", once "
                         + SpelledNumbers.memory(credit)
-                        + " there are freed")
+                        + " are freed there")
                 .with(new VerdictDetail.Headroom(node))
             : Verdict.blocked(
                 Rail.RAM, step.id(), refusal(memory, promised - credit, bytes, policy));

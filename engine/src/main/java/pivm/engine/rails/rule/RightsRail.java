@@ -36,7 +36,7 @@ public final class RightsRail implements RailRule {
   private static final String ALLOCATE = "Datastore.Allocate";
 
   private static final RequiredPrivileges SIGHT =
-      RequiredPrivileges.on("/vms", "see which guests there are", "VM.Audit");
+      RequiredPrivileges.on("/vms", "see which guests exist", "VM.Audit");
 
   private final boolean looks;
   private final Map<Verdict, List<RequiredPrivileges>> lacking = new HashMap<>();

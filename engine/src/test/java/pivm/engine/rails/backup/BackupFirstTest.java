@@ -149,7 +149,7 @@ class BackupFirstTest {
             "rootfs: thin:vm-210-disk-0,size=8G", "net0: name=eth0,bridge=vmbr0,ip=10.0.0.8/24");
     BackupFirst.Offer offer = offer(world.served("local", server));
     assertThat(offer.possible()).isEqualTo(possible);
-    assertThat(offer.refusal()).isEqualTo(possible ? "" : "local lies in lxc 210 web itself");
+    assertThat(offer.refusal()).isEqualTo(possible ? "" : "local is hosted in lxc 210 web itself");
     assertThat(answered(world, true).review().runnable().isEmpty()).isNotEqualTo(possible);
   }
 

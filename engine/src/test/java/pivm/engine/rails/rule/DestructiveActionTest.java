@@ -114,7 +114,7 @@ class DestructiveActionTest {
         0,
         "start");
     assertThat(judged(world, "400/destroy"))
-        .isEqualTo("allowed: lxc 400 new-400 is only there for this run");
+        .isEqualTo("allowed: lxc 400 new-400 only exists during this run");
   }
 
   @ParameterizedTest

@@ -110,7 +110,7 @@ class DestructiveAnswersTest {
     assertThat(reasons.get(1)).contains("it has been restarted");
     assertThat(reasons.get(2)).contains("its snapshots have changed");
     assertThat(reasons.get(3)).contains("its configuration has changed, its disks have changed");
-    assertThat(reasons.get(4)).contains("it listens on other ports");
+    assertThat(reasons.get(4)).contains("it now listens on different ports");
   }
 
   @Test

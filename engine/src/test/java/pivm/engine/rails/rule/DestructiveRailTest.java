@@ -162,10 +162,10 @@ public class DestructiveRailTest {
     assertThat(said(world.review(), Rail.DESTRUCTIVE, "210/it"))
         .isEqualTo(
             "confirm: restart lxc 210 web (services of lxc 210 can't be read: no shell on pve-01,"
-                + " so this needs a person)");
+                + " so this needs a person's approval)");
     world.preflights.clear();
     assertThat(said(world.review(), Rail.DESTRUCTIVE, "210/it"))
-        .contains("no pre-flight was made, so this needs a person");
+        .contains("no pre-flight check was run, so this needs a person's approval");
   }
 
   @Test
@@ -237,7 +237,7 @@ public class DestructiveRailTest {
     World world = destroy().declareCopy(211, 210).declareCopy(212, 9).declareCopy(213, 210);
     world.lxc(213, "there", "pve-01", true).declareCopy(213, 210);
     assertThat(said(world.review(), Rail.DESTRUCTIVE, "210/destroy"))
-        .contains("lxc 211 new-211 is declared as a copy of it")
+        .contains("lxc 211 new-211 is declared as a clone of this guest")
         .doesNotContain("lxc 212", "lxc 213");
   }
 

@@ -199,7 +199,7 @@ class RamRailTest extends RamRailFixture {
       ReviewedPlan reviewed = world.review();
       assertThat(said(reviewed, Rail.RAM, "210/start"))
           .isEqualTo(
-              "allowed: pve-01 40 % free after (at least 20 %), once 70.0 GiB there are freed");
+              "allowed: pve-01 40 % free after (at least 20 %), once 70.0 GiB are freed there");
       assertThat(after(reviewed, "210/start")).containsExactly("100/stop", "210/create");
     }
   }
@@ -279,7 +279,7 @@ class RamRailTest extends RamRailFixture {
     world.vm(310, "db", "pve-01", true, "memory: " + 70 * 1024);
     world.step("migrate", new Operation.Migrate(GuestType.QEMU, 310, "pve-02", true));
     ReviewedPlan reviewed = world.create(210, "pve-01", 60 * 1024).review();
-    assertThat(said(reviewed, Rail.RAM, "210/start")).endsWith("once 70.0 GiB there are freed");
+    assertThat(said(reviewed, Rail.RAM, "210/start")).endsWith("once 70.0 GiB are freed there");
     assertThat(after(reviewed, "210/start")).contains("310/migrate");
   }
 

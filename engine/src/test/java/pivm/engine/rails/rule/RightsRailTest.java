@@ -285,7 +285,7 @@ public class RightsRailTest {
   /** Proxmox hides objects that the user may not see. */
   @Test
   void whereNotAllCanBeSeenThatIsSaidBeforeWhatSeemsToBeMissing() {
-    String sight = "blocked: missing VM.Audit on /vms to see which guests there are";
+    String sight = "blocked: missing VM.Audit on /vms to see which guests exist";
     World world = world();
     world.rights = rights("/nodes", "Sys.Audit");
     assertThat(said(world.review(), Rail.RIGHTS, null)).as("nothing seems missing").isEmpty();

@@ -155,7 +155,7 @@ final class InterfaceReader {
     String subnet = subnet(member, text, suffix.equals("6"));
     if (subnet != null && said != null && !subnet.equals(said)) {
       findings.error(
-          member.start(), cidr + " is " + said + ", but address and netmask say " + subnet);
+          member.start(), cidr + " is " + said + ", but address and netmask specify " + subnet);
     } else if (subnet != null && !unset.contains(cidr)) {
       set.put(cidr, subnet);
     }
@@ -380,7 +380,7 @@ final class InterfaceReader {
   private void agrees(String field, String said) {
     String value = set.putIfAbsent(field, said);
     if (value != null && !value.equals(said)) {
-      findings.error(at(field), field + " is " + value + ", but the name says " + said);
+      findings.error(at(field), field + " is " + value + ", but the name implies " + said);
     }
     if (field.equals("vlan-id") && (said.length() > 4 || Integer.parseInt(said) > 4094)) {
       findings.error(

@@ -67,7 +67,7 @@ public final class ImageFields {
               "checksum_url",
               WEB,
               false,
-              "Address of a list of checksums; default: the one next to the image")
+              "Address of a checksum list; default: the list next to the image")
           .plain(
               "type",
               new FieldShape.Choice(List.of("iso", "vztmpl", "import")),
@@ -77,7 +77,7 @@ public final class ImageFields {
               "node",
               new FieldShape.Names(),
               false,
-              "Nodes to store it on; default: all nodes with the storage")
+              "Nodes to store the image on; default: all nodes that have the storage")
           .plain("storage", storage(), false, "Storage for the image")
           .plain(
               "keep",

@@ -143,13 +143,13 @@ public final class SchemaFields {
             "template",
             new FieldShape.Template(),
             BOTH,
-            "Source for creating the guest: STORAGE:vztmpl/FILE, STORAGE:iso/FILE,"
+            "Source from which the guest is created: STORAGE:vztmpl/FILE, STORAGE:iso/FILE,"
                 + " STORAGE:import/FILE.qcow2, the VMID of a guest to clone, or EXISTING")
         .add(
             "clone",
             new FieldShape.Choice(List.of("full", "linked")),
             BOTH,
-            "Type of clone if template is a VMID")
+            "Type of clone to create when template is a VMID")
         .add("ssh_keys", new FieldShape.SshKeys(), BOTH, "SSH public keys for the first login")
         .add(
             "password",
@@ -183,12 +183,12 @@ public final class SchemaFields {
             "setup",
             new FieldShape.Group(SETUP),
             BOTH,
-            "Setup at the first start: packages and a script")
+            "Packages to install and a script to run at first start")
         .nullable(
             "health",
             new FieldShape.Group(HEALTH),
             BOTH,
-            "Health checks; a change is reverted if it makes one fail")
+            "Health checks; a change that causes a check to fail is reverted")
         .add(
             "needs",
             new FieldShape.Names(true),

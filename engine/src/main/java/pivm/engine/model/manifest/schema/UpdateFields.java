@@ -64,8 +64,7 @@ public final class UpdateFields {
               "try_first",
               new FieldShape.Flag(),
               false,
-              "true: update a container only if a copy of its latest backup passes its"
-                  + " health check after the same update")
+              "true: try the update on a copy restored from the latest backup, and update the container only if the copy passes its health check")
           .plain(
               "rollback_on_failure",
               new FieldShape.Flag(),
@@ -86,8 +85,7 @@ public final class UpdateFields {
               "timeout",
               new FieldShape.Whole(1, 1440),
               false,
-              "Time limit for an update in minutes; after that it counts as failed, but isn't"
-                  + " stopped")
+              "Time limit in minutes; an update that takes longer counts as failed, but isn't stopped")
           .plain(
               "keep_logs_days",
               new FieldShape.Whole(1, 36_500),
@@ -131,17 +129,17 @@ public final class UpdateFields {
               "health_checks",
               new FieldShape.Names(),
               false,
-              "Commands on the node that exit with 0 if it is healthy")
+              "Commands to run on the node; they must exit with 0 if the node is healthy")
           .plain(
               "min_free_mib",
               new FieldShape.Whole(0, 1_000_000),
               false,
-              "Free space required on / in MiB; a quarter of it on /boot")
+              "Free space required on /, in MiB; /boot needs a quarter of that")
           .plain(
               "timeout",
               new FieldShape.Whole(1, 1440),
               false,
-              "Time limit in minutes for each of upgrade, drain and restart");
+              "Time limit in minutes; applies separately to the upgrade, the drain and the restart");
 
   private UpdateFields() {}
 }
