@@ -26,7 +26,7 @@ public final class AddressReader {
 
   private record Of(int vmid, List<String> addresses) {}
 
-  /** Returns the addresses by VMID, without guests for which none are known. */
+  /** Returns the addresses by VMID, omitting guests that have no known address. */
   public SortedMap<Integer, List<String>> read(Collection<ObservedGuest> guests) {
     List<ObservedGuest> running = guests.stream().filter(ObservedGuest::running).toList();
     var found = new TreeMap<Integer, List<String>>();
@@ -61,7 +61,7 @@ public final class AddressReader {
             + (vm ? "/agent/network-get-interfaces" : "/interfaces"));
   }
 
-  /** Returns the addresses under which the guest is reachable. */
+  /** Returns the addresses at which the guest is reachable. */
   public static List<String> addresses(GuestType type, Json answer) {
     Json all = type == GuestType.QEMU ? answer.asObject().get("result") : answer;
     var addresses = new ArrayList<String>();

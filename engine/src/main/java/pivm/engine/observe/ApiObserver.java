@@ -30,7 +30,7 @@ final class ApiObserver implements Observer {
   private final Proxmox proxmox;
   private final boolean root;
 
-  /** The volumes of the guests that the last observation took over from an earlier one, by VMID. */
+  /** Guest volumes, by VMID, that the last observation reused from an earlier observation. */
   private volatile Map<Integer, List<VolumeUses.Use>> keptUses = Map.of();
 
   ApiObserver(Proxmox proxmox, boolean root) {

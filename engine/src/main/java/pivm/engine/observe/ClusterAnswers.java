@@ -54,7 +54,10 @@ record ClusterAnswers(Map<ClusterQuestion, Json> given, List<UnreadPart> unknown
     return message == null ? "no reason given" : message.strip();
   }
 
-  /** Sends a call. If Proxmox refuses it, records the reason instead of throwing an exception. */
+  /**
+   * Sends a call. If Proxmox refuses the call, this method records the reason instead of throwing
+   * an exception.
+   */
   static <T> @Nullable T tolerate(
       Proxmox proxmox,
       ApiCall call,
@@ -64,7 +67,10 @@ record ClusterAnswers(Map<ClusterQuestion, Json> given, List<UnreadPart> unknown
     return tolerate(subject, unknown, () -> read.apply(proxmox.call(call)));
   }
 
-  /** Reads something. If Proxmox refuses, records the reason instead of throwing an exception. */
+  /**
+   * Runs a read. If Proxmox refuses it, this method records the reason instead of throwing an
+   * exception.
+   */
   static <T> @Nullable T tolerate(String subject, List<UnreadPart> unknown, Supplier<T> reading) {
     try {
       return reading.get();

@@ -28,7 +28,7 @@ public final class CreationTimes {
   /**
    * Reads the creation times of guests, with one call for each of their nodes.
    *
-   * @param since by VMID, the time from which the guest's creation matters
+   * @param since by VMID, the earliest creation time that is of interest
    * @return by VMID, without the unknown ones
    */
   public static Map<Integer, Instant> read(
@@ -70,15 +70,15 @@ public final class CreationTimes {
                   .with("limit", MOST_TASKS))
           .objects();
     } catch (ProxmoxException unread) {
-      // The times stay unknown, as they are once a node has dropped its old tasks.
+      // The creation times stay unknown, just as they do after a node has discarded its old tasks.
       return List.of();
     }
   }
 
   /**
-   * Returns a guest's creation time. A restored guest is as old as the guest in the backup, which
-   * the restore task doesn't show. The task of a clone has the VMID of its source (pve-container,
-   * src/PVE/API2/LXC.pm {@code clone_vm}), so it is of no use here.
+   * Returns a guest's creation time. A restored guest dates from the creation of the guest in the
+   * backup, and the restore task doesn't show that time. The task of a clone has the VMID of its
+   * source (pve-container, src/PVE/API2/LXC.pm {@code clone_vm}), so it is of no use here.
    *
    * @param tasks returns the guest's tasks of a type
    * @return null if unknown: each node keeps only its own tasks, for a limited time

@@ -19,8 +19,9 @@ import pivm.proxmox.config.GuestConfig;
 /**
  * An observation whose configurations are used again, so that only guests that seem to have changed
  * are read. Proxmox has no list of changed configurations. The cluster's list and its tasks show
- * most changes, but not, for example, a different network interface of a container. So it must be
- * recent, and only be used to show a state, never to change a cluster.
+ * most changes, but not, for example, a different network interface of a container. The earlier
+ * observation must therefore be recent, and must only be used for display, never for changing a
+ * cluster.
  *
  * @param age time since it began
  * @param changed guests to read in any case, by VMID

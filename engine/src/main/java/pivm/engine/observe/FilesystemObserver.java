@@ -80,7 +80,7 @@ final class FilesystemObserver implements Observer {
 
   /**
    * Returns a guest, with its configuration only if requested; null if it no longer exists. The
-   * config file is always read, because the tags are nowhere else.
+   * config file is always read, because the tags aren't stored anywhere else.
    */
   private static @Nullable ObservedGuest guest(
       ClusterFilesystem.GuestFile file,

@@ -29,7 +29,7 @@ final class FilesystemReading {
   private static final Set<String> SHARED =
       Set.of("iscsi", "nfs", "cifs", "rbd", "cephfs", "iscsidirect", "zfs", "drbd", "pbs");
 
-  /** The content types of a storage whose definition has none. */
+  /** The content types used for a storage whose definition doesn't list any. */
   private static final Map<String, String> DEFAULT_CONTENT =
       Map.of(
           "lvmthin",

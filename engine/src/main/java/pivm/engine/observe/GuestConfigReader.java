@@ -20,8 +20,8 @@ import pivm.proxmox.config.GuestConfig;
 import pivm.proxmox.json.Json;
 
 /**
- * Reads the configurations of guests, with one call for each, and finds guests that migrate in the
- * meantime.
+ * Reads the configurations of guests, with one call for each, and follows guests that migrate while
+ * they are being read.
  */
 final class GuestConfigReader {
 
@@ -29,7 +29,7 @@ final class GuestConfigReader {
   private static final int LOOKS = 3;
 
   /**
-   * Number of consecutive failures after which a node isn't queried again, because each one can
+   * Number of consecutive failures after which a node isn't queried again, because each failure can
    * take half a minute.
    */
   private static final int NODE_FAILURES = 2;
@@ -96,7 +96,7 @@ final class GuestConfigReader {
   }
 
   /**
-   * Adds missing names. The cluster's list has none for guests on nodes that have not reported
+   * Adds missing names. The cluster's list has no names for guests on nodes that have not reported
    * their status recently. Guests that can't be read stay unchanged.
    */
   void readNames(SortedMap<Integer, ObservedGuest> guests) {

@@ -14,8 +14,8 @@ final class GuestFacts {
   private GuestFacts() {}
 
   /**
-   * Adds the configuration to a guest and updates the values that it contains. The list takes name,
-   * memory and template flag from statistics that can be ten seconds old.
+   * Adds the configuration to a guest and updates the values that the configuration contains. The
+   * list takes name, memory and template flag from statistics that can be ten seconds old.
    */
   static ObservedGuest with(ObservedGuest guest, GuestConfig config) {
     String name = config.name();

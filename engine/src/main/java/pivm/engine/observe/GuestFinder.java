@@ -29,7 +29,7 @@ public record GuestFinder(Proxmox proxmox, Observer observer) {
   /**
    * The result of a search.
    *
-   * @param inventory with all configurations if a word is about networks
+   * @param inventory includes all configurations if any search term refers to a network
    * @param nodes interfaces of nodes with a requested address: {@code pve-1 vmbr0 10.0.0.11}
    * @param unread the reasons why other guests may match too
    */

@@ -33,8 +33,8 @@ import pivm.proxmox.json.Json;
 final class InventoryDetails {
 
   /**
-   * Number of guests above which listing all guests of a node is faster than reading the status of
-   * each.
+   * Above this number of guests, listing all guests on a node is faster than reading each guest's
+   * status.
    */
   private static final int WORTH_A_LIST = 4;
 
@@ -143,7 +143,8 @@ final class InventoryDetails {
   }
 
   /**
-   * Reads the status of a few guests individually, and for many guests on one node the node's list.
+   * Reads each guest's status individually if there are only a few; for many guests on one node,
+   * reads the node's list instead.
    */
   private void powers(SortedSet<Integer> vmids, List<Runnable> reads) {
     Map<String, List<ObservedGuest>> byList = new TreeMap<>();
@@ -333,7 +334,7 @@ final class InventoryDetails {
     }
   }
 
-  /** Reads the size of the ZFS ARC, and whether the node struggles. */
+  /** Reads the size of the ZFS ARC, and checks whether the node is overloaded. */
   private void statistics(String name, String path) {
     List<Json.Obj> rows =
         ask(

@@ -54,8 +54,8 @@ public final class LoadReader {
   }
 
   /**
-   * Reads the last 24 hours with one call, and the file systems of a VM with another. Reads its
-   * node too, but only if the guest is short of a resource.
+   * Reads the last 24 hours with one call, and the file systems of a VM with another. Also reads
+   * the guest's node, but only if the guest is short of a resource.
    *
    * @param guest with its configuration, which tells if the guest agent is enabled
    */
@@ -78,7 +78,7 @@ public final class LoadReader {
   }
 
   /**
-   * Asks a VM's guest agent for its file systems; empty if it has none, or doesn't run.
+   * Asks a VM's guest agent for its file systems; empty if the VM has no agent or isn't running.
    *
    * @param unread receives the reason if the agent doesn't answer
    */
@@ -142,7 +142,10 @@ public final class LoadReader {
     return tasks;
   }
 
-  /** Reads the share of its cores that each running guest uses now, by VMID, with one call. */
+  /**
+   * Reads the current CPU usage of each running guest, as a share of its cores, in a single call.
+   * The result is keyed by VMID.
+   */
   public Map<Integer, Double> cpus() {
     var shares = new TreeMap<Integer, Double>();
     for (Json.Obj row : proxmox.call(GuestLookup.LIST).objects()) {

@@ -14,9 +14,10 @@ import pivm.proxmox.Proxmox;
 import pivm.proxmox.ProxmoxException;
 
 /**
- * Reads a cluster from one of its nodes, as root. It first reads files only, except for the power
- * state of guests that the status file lacks or that a task has changed since. Data that is not in
- * files, or is delayed by ten seconds there, comes from the API.
+ * Reads a cluster from one of its nodes, as root. The first pass only reads files, except for the
+ * power state of guests that are missing from the status file or that a task has changed since the
+ * file was written. The API supplies data that the files lack or that lags by ten seconds in the
+ * files.
  */
 final class NodeObserver implements Observer {
   private static final int LOOKS = 3;
@@ -54,7 +55,7 @@ final class NodeObserver implements Observer {
     return files.listed();
   }
 
-  /** Replaces the access rights with those of the token, which the files don't contain. */
+  /** Replaces the access rights with the token's rights, which aren't available from the files. */
   private Inventory asWho(Inventory inventory) {
     return root
         ? inventory
@@ -104,8 +105,8 @@ final class NodeObserver implements Observer {
   }
 
   /**
-   * Reads everything except the power state from files, which is immediate; a command takes most of
-   * a second.
+   * Reads everything except the power state from files. Reading files is instant, whereas a command
+   * takes most of a second.
    */
   private @Nullable ObservedGuest look(int vmid) {
     ObservedGuest seen = files.guest(vmid);

@@ -55,8 +55,8 @@ public interface Observer {
   Inventory details(Inventory inventory, PlanningNeeds needs);
 
   /**
-   * Adds the volumes that each guest in the cluster uses, including snapshots. The result names
-   * guests that can't be read.
+   * Adds the volumes that each guest in the cluster uses, including snapshots. The result also
+   * lists the guests that can't be read.
    *
    * @throws ProxmoxException as {@link #observe}
    */
@@ -88,7 +88,7 @@ public interface Observer {
   @Nullable ObservedGuest guest(int vmid);
 
   /**
-   * Reads a guest like {@link #guest(int)}, but first tries the expected node, which usually avoids
+   * Reads a guest like {@link #guest(int)}, but first tries the expected node. This usually avoids
    * reading the cluster's list. The pool is known only if the list was read.
    */
   default @Nullable ObservedGuest guest(GuestLocation expected) {
@@ -110,14 +110,17 @@ public interface Observer {
     return new FilesystemObserver(pmxcfs);
   }
 
-  /** Reads as root on a node: the cluster file system, and the API for the rest. */
+  /**
+   * Reads as root on a node, using the cluster file system where possible and the API for the rest.
+   */
   static Observer onNode(Path pmxcfs, Proxmox proxmox) {
     return new NodeObserver(pmxcfs, proxmox, true);
   }
 
   /**
-   * Reads as root on a node: the cluster file system, and for the rest the API with a user or
-   * token. The access rights are those of that user, who will also run the steps.
+   * Reads as root on a node, using the cluster file system where possible. The rest is read over
+   * the API as a user or token. The access rights are those of that user, who will also run the
+   * steps.
    */
   static Observer onNodeByToken(Path pmxcfs, Proxmox proxmox) {
     return new NodeObserver(pmxcfs, proxmox, false);

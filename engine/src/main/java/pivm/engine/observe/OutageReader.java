@@ -30,8 +30,9 @@ import pivm.proxmox.config.GuestConfig;
 import pivm.proxmox.json.Json;
 
 /**
- * Reads the facts for an {@link OutageForecast}: the configurations that the inventory lacks, votes
- * and bridges; and HA's state, replicas, ISO images and mappings if a guest uses them.
+ * Reads the facts for an {@link OutageForecast}: votes, bridges, and the configurations that the
+ * inventory lacks. HA's state, replicas, ISO images and mappings are only read if a guest uses
+ * them.
  */
 public final class OutageReader {
   private final Proxmox proxmox;
@@ -41,7 +42,7 @@ public final class OutageReader {
     this.proxmox = proxmox;
   }
 
-  /** Predicts the failure of each node, and a power cut. */
+  /** Predicts what happens if each node fails, and after a power cut. */
   public static OutageForecast forecast(Proxmox proxmox, Observer observer, Inventory seen) {
     return OutageForecast.of(new OutageReader(proxmox).facts(observer, seen));
   }
@@ -137,7 +138,7 @@ public final class OutageReader {
             .collect(Collectors.toSet()));
   }
 
-  /** Only a guest's own node knows when it was last replicated. */
+  /** Only a guest's own node knows when the guest was last replicated. */
   private @Nullable Map<Integer, Map<String, Instant>> replicas(Inventory inventory) {
     List<Json.Obj> jobs =
         ask(ApiCall.get("/cluster/replication"), "replication jobs", Json::objects);
@@ -172,7 +173,7 @@ public final class OutageReader {
     return replicas;
   }
 
-  /** Nodes that see the same content of a storage. */
+  /** Nodes that see the same content on a storage. */
   private record Listing(String storage, List<String> nodes) {}
 
   private Map<String, Set<String>> images(Inventory inventory, Set<String> storages) {

@@ -11,19 +11,17 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 
-/** Runs reads in parallel, limited to the number that makes Proxmox faster. */
+/** Runs reads in parallel, using no more connections than actually speed Proxmox up. */
 final class ParallelReads {
 
-  /**
-   * The number of connections above which a Proxmox node doesn't process quick reads any faster.
-   */
+  /** Beyond this number of connections, a Proxmox node doesn't process quick reads any faster. */
   static final int QUICK = 4;
 
   /** The number of quick reads that take about as long as opening another TLS connection. */
   private static final int WORTH_A_CONNECTION = 16;
 
   /**
-   * The limit for reads that may wait for a storage or another node, which benefit from more
+   * The limit for reads that may wait for a storage or another node. Such reads benefit from more
    * connections.
    */
   private static final int SLOW = 8;
@@ -31,8 +29,8 @@ final class ParallelReads {
   private ParallelReads() {}
 
   /**
-   * Applies a function to all items in parallel and preserves their order. After the first failure
-   * no more are started, and it is thrown.
+   * Applies a function to all items in parallel and preserves their order. After the first failure,
+   * no further items are started and the exception is rethrown.
    */
   static <T, R> List<R> map(List<T> items, Function<T, R> function) {
     return map(items, Math.min(QUICK, 1 + items.size() / WORTH_A_CONNECTION), function);

@@ -14,10 +14,10 @@ import pivm.proxmox.json.Json;
 /**
  * Finds guests whose listed power state may be outdated. The list shows the state from the last
  * update by pvestatd, which is ten seconds old, or more if a storage hangs. If a task has changed a
- * guest since, it may have stopped, or been replaced by another guest with the same VMID.
+ * guest since, the guest may have stopped, or been replaced by another guest with the same VMID.
  *
- * <p>Tasks count as recent if they are close to the node's newest task. This includes all tasks of
- * the last seconds, and needs no synchronised clocks.
+ * <p>Tasks count as recent if they are close in time to the node's newest task. This rule covers
+ * all tasks from the last few seconds and doesn't require synchronised clocks.
  */
 final class RecentTasks {
 
@@ -67,7 +67,7 @@ final class RecentTasks {
   }
 
   /**
-   * @param earlier seconds before the last minute in which tasks count as recent too
+   * @param earlier extra seconds, before the last minute, during which tasks also count as recent
    */
   static RecentTasks listed(List<Json.Obj> rows, long earlier) {
     Map<String, List<Task>> byNode = new HashMap<>();

@@ -113,8 +113,8 @@ final class ResourceReading {
   }
 
   /**
-   * For a VM with a process, Proxmox reports QEMU's state ({@code paused}, {@code prelaunch}). All
-   * of these use memory, so the VM counts as running.
+   * For a VM with a process, Proxmox reports QEMU's state ({@code paused}, {@code prelaunch}). A VM
+   * uses memory in all of these states, so the VM counts as running.
    */
   static PowerState power(String status, @Nullable String lock) {
     return switch (status) {
@@ -158,7 +158,7 @@ final class ResourceReading {
         row.has("max-protected-backups") ? (int) row.integer("max-protected-backups", -1) : null);
   }
 
-  /** Adds the data of one node about a storage, which includes the plugin's default values. */
+  /** Adds what one node reports about a storage, including the plugin's default values. */
   private static Storage seen(Storage storage, Json.Obj row, SortedMap<String, Node> nodes) {
     String at = row.text("node", "");
     Node node = nodes.get(at);

@@ -34,7 +34,7 @@ public final class SavedConfig {
   }
 
   /**
-   * Like {@link #in}, but passes on why it can't be read.
+   * Like {@link #in}, but throws an exception with the reason if the configuration can't be read.
    *
    * @return null if the backup contains none
    */

@@ -15,7 +15,7 @@ public final class UserPermissions {
 
   /**
    * Returns the rights of a user, read with the manager's own login, which needs {@code Sys.Audit}
-   * on {@code /access}. Proxmox returns them for disabled accounts too, so the account's state is
+   * on {@code /access}. Proxmox returns rights for disabled accounts too, so the account's state is
    * checked as well.
    *
    * @return null if the account doesn't exist, is disabled or expired, or can't be read

@@ -34,7 +34,8 @@ final class UsesReading {
   private final Inventory inventory;
 
   /**
-   * Nodes whose guests are no longer queried, with the reason: each timeout can take half a minute.
+   * Nodes whose guests are no longer queried, mapped to the reason. They are skipped because each
+   * timeout can take half a minute.
    */
   private final Map<String, String> silent = new ConcurrentHashMap<>();
 

@@ -7,7 +7,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Collects references to VMIDs that no guest has. */
+/** Collects references to VMIDs that don't belong to any guest. */
 final class VmidClaims {
   private final SortedSet<Integer> existing;
   private final SortedMap<Integer, String> found = new TreeMap<>();
@@ -25,7 +25,7 @@ final class VmidClaims {
     add(vmid, claimant);
   }
 
-  /** Returns the VMIDs of existing guests too. */
+  /** Also includes the VMIDs of existing guests. */
   Set<Integer> withHaOrReplication() {
     return withHaOrReplication;
   }

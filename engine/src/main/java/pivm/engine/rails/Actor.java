@@ -12,8 +12,8 @@ public sealed interface Actor {
   record Timer(String unit) implements Actor {}
 
   /**
-   * A commit of the repository that a cluster follows. Its permissions in manifests were approved
-   * by merging it.
+   * A commit of the repository that a cluster follows. Merging the commit approved any permissions
+   * that its manifests grant.
    *
    * @param id abbreviated
    * @param requested the actors who requested its changes: {@code human:mara@pam}
@@ -36,7 +36,7 @@ public sealed interface Actor {
    */
   record Assistant(String client) implements Actor {}
 
-  /** Parses the result of {@link #label}. A text without a type is a user. */
+  /** Parses the result of {@link #label}. A text without a type is treated as a user. */
   static Actor parse(String label) {
     int colon = label.indexOf(':');
     String detail = label.substring(colon + 1);

@@ -66,7 +66,10 @@ public final class AddressUse {
     return gained;
   }
 
-  /** Finds other guests that have an address after the plan, or get it at their next start. */
+  /**
+   * Finds other guests that will have the given address after the plan, or will get it at their
+   * next start.
+   */
   public List<Holder> others(int vmid, Address address) {
     Map<Address, List<Holder>> known = holders;
     if (known == null) {
@@ -91,15 +94,17 @@ public final class AddressUse {
   }
 
   /**
-   * If the plan doesn't change the addresses, those that the guest keeps until its next start count
-   * too.
+   * If the plan doesn't change the addresses, the addresses that the guest keeps until its next
+   * start also count.
    */
   private static SequencedMap<Address, String> held(GuestConfig config, @Nullable Config then) {
     SequencedMap<Address, String> planned = of(then);
     return then != null && planned.equals(of(next(config))) ? present(config) : planned;
   }
 
-  /** Returns a guest's current addresses, and those after its next start. */
+  /**
+   * Returns a guest's current addresses, and the addresses that it will have after its next start.
+   */
   private static SequencedMap<Address, String> present(GuestConfig config) {
     SequencedMap<Address, String> both = of(next(config));
     both.putAll(of(new Config(config.type(), config.values(), !config.template())));
@@ -117,7 +122,7 @@ public final class AddressUse {
    */
   private record Config(GuestType type, SortedMap<String, String> values, boolean runs) {}
 
-  /** Returns a guest's configuration after the plan; null if it doesn't exist then. */
+  /** Returns a guest's configuration after the plan; null if the guest won't exist by then. */
   private @Nullable Config planned(int vmid) {
     ObservedGuest guest = inventory.guest(vmid);
     GuestConfig present = guest == null ? null : guest.config();

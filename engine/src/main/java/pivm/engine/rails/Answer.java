@@ -4,10 +4,10 @@ import java.time.Duration;
 import java.time.Instant;
 
 /**
- * A user's answer to a question about a plan. Answers for the current run end with it. An advance
- * approval is valid until it is used or withdrawn, until the plan would do or lose something else,
- * or until {@link #VALID} has passed. A decline is valid until the plan would do something else, or
- * a user approves it.
+ * A user's answer to a question about a plan. An answer for the current run expires when that run
+ * ends. An advance approval is valid until it is used or withdrawn, until the plan's actions or
+ * losses change, or until {@link #VALID} has passed. A decline is valid until the plan's actions
+ * change or a user approves the plan.
  *
  * @param by the user; empty for the one who started the current run
  * @param backup true if a backup is made before anything is destroyed
@@ -17,13 +17,19 @@ public record Answer(Question question, When when, String by, Instant at, boolea
   /** How long an advance approval is valid. */
   public static final Duration VALID = Duration.ofDays(7);
 
-  /** The time to which an answer applies. */
+  /** The run or runs to which an answer applies. */
   public enum When {
-    /** The current run, as answered by the user who started it. */
+    /** The answer applies to the current run and comes from the user who started it. */
     NOW,
-    /** The current run, by the id from an earlier call: {@code --confirm ID}. */
+    /**
+     * The answer applies to the current run and is given as the id from an earlier call: {@code
+     * --confirm ID}.
+     */
     NOW_BY_ID,
-    /** Everything except the restart, which is left until the guest's next one. */
+    /**
+     * Everything is applied now except the restart; the changes that need one wait until the guest
+     * next restarts.
+     */
     LATER,
     /** The next run that contains the change. */
     NEXT_RUN,
@@ -100,12 +106,12 @@ public record Answer(Question question, When when, String by, Instant at, boolea
     return new Answer(question, when, by, at, first);
   }
 
-  /** True if it is valid only during a maintenance window. */
+  /** True if the answer is valid only during a maintenance window. */
   public boolean inWindow() {
     return when == When.WINDOW;
   }
 
-  /** True if it is an advance approval. */
+  /** True if the answer is an advance approval. */
   public boolean isApproval() {
     return when == When.NEXT_RUN || when == When.WINDOW;
   }
@@ -123,15 +129,15 @@ public record Answer(Question question, When when, String by, Instant at, boolea
     return !at.isAfter(now) && !at.plus(VALID).isBefore(now);
   }
 
-  /** True if it answers the given question, with the same losses. */
+  /** True if this answer applies to the given question and the losses are the same. */
   public boolean answers(Question asked) {
     return question.sameQuestion(asked) && question.content().equals(asked.content());
   }
 
   /**
-   * Explains why this answer doesn't count for the same question as it is asked now. An advance
-   * approval may be a week old, so it only ends if more would be lost; an answer for the current
-   * run ends with any change to the guest.
+   * Explains why this answer no longer counts now that the question is being asked again. An
+   * advance approval may be a week old, so it only becomes invalid if more would be lost. An answer
+   * for the current run becomes invalid after any change to the guest.
    *
    * @return empty if it counts
    */

@@ -4,10 +4,10 @@ import java.time.Duration;
 import java.time.Instant;
 
 /**
- * The time at which a running guest was started, as far as its uptime shows it.
+ * The time at which a running guest was started, as calculated from its uptime.
  *
- * @param at the time of the reading minus the uptime; too late by the age of the reading, which is
- *     ten seconds or more if it comes from pvestatd
+ * @param at the time of the reading minus the uptime. It is later than the true start by the age of
+ *     the reading, which is ten seconds or more if it comes from pvestatd
  * @param uptime as read, in whole seconds
  */
 public record BootTime(Instant at, Duration uptime) {
@@ -23,9 +23,9 @@ public record BootTime(Instant at, Duration uptime) {
   }
 
   /**
-   * True if the guest was restarted between two readings. It then started later by at least the
-   * uptime in the first reading, so half of that is the tolerance. If it seems to have started
-   * earlier, the second reading was only faster.
+   * True if the guest was restarted between two readings. A restart moves the start time forward by
+   * at least the uptime in the first reading, so half of that uptime is used as the tolerance. If
+   * the guest seems to have started earlier, the second reading just had less delay.
    */
   boolean isOlderThan(BootTime later) {
     Duration half = uptime.dividedBy(2);

@@ -18,7 +18,7 @@ import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.TextDigest;
 
 /**
- * Generates commands that grant missing privileges on a path, and remove none. A role on a path
+ * Generates commands that grant missing privileges on a path without removing any. A role on a path
  * replaces all inherited roles (pve-access-control, src/PVE/AccessControl.pm {@code roles}), so the
  * new role also contains the existing privileges. The commands create the role, because {@code
  * PIVM} only exists if set-up has run.
@@ -37,7 +37,7 @@ public record GrantCommands(
 
   /**
    * Paths of the same type get the same privileges, so that they can share a role. A token has at
-   * most the privileges of its user, who may need them as well.
+   * most the privileges of its user, so the user may need to be granted them too.
    *
    * @param missing privileges by path
    */
@@ -69,7 +69,10 @@ public record GrantCommands(
     return who == null ? "USER@REALM" : who.split("!", 2)[0];
   }
 
-  /** Returns the privileges needed on a path, by the option that names their holder. */
+  /**
+   * Returns the privileges needed on a path, keyed by the command option that names the user or
+   * token.
+   */
   private SequencedMap<String, SortedSet<String>> own(String path, SortedSet<String> missing) {
     var all = new LinkedHashMap<String, SortedSet<String>>();
     String forUser = "--users " + user();
@@ -113,7 +116,10 @@ public record GrantCommands(
       shared.paths.computeIfAbsent(whom, _ -> new ArrayList<>()).add(path);
     }
 
-    /** True if the role grants no more than requested, on this path and on its others. */
+    /**
+     * True if the role grants no more than requested, either on this path or on the role's other
+     * paths.
+     */
     private boolean takes(String path, SortedSet<String> asked) {
       return addsNothing(path, privileges, asked)
           && paths.values().stream()

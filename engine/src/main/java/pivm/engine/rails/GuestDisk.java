@@ -77,12 +77,12 @@ public record GuestDisk(GuestType type, String key, String value, @Nullable Disk
     return setting == null ? value : setting.volume();
   }
 
-  /** True if it is a path on the host and not a volume that Proxmox manages. */
+  /** True if the disk is a path on the host and not a volume that Proxmox manages. */
   public boolean isPath() {
     return volume().startsWith("/");
   }
 
-  /** True if {@code vzdump} copies it. */
+  /** True if {@code vzdump} includes the disk. */
   public boolean inBackup() {
     if (key.equals("rootfs") || setting == null) {
       return true;
@@ -101,8 +101,8 @@ public record GuestDisk(GuestType type, String key, String value, @Nullable Disk
   }
 
   /**
-   * Returns the format as Proxmox's storage plugins derive it from the name: files have it as their
-   * extension, everything else is raw.
+   * Returns the format as Proxmox's storage plugins derive it from the name: for files it is the
+   * extension, and everything else is raw.
    */
   public String format() {
     String name = name();

@@ -51,7 +51,10 @@ public final class GuestMemory {
     return ConfiguredMemory.bytes(text);
   }
 
-  /** Parses the value that a step sets, like {@link #parse}; null if it doesn't set it. */
+  /**
+   * Parses the value that a step sets, like {@link #parse}; null if the step doesn't set the
+   * memory.
+   */
   static @Nullable Long set(@Nullable Setting setting) {
     return switch (setting) {
       case null -> null;

@@ -8,10 +8,10 @@ import pivm.engine.model.inventory.TextDigest;
 import pivm.engine.model.manifest.DesiredGuest;
 
 /**
- * A hold on a guest. It isn't changed, because its manifest would revert a rollback or a manual
- * change.
+ * A hold on a guest. PIVM leaves the guest unchanged, because applying its manifest would revert a
+ * rollback or a manual change.
  *
- * @param reason the cause for people, such as {@code rolled back to pre_automation_backup by
+ * @param reason a human-readable cause, such as {@code rolled back to pre_automation_backup by
  *     human:root}
  * @param entry hash of the guest's entry at that time, see {@link #entry}; a hold without an end is
  *     valid until the entry changes
@@ -25,11 +25,11 @@ public record Hold(
     /** A person has put the guest on hold. */
     HELD,
     ROLLED_BACK,
-    /** It didn't work after a change, which was reverted. */
+    /** The guest didn't work after a change, so the change was reverted. */
     UNHEALTHY,
-    /** A person has started or stopped it contrary to its entry. */
+    /** A person has started or stopped the guest contrary to its entry. */
     SWITCHED,
-    /** A person has moved it, or undone a run, contrary to its entry. */
+    /** A person has moved the guest, or undone a run, contrary to its entry. */
     CHANGED;
 
     /** Earlier releases stored only the reason. */
@@ -38,7 +38,10 @@ public record Hold(
 
     private static final Pattern CHANGING = Pattern.compile("(?:moved to \\S+|undone) by ");
 
-    /** The cause of a stored hold; an unknown name comes from a later release. */
+    /**
+     * Returns the cause of a stored hold. An unknown name means that a later release stored the
+     * hold.
+     */
     public static Cause stored(@Nullable String name, String reason) {
       for (Cause one : values()) {
         if (one.name().equals(name)) {
@@ -71,29 +74,29 @@ public record Hold(
   }
 
   /**
-   * True if the verdict is a step blocked by a hold, which doesn't indicate a problem with the
-   * guest.
+   * True if the verdict blocks a step because of a hold. Such a verdict doesn't indicate a problem
+   * with the guest.
    */
   public static boolean isBlocking(Verdict verdict) {
     return verdict.isBlocked() && verdict.rail() == Rail.HOLD;
   }
 
   /**
-   * True if it only prevents PIVM from reverting a manual change. A command that names the guest
-   * can still change it.
+   * True if the hold only prevents PIVM from reverting a manual change. A command that names the
+   * guest can still change it.
    */
   public boolean isByHand() {
     return cause == Cause.SWITCHED || cause == Cause.CHANGED;
   }
 
-  /** True if it only keeps a power state that differs from the entry. */
+  /** True if the hold only preserves a power state that differs from the entry. */
   public boolean keepsPower() {
     return cause == Cause.SWITCHED;
   }
 
   /**
-   * True if the hold is still valid for the current entry. A hold with an end lasts until then,
-   * even if the entry changes.
+   * True if the hold is still valid for the current entry. A hold with an end time lasts until that
+   * time, even if the entry changes.
    */
   public boolean stands(DesiredGuest guest, Instant now) {
     return until == null

@@ -90,8 +90,8 @@ public record MemoryEffect(String node, @Nullable Long bytes, long whole, @Nulla
   }
 
   /**
-   * Returns the memory that a step sets, in bytes; null if it doesn't set it, or the value is
-   * invalid.
+   * Returns the memory that a step sets, in bytes; null if the step doesn't set the memory, or the
+   * value is invalid.
    */
   static @Nullable Long configured(Operation.Configure configure) {
     return configure.delete().contains("memory")

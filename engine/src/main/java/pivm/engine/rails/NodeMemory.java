@@ -22,7 +22,7 @@ public sealed interface NodeMemory {
   /**
    * A node with known memory.
    *
-   * @param used the memory in use, without the part that the ZFS ARC releases on demand
+   * @param used the memory in use, excluding the part that the ZFS ARC releases on demand
    * @param running memory allocated to each running guest, by VMID, without templates
    */
   record Known(String node, long total, long used, SortedMap<Integer, Long> running)
@@ -44,7 +44,7 @@ public sealed interface NodeMemory {
       };
     }
 
-    /** True if this allocation leaves the free memory that the policy requires. */
+    /** True if this allocation leaves as much memory free as the policy requires. */
     public boolean holds(long promised, RailPolicy policy) {
       return fits(promised, total, policy.ramHeadroomPercent());
     }

@@ -12,7 +12,10 @@ public final class OwnSnapshot {
   public static final String NAME = "pre_automation_backup";
   public static final String INTERIM = NAME + "_new";
 
-  /** The start of its description. Users may have created a snapshot with the same name. */
+  /**
+   * The prefix of the snapshot's description. It is needed because a user may have created a
+   * snapshot with the same name.
+   */
   public static final String MARK = "PIVM ";
 
   public static boolean is(Snapshot snapshot) {

@@ -21,9 +21,9 @@ import pivm.proxmox.schema.GuestKeys;
 import pivm.proxmox.schema.SubKey;
 
 /**
- * A change that is pending in Proxmox while the guest runs. For a VM it is applied when it stops
- * (qemu-server, src/PVE/QemuServer.pm {@code vm_stop_cleanup}), for a container at its next start
- * (pve-container, src/PVE/LXC.pm {@code vm_start}). A live migration leaves it pending.
+ * A change that is pending in Proxmox while the guest runs. For a VM, the change is applied when
+ * the VM stops (qemu-server, src/PVE/QemuServer.pm {@code vm_stop_cleanup}), for a container at its
+ * next start (pve-container, src/PVE/LXC.pm {@code vm_start}). A live migration leaves it pending.
  *
  * @param key of the guest's config
  * @param from null if it isn't set now
@@ -115,8 +115,8 @@ public record PendingChange(
   }
 
   /**
-   * Returns a warning if the next restart of a guest removes something, and how to prevent that;
-   * otherwise an empty text.
+   * Returns a warning if the guest's next restart will remove something, including how to prevent
+   * that; otherwise returns an empty string.
    */
   public static String warning(int vmid, List<PendingChange> changes) {
     List<PendingChange> losses = changes.stream().filter(one -> one.losing() != null).toList();
@@ -138,7 +138,7 @@ public record PendingChange(
     return note.startsWith(WARNING);
   }
 
-  /** Returns the changed fields, one for each part of a key with several. */
+  /** Returns the changed fields. A key with several parts yields one field per part. */
   public List<FieldChange> fields(ChangeEffect effect) {
     GuestKey known = GuestKeys.of(type).find(key);
     if (known == null || known.parts().isEmpty() || from == null || to == null) {
@@ -158,7 +158,7 @@ public record PendingChange(
 
   /**
    * Returns the usual name of a part. For example, a VM's {@code memory} has only one part that
-   * users know.
+   * users are familiar with.
    */
   private String path(GuestKey known, String part) {
     SubKey bare = known.defaultPart();

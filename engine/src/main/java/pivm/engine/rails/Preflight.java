@@ -28,7 +28,7 @@ import pivm.proxmox.config.GuestConfig;
  * @param lastDown its downtime when PIVM last restarted it; null if it never did
  * @param duty its role for PIVM and its cluster
  * @param rehearsal the last rehearsal of its backups; null if none is recorded
- * @param jobPlaces the entries of {@code goesToo} that are places in backup jobs
+ * @param jobPlaces the entries of {@code goesToo} that are backup job memberships
  */
 public record Preflight(
     GuestType type,
@@ -129,7 +129,10 @@ public record Preflight(
         : this;
   }
 
-  /** Returns the facts for a restore over the guest, which removes nothing that refers to it. */
+  /**
+   * Returns the facts for a restore that overwrites the guest. Such a restore doesn't remove
+   * anything that refers to the guest.
+   */
   public Preflight keepingAll() {
     return with(lastDown, duty, rehearsal, Reading.of(List.of()));
   }
@@ -179,7 +182,7 @@ public record Preflight(
     return power == PowerState.STOPPED || services instanceof Reading.Known;
   }
 
-  /** Returns the time of its start; null if it isn't running. */
+  /** Returns the time at which the guest started; null if it isn't running. */
   @Nullable BootTime booted() {
     return power == PowerState.RUNNING ? BootTime.of(at, uptime) : null;
   }

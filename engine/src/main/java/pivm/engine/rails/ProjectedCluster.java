@@ -69,7 +69,7 @@ public final class ProjectedCluster {
     return guest;
   }
 
-  /** True if an earlier step destroys a guest of that id. */
+  /** True if an earlier step destroys the guest with this VMID. */
   public boolean wasDestroyed(int vmid) {
     return gone.contains(vmid);
   }
@@ -142,7 +142,8 @@ public final class ProjectedCluster {
     Long known = memory.bytes();
     long bytes = known == null ? 0 : known;
     added.merge(memory.node(), Math.max(0, bytes), Long::sum);
-    // The guest is only started for its upgrade. A later step can wait until it is stopped again.
+    // The guest is only started for its upgrade. A later step can wait until the guest is stopped
+    // again.
     boolean passing = step.operation() instanceof Work work && work.has(Trait.STARTS_GUEST);
     free(memory.node(), step, passing ? bytes : -bytes);
     String left = memory.leaves();

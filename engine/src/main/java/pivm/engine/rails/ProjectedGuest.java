@@ -12,7 +12,8 @@ import pivm.proxmox.config.BooleanText;
  * @param ours true if this plan creates it
  * @param current memory currently allocated to it; null if unknown
  * @param next memory allocated to it after its next start; null if unknown
- * @param held memory that stays reserved although it is stopped, because this plan starts it again
+ * @param held memory that stays reserved while the guest is stopped, because this plan starts it
+ *     again
  */
 public record ProjectedGuest(
     GuestType type,

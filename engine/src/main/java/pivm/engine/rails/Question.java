@@ -13,7 +13,7 @@ import pivm.engine.model.inventory.TextDigest;
  * A question about a plan that only a user can answer. The questions and accepted answers are the
  * same in the terminal, on the page and for plans of assistants.
  *
- * @param id accepted by {@code --confirm}; valid once and for {@link #VALID}
+ * @param id accepted by {@code --confirm}; can be used once, and expires after {@link #VALID}
  * @param subject the object's name in messages, such as {@code lxc 210 proxy-01}
  * @param question the action: {@code destroy lxc 210 proxy-01 with its disks}
  * @param steps ids of the steps that need the answer
@@ -47,7 +47,7 @@ public record Question(
 
   /** The type of loss. */
   public enum Loss {
-    /** Data that only a backup can restore. The user has to type the guest's name. */
+    /** Data is lost that only a backup can restore. The user has to type the guest's name. */
     DATA,
     /** Only a restart, which can be postponed while everything else is done. */
     RESTART,
@@ -76,8 +76,8 @@ public record Question(
 
   /**
    * Creates the question about a permanent permission in a manifest, such as {@code restart:
-   * allowed}. An assistant may have written it itself, so it only applies to assistants after a
-   * user has approved it.
+   * allowed}. An assistant could have written the permission itself, so the permission only applies
+   * to assistants once a user has approved it.
    *
    * @param words the permission as part of a sentence; stored answers contain them
    * @param entry hash of the whole entry; if that changes, a new approval is needed
@@ -107,7 +107,7 @@ public record Question(
         KEY_DIGITS);
   }
 
-  /** True if it only asks about a restart. */
+  /** True if the question is only about a restart. */
   public boolean restart() {
     return loss == Loss.RESTART;
   }
@@ -118,8 +118,8 @@ public record Question(
   }
 
   /**
-   * Returns the word that approves it: the guest's name if its data is lost, otherwise {@link
-   * #YES}.
+   * Returns the word that approves the question: the guest's name if its data is lost, otherwise
+   * {@link #YES}.
    */
   public String word() {
     return takesName() ? name() : YES;
@@ -138,12 +138,12 @@ public record Question(
     return typed != null && (typed.strip().equals(word()) || typed.strip().equals(name()));
   }
 
-  /** True if it is about the number of changes made at once, not about one object. */
+  /** True if the question is about the number of changes made at once, not about one object. */
   public boolean isAboutAll() {
     return subject.startsWith("plan ");
   }
 
-  /** True if both are about the same action, regardless of id and time. */
+  /** True if both questions are about the same action, regardless of id and time. */
   public boolean sameQuestion(Question other) {
     return subject.equals(other.subject)
         && question.equals(other.question)

@@ -24,7 +24,8 @@ import pivm.proxmox.config.GuestConfig;
  * @param meaning hash of the guest's config, without keys that snapshots and locks add
  * @param booted the time of its start; null if it isn't running
  * @param disks volumes by key
- * @param snapshots their names, without PIVM's own, which its runs replace
+ * @param snapshots the snapshot names, excluding PIVM's own snapshots, which are replaced in each
+ *     run
  * @param ha its requested HA state; empty if it isn't an HA resource
  * @param ports open ports as far as known, without ephemeral ones
  */
@@ -112,7 +113,7 @@ public record QuestionBinding(
   }
 
   /**
-   * Describes the changes since then; empty if there are none.
+   * Describes the changes since this state was recorded; empty if there are none.
    *
    * @param now the current state
    */
@@ -143,7 +144,7 @@ public record QuestionBinding(
     return more;
   }
 
-  /** Variant of {@link #changed} without properties that the run itself changes. */
+  /** Like {@link #changed}, but ignores properties that the run itself changes. */
   public List<String> changedIdentity(QuestionBinding now) {
     List<String> changed = new ArrayList<>();
     note(changed, type != now.type || vmid != now.vmid, "it is another guest");
@@ -151,7 +152,7 @@ public record QuestionBinding(
     return changed;
   }
 
-  /** Removes the ports, for comparison with a reading without them. */
+  /** Removes the ports, so that the state can be compared with a reading that has no ports. */
   public QuestionBinding withoutPorts() {
     return new QuestionBinding(
         vmid,

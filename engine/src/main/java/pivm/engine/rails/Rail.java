@@ -8,7 +8,8 @@ public enum Rail {
   PLAN("plan"),
   RIGHTS("rights"),
   /**
-   * Checks that the connected token can make changes at all. Programs see it as one of the rights.
+   * Checks that the connected token can make changes at all. In machine-readable output, it appears
+   * as the rights rail.
    */
   TOKEN("rights"),
   /**
@@ -27,7 +28,9 @@ public enum Rail {
   LOCK("lock", true),
   /** A user has put the guest on hold. */
   HOLD("hold", true),
-  /** A user has to decide about the guest. Programs see it as one of the holds. */
+  /**
+   * A user has to decide about the guest. In machine-readable output, it appears as the hold rail.
+   */
   DECISION("hold", true),
   FOREIGN("foreign"),
   BLAST_RADIUS("blast-radius"),
@@ -51,7 +54,7 @@ public enum Rail {
     return word;
   }
 
-  /** Finds the first rail for a word; null if there is none. */
+  /** Finds the first rail that matches a word; null if there is none. */
   public static @Nullable Rail of(@Nullable String word) {
     return Stream.of(values()).filter(rail -> rail.word.equals(word)).findFirst().orElse(null);
   }

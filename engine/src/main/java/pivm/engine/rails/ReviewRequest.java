@@ -29,7 +29,7 @@ import pivm.engine.rails.review.Rails;
  * @param preflights by VMID, for the targets of destructive steps ({@link Rails#targets}); if one
  *     is missing, the step needs a user's approval
  * @param given answers for this run
- * @param approvals approvals in advance and standing ones, by {@code pivm approve} or on the page
+ * @param approvals advance and standing approvals, given with {@code pivm approve} or on the page
  * @param holds by VMID
  * @param named undeclared guests that the command names itself
  * @param reset guests that a user wants to reset to their entries, including manual starts and
@@ -150,8 +150,8 @@ public record ReviewRequest(
   }
 
   /**
-   * True if a permanent permission in a manifest is valid for this actor. An assistant may have
-   * written it itself, so a user has to approve it first.
+   * True if a permanent permission in a manifest is valid for this actor. An assistant could have
+   * written the permission itself, so a user has to approve it first.
    */
   public boolean counts(Question consent) {
     return !(actor instanceof Actor.Assistant)
@@ -189,7 +189,8 @@ public record ReviewRequest(
   }
 
   /**
-   * Returns the guests to back up before something is destroyed, according to the latest answers.
+   * Returns the guests to back up before something is destroyed, as requested in the latest
+   * answers.
    */
   public SortedSet<Integer> backupsFirst() {
     var vmids = new TreeSet<Integer>();
@@ -222,7 +223,7 @@ public record ReviewRequest(
     }
   }
 
-  /** Returns the name of a guest in messages, even of one that does not exist yet. */
+  /** Returns the name of a guest in messages, even if the guest doesn't exist yet. */
   public String subject(int vmid) {
     ObservedGuest observed = inventory.guest(vmid);
     if (observed != null) {

@@ -30,7 +30,8 @@ public final class SpelledNumbers {
   }
 
   /**
-   * Formats an amount without a fraction from 10 on, for columns: {@code 221 GiB}, {@code 3.9 TiB}.
+   * Formats an amount for table columns, dropping the fraction for values of 10 or more: {@code 221
+   * GiB}, {@code 3.9 TiB}.
    */
   public static String roughly(long bytes) {
     return spelled(bytes, 10);
@@ -47,7 +48,7 @@ public final class SpelledNumbers {
   }
 
   /**
-   * @param whole the amount from which fractions are omitted
+   * @param whole the amount at or above which fractions are omitted
    */
   private static String spelled(long bytes, long whole) {
     double amount = Math.abs((double) bytes);

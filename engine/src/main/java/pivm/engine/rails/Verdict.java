@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param step the id of the step; null for the whole plan, or a change without steps
  * @param finding a sentence with the relevant figures
- * @param remedy the solution, as the end of the sentence; may be empty
+ * @param remedy the suggested fix, as the end of the sentence; may be empty
  * @param detail the facts in the finding, for reports that arrange them differently; null if none
  * @param approver the user who answered the question about the step; null if there is none
  */
@@ -75,7 +75,7 @@ public record Verdict(
         null);
   }
 
-  /** Returns the finding with its solution. */
+  /** Returns the finding together with its remedy. */
   public String message() {
     return remedy.isEmpty() ? finding : finding + "; " + remedy;
   }
@@ -84,7 +84,7 @@ public record Verdict(
     return result == Result.BLOCKED;
   }
 
-  /** True if it prevents the whole run, not only its own step. */
+  /** True if the verdict stops the whole run, not only its own step. */
   public boolean stopsRun() {
     return isBlocked() && !rail.defers();
   }

@@ -6,7 +6,7 @@ import java.util.stream.Stream;
 /** The facts behind a verdict. Reports use them instead of parsing its message. */
 public sealed interface VerdictDetail {
   /**
-   * The protection of a guest that gets no snapshot before a change.
+   * The way a guest is protected when no snapshot is taken before a change.
    *
    * @param note a short sentence for the guest's line in a plan; empty if it needs none
    */
@@ -35,7 +35,7 @@ public sealed interface VerdictDetail {
    * A step on a guest that needs approval.
    *
    * @param remarks the consequences that the guest's line in a plan doesn't show
-   * @param checks further remarks, which a pre-flight check covers in more detail
+   * @param checks further remarks, on points that a pre-flight check covers in more detail
    */
   record Disruption(List<String> remarks, List<String> checks) implements VerdictDetail {
     public Disruption {

@@ -14,8 +14,8 @@ public final class Verdicts {
   private Verdicts() {}
 
   /**
-   * Returns the verdicts that got worse, for example if an allowed step now needs approval, or is
-   * blocked.
+   * Returns the verdicts that got worse, for example because a previously allowed step now needs
+   * approval or is blocked.
    */
   public static List<Verdict> worse(Collection<Verdict> before, Collection<Verdict> now) {
     Map<Key, Verdict.Result> known = new HashMap<>();

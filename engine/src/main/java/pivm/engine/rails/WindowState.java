@@ -12,7 +12,10 @@ import org.jspecify.annotations.Nullable;
  */
 public record WindowState(Duration left, @Nullable Instant opens) {
 
-  /** No window is configured. Changes that are limited to one are never applied automatically. */
+  /**
+   * No window is configured. Changes that are restricted to a window are never applied
+   * automatically.
+   */
   public static final WindowState NONE = new WindowState(Duration.ZERO, null);
 
   public boolean open() {

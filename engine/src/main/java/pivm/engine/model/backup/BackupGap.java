@@ -8,14 +8,14 @@ public enum BackupGap {
   FAILED_REHEARSAL,
   /** No enabled job includes it. */
   NO_JOB,
-  /** Its last backup is older than its job allows. */
+  /** The guest's last backup is older than its job allows. */
   OVERDUE,
-  /** A job includes it, but there is no backup. */
+  /** A job includes the guest, but no backup exists. */
   NO_BACKUP_YET,
-  /** It has a backup, but has never passed a recorded rehearsal. */
+  /** The guest has a backup, but has never passed a recorded rehearsal. */
   UNPROVEN;
 
-  /** The word in JSON and in the names of metrics. */
+  /** Returns the word used in JSON and in metric names. */
   public String word() {
     return name().toLowerCase(Locale.ROOT);
   }

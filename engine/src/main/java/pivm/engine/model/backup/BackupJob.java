@@ -16,7 +16,7 @@ import pivm.engine.text.calendar.CalendarExpression;
  *
  * @param schedule a calendar event of Proxmox: {@code 21:00}, {@code sat 02:00}; empty if unknown
  * @param storage where the backups go; empty if it is the node's default
- * @param excluded the guests that it backs up, each with the disks that it leaves out
+ * @param excluded the guests that the job backs up, each mapped to the disks that are left out
  */
 public record BackupJob(
     String id,
@@ -25,14 +25,14 @@ public record BackupJob(
     String storage,
     SortedMap<Integer, List<String>> excluded) {
 
-  /** A job backs up one guest after the other, so some are finished much later than it starts. */
+  /** A job backs up one guest at a time, so some backups finish long after the job starts. */
   private static final Duration LONGEST_RUN = Duration.ofHours(12);
 
   public BackupJob {
     excluded = Collections.unmodifiableSortedMap(new TreeMap<>(excluded));
   }
 
-  /** Returns a copy that names only some guests. */
+  /** Returns a copy of the job that lists only the given guests. */
   BackupJob of(Set<Integer> vmids) {
     var some = new TreeMap<>(excluded);
     some.keySet().retainAll(vmids);

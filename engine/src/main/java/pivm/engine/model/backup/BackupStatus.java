@@ -64,7 +64,7 @@ public record BackupStatus(
     return new BackupStatus(guests, jobs, unread);
   }
 
-  /** Returns true if Proxmox lists a guest's backups for the user, instead of leaving them out. */
+  /** Returns true if Proxmox lists a guest's backups for this user rather than hiding them. */
   public static boolean isListed(Inventory seen, int vmid) {
     return seen.rights().has("/vms/" + vmid, "VM.Backup")
         || seen.storages().values().stream()
@@ -119,7 +119,7 @@ public record BackupStatus(
         null);
   }
 
-  /** Returns the disks that all of its jobs leave out. */
+  /** Returns the disks that all of the guest's jobs leave out. */
   private static List<String> excluded(int vmid, List<BackupJob> jobs) {
     if (jobs.isEmpty()) {
       return List.of();
@@ -136,7 +136,10 @@ public record BackupStatus(
     return new BackupStatus(rehearsed, jobs, unread);
   }
 
-  /** Returns the part that a person could read in Proxmox; the rest is reported as unknown. */
+  /**
+   * Returns the part of the status that the user is allowed to read in Proxmox; the rest is
+   * reported as unknown.
+   */
   public BackupStatus seenBy(AccessRights rights, Instant now, ZoneId zone) {
     var visible = new TreeMap<>(guests);
     visible.keySet().removeIf(vmid -> !rights.has("/vms/" + vmid, "VM.Audit"));

@@ -37,13 +37,13 @@ public record GuestBackup(
 
   /** How well a guest is backed up, the worst first. */
   public enum State {
-    /** No job includes it, and it has no backup. */
+    /** No job includes the guest, and it has no backup. */
     NOT_BACKED_UP,
-    /** A job includes it, but there is no backup yet. */
+    /** A job includes the guest, but there is no backup yet. */
     NO_BACKUP_YET,
     /** The last backup is older than the schedule allows. */
     OVERDUE,
-    /** It has a backup, but no job makes new ones. */
+    /** The guest has a backup, but no job makes new ones. */
     NO_JOB,
     /** Its jobs or backups could not be read. */
     UNKNOWN,
@@ -55,7 +55,7 @@ public record GuestBackup(
     excluded = List.copyOf(excluded);
   }
 
-  /** Returns when it last passed a rehearsal; null if it never has. */
+  /** Returns when the guest last passed a rehearsal; null if it never has. */
   public @Nullable Instant proven() {
     return rehearsal == null ? null : rehearsal.proven();
   }

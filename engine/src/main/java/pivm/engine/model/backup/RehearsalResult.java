@@ -12,7 +12,8 @@ import pivm.engine.model.inventory.ObservedGuest;
  * @param backup the backup's volume
  * @param restoring the time that the restore took
  * @param starting the time from the copy's start until its checks ended
- * @param reason why it isn't proven, as part of a sentence; if it is, empty, or what a trial showed
+ * @param reason why the backup isn't proven, as part of a sentence; for a proven backup, the result
+ *     of a trial, or empty
  * @param output the last lines of the failed task, or of the guest; untrusted text
  * @param proven when a rehearsal last proved a backup of this guest; null if none has
  * @param copy null in the records of earlier versions
@@ -62,7 +63,7 @@ public record RehearsalResult(
    * same VMID.
    *
    * @param made when the guest was created; null if unknown
-   * @return null if no part is
+   * @return null if none of the result belongs to this guest
    */
   public @Nullable RehearsalResult of(ObservedGuest guest, @Nullable Instant made) {
     if ((copy != null && !copy.isOf(guest)) || (made != null && at.isBefore(made))) {

@@ -18,7 +18,7 @@ public record RehearsedCopy(
 
   /** The phases of a rehearsal, in their order. */
   public enum CopyPhase {
-    /** The guests that it needs are restored. */
+    /** The guests that this guest depends on are restored. */
     NEEDS,
     RESTORE,
     START,

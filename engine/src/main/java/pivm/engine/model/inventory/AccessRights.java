@@ -12,7 +12,7 @@ import java.util.TreeSet;
  *
  * @param everything true for root on a node, or root@pam with a ticket: everything is allowed
  * @param byPath privileges by access control path, as in {@code /access/permissions}
- * @param inherited those privileges that also apply to everything below the path
+ * @param inherited the privileges that also apply to everything below the path
  */
 public record AccessRights(
     boolean everything,
@@ -34,7 +34,7 @@ public record AccessRights(
 
   /**
    * Returns true if the user has a privilege on a path. Proxmox lists the effective privileges of
-   * paths with their own entry; for others the nearest listed parent applies.
+   * each path that has its own entry; any other path inherits from its nearest listed parent.
    */
   public boolean has(String path, String privilege) {
     return everything || on(path).contains(privilege);
@@ -60,8 +60,8 @@ public record AccessRights(
   }
 
   /**
-   * Returns a copy corrected for paths without any privilege: Proxmox doesn't list these, so they
-   * seem to inherit from their parent.
+   * Returns a copy that accounts for paths on which the user has no privileges. Proxmox doesn't
+   * list such paths, so they would otherwise appear to inherit from their parent.
    *
    * @param paths all paths with their own permissions
    */

@@ -11,7 +11,8 @@ import pivm.proxmox.config.BooleanText;
 /**
  * The guests that a backup job selects (pve-manager, {@code get_included_guests} in PVE/VZDump.pm).
  *
- * @param listed with {@code all}, the VMIDs that it leaves out; otherwise those that it backs up
+ * @param listed with {@code all}, the VMIDs that the job leaves out; otherwise the VMIDs that it
+ *     backs up
  * @param node null for all nodes
  */
 public record BackupSelection(
@@ -46,7 +47,7 @@ public record BackupSelection(
     return enabled && chosen && (node == null || node.equals(onNode));
   }
 
-  /** True if it is certain to cover all guests that another selection covers. */
+  /** True if this selection is certain to cover every guest that another selection covers. */
   public boolean includes(BackupSelection other) {
     boolean wider =
         all

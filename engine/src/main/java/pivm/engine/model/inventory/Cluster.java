@@ -90,7 +90,7 @@ public record Cluster(
         withHaOrReplication);
   }
 
-  /** True if it is known that neither HA nor replication refer to a VMID. */
+  /** True if it is known that neither HA nor replication refers to a VMID. */
   public boolean withoutHaAndReplication(int vmid) {
     return haSeen && !withHaOrReplication.contains(vmid);
   }
@@ -101,7 +101,10 @@ public record Cluster(
         .anyMatch(job -> !job.all() && job.listed().contains(Integer.toString(vmid)));
   }
 
-  /** True if a backup job includes a guest now, and none would in another pool. */
+  /**
+   * True if a backup job includes a guest now, but no job would include it after a move to another
+   * pool.
+   */
   public boolean losesBackupJob(ObservedGuest guest, @Nullable String pool) {
     return backupJobs.stream().anyMatch(job -> job.covers(guest))
         && backupJobs.stream().noneMatch(job -> job.covers(guest.vmid(), pool, guest.node()));

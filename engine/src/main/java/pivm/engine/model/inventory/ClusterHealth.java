@@ -44,7 +44,7 @@ public record ClusterHealth(
    * A problem or an exceeded limit.
    *
    * @param subject {@code node pve-03}, {@code storage nfs on pve-02}, {@code cluster lab}
-   * @param node null if it doesn't affect a single node
+   * @param node null if the risk isn't specific to one node
    * @param share the usage, where 1 is the full capacity; null if there is no figure
    * @param message the problem, including the figures
    */

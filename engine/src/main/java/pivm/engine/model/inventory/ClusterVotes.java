@@ -29,8 +29,8 @@ public record ClusterVotes(
   }
 
   /**
-   * Adds a QDevice that is only found in the node's own configuration. The API doesn't report it if
-   * its service isn't running on the node.
+   * Adds a QDevice that is only known from the node's own configuration. The API doesn't report a
+   * QDevice whose service isn't running on the node.
    *
    * @param algorithm from {@code corosync.conf}; null without a QDevice
    */

@@ -5,7 +5,7 @@ import pivm.proxmox.config.GuestConfig;
 
 /**
  * A hash of a guest's configuration that ignores snapshots, locks and values that Proxmox maintains
- * itself. Unlike the config's digest, it changes only if a setting of the guest changes.
+ * itself. Unlike the config's digest, this hash changes only if a setting of the guest changes.
  */
 public final class ConfigFingerprint {
 

@@ -3,8 +3,8 @@ package pivm.engine.model.inventory;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A temporary guest that holds the data disks of another one while that is re-created. If it still
- * exists after the run, the re-creation was interrupted.
+ * A temporary guest that holds the data disks of another guest while that guest is being
+ * re-created. If the temporary guest still exists after the run, the re-creation was interrupted.
  */
 public final class DiskKeeper {
   private static final String PREFIX = "keeps-disks-of-";

@@ -30,7 +30,10 @@ public record FileSystemUse(
     return (int) Math.min(100, 100 * used / total);
   }
 
-  /** Returns the shell commands that enlarge partition and file system; empty if not known. */
+  /**
+   * Returns the shell commands that enlarge the partition and the file system; empty if the
+   * commands aren't known.
+   */
   public String growCommands() {
     Matcher partition = PARTITION.matcher(device);
     if (!partition.matches() || !PLAIN_PATH.matcher(path).matches()) {
@@ -49,8 +52,8 @@ public record FileSystemUse(
   }
 
   /**
-   * Returns {@link #growCommands} as a script for a full disk: growpart needs temporary files, and
-   * Linux may not have noticed the new size yet.
+   * Returns {@link #growCommands} as a script that also works when the disk is full: growpart needs
+   * temporary files, and Linux may not have noticed the new size yet.
    */
   public String growScript() {
     return "export TMPDIR=/run PATH=$PATH:/usr/sbin:/sbin\n"
@@ -59,7 +62,7 @@ public record FileSystemUse(
         + "\n";
   }
 
-  /** True from 90 %: the rest is often reserved for root. */
+  /** True if usage is 90 % or more; the remaining space is often reserved for root. */
   public boolean full() {
     return percent() >= FULL;
   }

@@ -7,7 +7,7 @@ import pivm.proxmox.config.PropertyString;
 import pivm.proxmox.schema.GuestKey;
 import pivm.proxmox.schema.GuestKeys;
 
-/** Reads whether Proxmox uses a VM's QEMU guest agent, from the key {@code agent}. */
+/** Reads the {@code agent} key to determine whether Proxmox uses a VM's QEMU guest agent. */
 public final class GuestAgent {
   private GuestAgent() {}
 

@@ -10,7 +10,8 @@ public final class GuestIdentity {
 
   /**
    * Returns a digest of a VM's SMBIOS UUID, which Proxmox generates randomly, or of the MAC address
-   * of a container's first network device; otherwise of the name. Stored texts contain it.
+   * of a container's first network device. If neither is available, the name is used. The digest
+   * appears in stored texts.
    */
   public static String of(GuestType type, @Nullable GuestConfig config, String name) {
     String born = null;

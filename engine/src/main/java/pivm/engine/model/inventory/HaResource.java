@@ -20,7 +20,10 @@ public record HaResource(
     state = state.equals("enabled") ? STARTED : state;
   }
 
-  /** Returns true if HA keeps the guest running, and starts it on another node if its own fails. */
+  /**
+   * Returns true if HA keeps the guest running, and starts it on another node if its current node
+   * fails.
+   */
   public boolean keepsRunning() {
     return state.equals(STARTED);
   }

@@ -18,7 +18,8 @@ import pivm.engine.model.load.Shortage;
  * @param cores number of logical processors; null if unknown
  * @param uptime in seconds; 0 if unknown
  * @param bridges names of the bridges available to guests; null if not read
- * @param shortage the resource that the node lacks now; null if there is none, or it wasn't read
+ * @param shortage the resource that the node is currently short of; null if there is none, or it
+ *     wasn't read
  */
 public record Node(
     String name,
@@ -50,8 +51,8 @@ public record Node(
   }
 
   /**
-   * The part of the used memory, in bytes, that the ZFS ARC releases on demand. This is 0 unless
-   * its current and minimum sizes are both known; the whole ARC then counts as used.
+   * Returns how much of the used memory, in bytes, the ZFS ARC releases on demand. If the ARC's
+   * current or minimum size is unknown, the result is 0 and the whole ARC counts as used.
    */
   public long reclaimable() {
     return arc == null || arcMinimum == null ? 0 : Math.max(0, arc - arcMinimum);

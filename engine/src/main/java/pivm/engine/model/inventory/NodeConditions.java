@@ -7,7 +7,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Health data of nodes that the cluster's list doesn't contain.
+ * Node health data that isn't included in the cluster's resource list.
  *
  * @param failedServices failed systemd services by node
  * @param waitingKernels by node, the newest installed kernel if an older one is running

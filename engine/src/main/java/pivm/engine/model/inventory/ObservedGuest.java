@@ -88,7 +88,7 @@ public record ObservedGuest(
     return running() && root != null && root.full();
   }
 
-  /** Returns true if HA starts and stops the guest, including on request. */
+  /** Returns true if HA starts and stops the guest, even when a user requests the start or stop. */
   public boolean byHa() {
     return ha != null && !ha.ignores();
   }
@@ -103,9 +103,10 @@ public record ObservedGuest(
 
   /**
    * Returns true if the creation of the guest has not finished or was interrupted. Missing settings
-   * are then not differences, and the guest must not be changed. This is visible from the lock; for
-   * a container whose lock was removed to delete it, from the missing root disk, which Proxmox
-   * writes last (pve-container, src/PVE/API2/LXC.pm {@code create_vm}, {@code clone_vm}).
+   * are then not differences, and the guest must not be changed. The lock normally shows this
+   * state. If a container was unlocked so that it could be deleted, the sign is the missing root
+   * disk, which Proxmox writes last (pve-container, src/PVE/API2/LXC.pm {@code create_vm}, {@code
+   * clone_vm}).
    */
   public boolean unfinished() {
     return beingMade()
@@ -113,8 +114,9 @@ public record ObservedGuest(
   }
 
   /**
-   * Returns true if it is tagged as the temporary copy of a rehearsal. The second tag contains its
-   * own VMID, so a clone of a copy, or a guest that merely has the first tag, doesn't count as one.
+   * Returns true if the guest is tagged as the temporary copy of a rehearsal. The second tag
+   * contains the copy's own VMID, so a clone of a copy, or a guest that merely has the first tag,
+   * doesn't count as a rehearsal copy.
    */
   public boolean rehearsalCopy() {
     return tags.contains(REHEARSAL_TAG) && tags.containsAll(rehearsalTags(vmid));

@@ -6,8 +6,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The file that tells cloud-init to set up a VM at its first start. The VM's {@code cicustom}
- * refers to it from just before that start until just after; longer only if the run was interrupted
- * in between.
+ * refers to the file from just before that start until just after it. The reference only stays
+ * longer if the run is interrupted in between.
  *
  * @param id of the set-up, by which it is recognised in the VM: {@code 310-1790000000}
  */

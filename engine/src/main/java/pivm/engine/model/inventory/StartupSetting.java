@@ -8,9 +8,9 @@ import pivm.proxmox.config.BooleanText;
 import pivm.proxmox.config.GuestConfig;
 
 /**
- * A guest's position in its node's boot order. Proxmox starts guests by their order, then those
- * without one, each by VMID, and leaves HA resources to HA (pve-manager, PVE/API2/Nodes.pm {@code
- * startall}).
+ * A guest's position in its node's boot order. Proxmox starts guests in this order, followed by
+ * guests that have no order; ties are broken by VMID. HA resources are left to HA (pve-manager,
+ * PVE/API2/Nodes.pm {@code startall}).
  *
  * @param order {@link #LAST} if the guest has none
  * @param pause seconds before the next guest starts
@@ -20,7 +20,7 @@ public record StartupSetting(boolean onBoot, int order, int pause, int timeout) 
   public static final int LAST = Integer.MAX_VALUE;
   private static final int USUAL_TIMEOUT = 180;
 
-  /** Sorts guests as their node starts them. */
+  /** Sorts guests in the order in which their node starts them. */
   public static final Comparator<ObservedGuest> GUESTS =
       Comparator.<ObservedGuest>comparingInt(guest -> of(guest).order())
           .thenComparingInt(ObservedGuest::vmid);
@@ -30,7 +30,10 @@ public record StartupSetting(boolean onBoot, int order, int pause, int timeout) 
 
   private static final Pattern TIMEOUT = Pattern.compile("(?:^|,)down=(\\d{1,9})(?:,|$)");
 
-  /** Reads a guest's configuration; without one, the guest has no order and doesn't start. */
+  /**
+   * Reads a guest's configuration; if there is none, the guest has no start order and doesn't start
+   * at boot.
+   */
   public static StartupSetting of(ObservedGuest guest) {
     GuestConfig config = guest.config();
     String startup =

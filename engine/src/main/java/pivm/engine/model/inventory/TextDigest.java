@@ -12,7 +12,9 @@ public final class TextDigest {
 
   private final MessageDigest hash = sha256();
 
-  /** Adds a text to the hash. The result depends on the boundaries between the texts. */
+  /**
+   * Adds a text to the hash. The result also depends on where one text ends and the next begins.
+   */
   public TextDigest add(String text) {
     hash.update(text.getBytes(StandardCharsets.UTF_8));
     hash.update(END);
@@ -22,7 +24,7 @@ public final class TextDigest {
   /**
    * Returns the identifier of the added texts, and resets the hash.
    *
-   * @param bytes length in bytes, up to 32; each gives two digits
+   * @param bytes length in bytes, up to 32; each byte yields two digits
    */
   public String hex(int bytes) {
     return HexFormat.of().formatHex(hash.digest(), 0, bytes);

@@ -12,7 +12,7 @@ public record UnreadPart(String subject, String reason, boolean offline) {
     this(subject, reason, false);
   }
 
-  /** Information on a node that is offline. */
+  /** Creates an entry for information that is unavailable because a node is offline. */
   public static UnreadPart offline(String subject, String reason) {
     return new UnreadPart(subject, reason, true);
   }

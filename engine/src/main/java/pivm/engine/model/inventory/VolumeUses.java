@@ -49,8 +49,8 @@ public record VolumeUses(List<Use> uses, List<UnreadPart> unread) {
     }
 
     /**
-     * Returns true if both refer to the same file or device, even through another storage or a
-     * path.
+     * Returns true if both volumes refer to the same file or device, even through another storage
+     * or a path.
      */
     public boolean names(String other) {
       return volume.equals(other) || lastPart(volume).equals(lastPart(other));
@@ -98,7 +98,10 @@ public record VolumeUses(List<Use> uses, List<UnreadPart> unread) {
     return uses.stream().filter(use -> use.vmid() == vmid).toList();
   }
 
-  /** Returns the unread guests except one: {@code lxc 105 db (pve-03 is offline)}. */
+  /**
+   * Returns the guests that could not be read, other than the given guest: {@code lxc 105 db
+   * (pve-03 is offline)}.
+   */
   public List<String> unreadBut(String subject) {
     return unread.stream()
         .filter(one -> !one.subject().equals(subject))

@@ -1,6 +1,6 @@
 /**
- * The observed state of a cluster, as immutable records. Pure; {@code pivm.engine.observe} creates
- * them.
+ * The observed state of a cluster, as immutable records. This package does no I/O; the records are
+ * created by {@code pivm.engine.observe}.
  */
 @NullMarked
 package pivm.engine.model.inventory;

@@ -10,9 +10,9 @@ import pivm.engine.model.inventory.UnreadPart;
  *
  * @param series of the last 24 hours; null if it could not be read
  * @param maxMemory in bytes
- * @param fileSystems of a container its root file system, of a VM those that its guest agent
+ * @param fileSystems a container's root file system, or the file systems that a VM's guest agent
  *     reports; empty if they are not known
- * @param node the load of its node, read only if the guest lacks a resource
+ * @param node the load of its node, read only if the guest is short of a resource
  * @param unread what could not be read
  */
 public record GuestLoad(

@@ -1,7 +1,7 @@
 package pivm.engine.model.load;
 
 /**
- * A recorded figure of a guest or node. Pressures are the share of time in which at least one
+ * A metric recorded for a guest or node. Pressures are the share of time in which at least one
  * process waits (PSI "some"); Proxmox has recorded them since version 9.
  */
 public enum LoadFigure {

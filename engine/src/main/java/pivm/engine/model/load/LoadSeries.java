@@ -11,12 +11,15 @@ import org.jspecify.annotations.Nullable;
 /**
  * Recorded statistics of a guest or node.
  *
- * @param points in chronological order, usually one for each minute; the last one is the time of
- *     the answer, even if nothing was recorded
+ * @param points in chronological order, usually one for each minute; the last point has the time of
+ *     the API response, even if nothing was recorded
  */
 public record LoadSeries(List<Point> points) {
 
-  /** The time in seconds for which "now" is averaged, and for which a shortage may pause. */
+  /**
+   * The period, in seconds, over which the current value is averaged. It is also the longest gap
+   * allowed within a shortage.
+   */
   private static final long SPAN = 300;
 
   /** The age in seconds after which figures count as outdated. */
@@ -24,7 +27,7 @@ public record LoadSeries(List<Point> points) {
 
   /**
    * @param time in seconds since 1970
-   * @param values without figures that were not recorded, as while the guest was stopped
+   * @param values omits figures that were not recorded, for example while the guest was stopped
    */
   public record Point(long time, Map<LoadFigure, Double> values) {
     public Point {
@@ -59,7 +62,7 @@ public record LoadSeries(List<Point> points) {
     return count == 0 ? null : sum / count;
   }
 
-  /** Returns the time from which the figure was recorded; null if it wasn't. */
+  /** Returns the time at which recording of the figure began; null if it was never recorded. */
   public @Nullable Instant start(LoadFigure figure) {
     return points.stream()
         .filter(point -> point.values().containsKey(figure))
@@ -69,8 +72,8 @@ public record LoadSeries(List<Point> points) {
   }
 
   /**
-   * Returns the shortages of at least five minutes: ongoing ones first, worst first, then past
-   * ones, latest first.
+   * Returns the shortages that lasted at least five minutes. Ongoing shortages come first, sorted
+   * by severity, followed by past ones from newest to oldest.
    */
   public List<Shortage> shortages() {
     return Stream.of(
@@ -82,7 +85,7 @@ public record LoadSeries(List<Point> points) {
         .toList();
   }
 
-  /** Returns the shortages that continue, the worst first. */
+  /** Returns the ongoing shortages, worst first. */
   public List<Shortage> ongoing() {
     return shortages().stream().filter(one -> one.until() == null).toList();
   }

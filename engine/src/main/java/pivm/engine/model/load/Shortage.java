@@ -4,12 +4,12 @@ import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A period in which a guest or node lacked a resource.
+ * A period in which a guest or node was short of a resource.
  *
  * @param share the latest share of time spent waiting, or of the cores in use; if it has ended, the
  *     average
  * @param until null if it continues
- * @param earlier true if it had already started when the statistics start
+ * @param earlier true if the shortage began before the earliest statistics
  */
 public record Shortage(
     LoadFigure figure, double share, Instant since, @Nullable Instant until, boolean earlier) {}

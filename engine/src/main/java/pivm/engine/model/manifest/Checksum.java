@@ -37,8 +37,8 @@ public record Checksum(String algorithm, String hex) {
   }
 
   /**
-   * Recognizes a checksum without its algorithm by the number of digits; null if it isn't a
-   * checksum.
+   * Parses a checksum that doesn't name its algorithm, inferring the algorithm from the number of
+   * digits; null if the text isn't a checksum.
    */
   public static @Nullable Checksum ofDigits(String hex) {
     if (!HEX.matcher(hex).matches()) {

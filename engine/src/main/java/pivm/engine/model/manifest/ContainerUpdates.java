@@ -19,8 +19,10 @@ import org.jspecify.annotations.Nullable;
  * @param lockWait seconds to wait for a locked package manager
  * @param timeout time limit for an upgrade in minutes
  * @param vms the VMs to update; empty for none
- * @param groups each selects guests that are updated one after the other
- * @param tryFirst true to update a container only if its copy from a backup survives that
+ * @param groups selectors, each of which defines a group of guests that are updated one after the
+ *     other
+ * @param tryFirst true to update a container only if the update first succeeds on a copy restored
+ *     from a backup
  */
 public record ContainerUpdates(
     String schedule,

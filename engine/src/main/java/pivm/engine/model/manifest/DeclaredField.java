@@ -10,8 +10,8 @@ import pivm.proxmox.GuestType;
 public final class DeclaredField {
 
   /**
-   * Returns the value from the entry, its profiles or the defaults; null if there is none. For HA
-   * it is the state.
+   * Returns the value from the entry, its profiles or the defaults; null if there is none. For HA,
+   * returns the HA state.
    *
    * @param path {@code [memory]} or {@code [options, onboot]}
    */

@@ -21,19 +21,19 @@ import pivm.proxmox.GuestType;
  *     name is not included
  * @param shortDisk true if the root disk is declared as {@code STORAGE:SIZE} only, which leaves its
  *     options open
- * @param doubts by config key, the reason why Proxmox might refuse a setting: it is only valid if
- *     the guest already has it, and is never written
+ * @param doubts by config key, the reason why Proxmox might refuse a setting: such a setting is
+ *     only valid if the guest already has it, and is never written
  * @param creation by Proxmox parameter ({@code password}, {@code ssh-public-keys}): sent at
  *     creation and never compared
  * @param defaultStorage the storage for the first disk if no setting names one, as in the manifest:
  *     {@code STORAGE} or {@code STORAGE:SIZE}; null if there is none. Only used at creation
  * @param cloudInitDrive true if a VM must have a cloud-init drive
  * @param node the node to create it on; null to choose one
- * @param nodePolicy the meaning of the node for an existing guest, and the placement of a new one
+ * @param nodePolicy how {@code node} applies to an existing guest, and how a new guest is placed
  * @param pool null if not declared, empty if it must be in none
  * @param ha null if not declared, {@link HighAvailability#NONE} if HA must not manage it
  * @param immovable what happens to it if its node is emptied and it can't move
- * @param others the treatment of config keys that the entry does not name
+ * @param others how to treat config keys that the entry does not name
  * @param ignored config keys, and {@code hostname}, {@code state}, {@code node}, {@code pool} and
  *     {@code ha}, that are only used at creation
  * @param unsnapshottableAccepted true to make changes even if neither a snapshot nor a backup is
@@ -90,12 +90,12 @@ public record DesiredGuest(
     WINDOW
   }
 
-  /** What happens to a guest that can't move when its node is emptied. */
+  /** The way to handle a guest that can't move when its node is emptied. */
   public enum Immovable implements RecordText.Added {
     ASK,
-    /** It is shut down, and started again when the node is back. */
+    /** The guest is shut down, and started again when the node is back. */
     SHUTDOWN,
-    /** It keeps running, so the node is not restarted. */
+    /** The guest keeps running, so the node is not restarted. */
     STAY,
     /** The node is not emptied. */
     REFUSE;
@@ -122,7 +122,7 @@ public record DesiredGuest(
   public enum Others {
     /** They are ignored. */
     IGNORE,
-    /** They are kept and reported as differences. */
+    /** Undeclared settings are kept and reported as differences. */
     REPORT,
     REMOVE
   }
@@ -138,13 +138,13 @@ public record DesiredGuest(
   public enum NodePolicy {
     /** The guest can be on any node; new guests are spread over the nodes. */
     ANY,
-    /** Being on another node counts as a difference. */
+    /** Running on another node counts as a difference. */
     PIN,
     /** New guests go to the node with the most free memory, regardless of other new guests. */
     PACK
   }
 
-  /** True if being on another node counts as a difference. */
+  /** True if running on another node counts as a difference. */
   public boolean pinned() {
     return nodePolicy == NodePolicy.PIN;
   }
@@ -206,7 +206,10 @@ public record DesiredGuest(
     return since;
   }
 
-  /** Returns the part that applies to an existing guest: everything that is not ignored. */
+  /**
+   * Returns the part of the entry that applies to an existing guest: everything that is not
+   * ignored.
+   */
   public DesiredGuest compared() {
     if (ignored.isEmpty() || power == Power.ABSENT) {
       return this;

@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A declared image.
  *
- * @param os the name that users give it; entries with the same name are versions of each other
+ * @param os the name that users give it; entries with the same name are versions of the same image
  * @param version null for the latest version, or if not declared
  * @param filename the file name on the storage; null for that of the source
  * @param checksum of the source's file, before it is unpacked; null if not declared

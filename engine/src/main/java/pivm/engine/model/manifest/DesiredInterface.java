@@ -30,7 +30,7 @@ public record DesiredInterface(
     unset = Collections.unmodifiableSortedSet(new TreeSet<>(unset));
   }
 
-  /** Returns this entry, with missing fields taken from the one for all nodes. */
+  /** Returns this entry, with missing fields taken from the entry that applies to all nodes. */
   DesiredInterface over(DesiredInterface everywhere) {
     if (absent || everywhere.absent) {
       return this;

@@ -12,8 +12,8 @@ import pivm.proxmox.schema.GuestKeys;
 /**
  * The value of a disk key. Manifests ({@code local-lvm:12,discard=on}) and configs ({@code
  * local-lvm:vm-310-disk-0,discard=on,size=12G}) have the same form here, so that they can be
- * compared: a config never contains {@link Allocate} or {@link Import}, but an {@link Attach} with
- * its size.
+ * compared. A config never contains {@link Allocate} or {@link Import}; it has an {@link Attach}
+ * with a size instead.
  *
  * <p>Options are the named parts except {@code size}, {@code media}, {@code import-from} and the
  * volume, under their current names, in their original order.
@@ -22,7 +22,7 @@ public sealed interface DiskSetting {
 
   SequencedMap<String, String> options();
 
-  /** Returns the value in the manifest's format; parsing it returns this setting again. */
+  /** Returns the value in the manifest's format; parsing that text yields an equal setting. */
   String text();
 
   /** Returns the storage of the volume; null if it isn't on a storage. */
@@ -42,7 +42,7 @@ public sealed interface DiskSetting {
     return null;
   }
 
-  /** True if it creates a volume. */
+  /** True if this setting creates a volume. */
   default boolean makesVolume() {
     return this instanceof Allocate || this instanceof Import;
   }
@@ -71,8 +71,8 @@ public sealed interface DiskSetting {
   /**
    * A volume of this size, which is created if it is missing.
    *
-   * @param bytes null if Proxmox or the source determines the size, which isn't compared then; 0
-   *     for a container's directory without a size limit
+   * @param bytes null if Proxmox or the source determines the size, in which case the size isn't
+   *     compared; 0 for a container's directory without a size limit
    */
   record Allocate(String storage, @Nullable Long bytes, SequencedMap<String, String> options)
       implements DiskSetting {

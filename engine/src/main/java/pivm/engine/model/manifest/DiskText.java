@@ -183,7 +183,8 @@ public final class DiskText {
   }
 
   /**
-   * Not a regular expression, because this is called several times for every disk of every guest.
+   * Avoids a regular expression, because this is called several times for every disk of every
+   * guest.
    */
   private static boolean isStorageId(String text) {
     int last = text.length() - 1;

@@ -26,7 +26,7 @@ public record GuestHealth(
     return "if " + words() + BACK;
   }
 
-  /** True if a plan's note is about an automatic rollback. */
+  /** True if a note in a plan is about an automatic rollback. */
   public static boolean isPromise(String note) {
     return note.endsWith(BACK);
   }

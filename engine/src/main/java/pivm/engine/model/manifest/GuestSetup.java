@@ -19,7 +19,7 @@ public record GuestSetup(List<String> packages, @Nullable String script, String 
     return new GuestSetup(packages, script, other);
   }
 
-  /** True if its script can't be read. */
+  /** True if the setup script can't be read. */
   public boolean lacksScript() {
     return script != null && digest.isEmpty();
   }

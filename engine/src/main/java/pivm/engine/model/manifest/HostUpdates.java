@@ -11,8 +11,9 @@ import java.util.List;
  * @param hold packages that are not upgraded
  * @param window true to start only in the maintenance window
  * @param healthChecks commands on the node that exit with 0 if it is healthy
- * @param minFreeMib free space required on {@code /}; a quarter of it on {@code /boot}
- * @param timeout time limit in minutes for each of upgrade, drain and restart
+ * @param minFreeMib free space required on {@code /}; {@code /boot} needs a quarter of that
+ * @param timeout time limit in minutes that applies separately to the upgrade, the drain and the
+ *     restart
  */
 public record HostUpdates(
     String schedule,
@@ -48,7 +49,7 @@ public record HostUpdates(
     }
   }
 
-  /** What happens to a node's guests before it restarts. */
+  /** The way to handle a node's guests before the node restarts. */
   public enum Drain {
     HA_MAINTENANCE("ha-maintenance"),
     MIGRATE("migrate"),

@@ -9,7 +9,7 @@ import java.util.Set;
 public final class MemoryKeys {
   private static final Set<String> KEYS = Set.of("memory", "swap", "balloon");
 
-  /** Parts of other keys with an amount of memory. */
+  /** Parts of other keys that hold an amount of memory. */
   private static final Map<String, String> PARTS = Map.of("vga", "memory", "ivshmem", "size");
 
   private MemoryKeys() {}
@@ -43,7 +43,10 @@ public final class MemoryKeys {
     return String.join(",", parts);
   }
 
-  /** True if Proxmox reads the amount in the same way. Its limits are checked elsewhere. */
+  /**
+   * True if Proxmox would interpret the amount the same way PIVM does. The amount's limits are
+   * checked elsewhere.
+   */
   private static boolean isPlain(String amount) {
     return amount.matches("-?\\d+");
   }

@@ -21,7 +21,7 @@ import pivm.proxmox.schema.GuestKeys;
  *     isn't connected
  * @param networks its static addresses
  * @param gateways the gateways for these addresses
- * @param bridge also of a disconnected card
+ * @param bridge the card's bridge, even if the card is disconnected
  * @param vlan its tag; null for an untagged card
  */
 public record NetworkCard(
@@ -100,8 +100,8 @@ public record NetworkCard(
   }
 
   /**
-   * Returns warnings about the card's own addresses, each as the end of a sentence that starts with
-   * its key.
+   * Returns warnings about the card's own addresses, each phrased to complete a sentence that
+   * starts with the card's key.
    */
   public List<String> doubts() {
     List<String> doubts = new ArrayList<>();
@@ -124,8 +124,8 @@ public record NetworkCard(
   }
 
   /**
-   * With a single address, the gateway is outside its network, which is valid. Every IPv6 card also
-   * has a link-local network.
+   * If the network consists of a single address, a gateway outside it is valid. Every IPv6 card
+   * also has a link-local network.
    */
   private static boolean reachedOtherwise(Subnet network, String gateway) {
     return network.prefix() >= (network.isV6() ? 127 : 31)

@@ -2,7 +2,10 @@ package pivm.engine.model.manifest;
 
 import org.jspecify.annotations.Nullable;
 
-/** Notes about a new guest that its entry does not show, such as a missing login. */
+/**
+ * Notes that tell the user things about a new guest that aren't obvious from its entry, such as a
+ * missing login.
+ */
 public final class NewGuestNotes {
   private static final String MISSING = "no password or ssh_keys declared: ";
   private static final String STORAGE = "no storage declared: ";
@@ -47,7 +50,7 @@ public final class NewGuestNotes {
     return note.startsWith(MISSING) || note.startsWith(STORAGE);
   }
 
-  /** Returns a note without the VMID, so that it can be combined for similar guests. */
+  /** Returns a note without the VMID, so that the notes of similar guests can be combined. */
   public static String ofSeveral(String note) {
     return note.startsWith(MISSING)
         ? note.replaceFirst("log in with 'pivm guest console \\d+'", "use pivm guest console")

@@ -1,6 +1,6 @@
 package pivm.engine.model.manifest;
 
-/** The source from which a guest is created. It isn't compared later. */
+/** The source from which a guest is created. The source isn't compared once the guest exists. */
 public sealed interface Origin {
 
   /** A container template or OCI archive, {@code STORAGE:vztmpl/FILE}. */

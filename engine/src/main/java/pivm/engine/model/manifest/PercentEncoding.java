@@ -5,7 +5,7 @@ public final class PercentEncoding {
   private PercentEncoding() {}
 
   /**
-   * True if the text must be percent-encoded: it contains no spaces, and each percent sign is
+   * True if the text is evidently percent-encoded: it contains no spaces, and each percent sign is
    * followed by two hexadecimal digits.
    */
   public static boolean looksEncoded(String text) {

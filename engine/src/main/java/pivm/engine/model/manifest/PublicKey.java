@@ -54,7 +54,10 @@ public final class PublicKey {
     return false;
   }
 
-  /** True if length-prefixed fields fill the key exactly, the type first (RFC 4253, 6.6). */
+  /**
+   * True if the key consists entirely of length-prefixed fields, starting with the key type (RFC
+   * 4253, 6.6).
+   */
   private static boolean holds(String encoded, String type) {
     try {
       ByteBuffer key = ByteBuffer.wrap(Base64.getDecoder().decode(encoded));

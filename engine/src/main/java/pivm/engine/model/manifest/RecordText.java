@@ -11,14 +11,20 @@ import pivm.proxmox.json.JsonText;
 
 /**
  * Converts a record to text with all its components, so that two texts are equal only if the
- * records are. Components that were added later can be omitted while they have their old meaning:
- * {@link Added}.
+ * records are. Components that were added later can be omitted as long as their value matches the
+ * earlier behavior; see {@link Added}.
  */
 final class RecordText {
 
-  /** A component that earlier records did not have, so that stored texts still match. */
+  /**
+   * A component that earlier records did not have. It can be omitted, so that stored texts still
+   * match.
+   */
   interface Added {
-    /** True if it has the value that its absence used to imply; it is then omitted. */
+    /**
+     * True if the component has the value that was implied before it was added, in which case it is
+     * omitted.
+     */
     boolean asBefore();
   }
 

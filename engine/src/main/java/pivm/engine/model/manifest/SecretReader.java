@@ -7,14 +7,15 @@ public interface SecretReader {
   /**
    * Reads a secret.
    *
-   * @throws RuntimeException if it can't be read; the message names it and gives the next step
+   * @throws RuntimeException if it can't be read; the message names the secret and says what to do
+   *     next
    */
   String read(SecretReference reference);
 
   /**
-   * Reads a secret for a guest's setting. An encrypted secret names its guest and key, and is
-   * refused for others: a user who can write manifests could otherwise reveal it through another
-   * guest.
+   * Reads a secret for a guest's setting. An encrypted secret names its guest and key, and can't be
+   * used for any other. Otherwise, a user who can write manifests could reveal the secret through
+   * another guest.
    *
    * @param key the config key, such as {@code cipassword}
    */

@@ -34,7 +34,7 @@ public record SecretReference(Source source, String locator) {
   /**
    * Parses {@code env:NAME}, {@code file:PATH}, {@code systemd:NAME} or {@code age:CIPHERTEXT}.
    *
-   * @return null if the text is no reference
+   * @return null if the text isn't a reference
    */
   public static @Nullable SecretReference parse(String text) {
     for (Source source : Source.values()) {

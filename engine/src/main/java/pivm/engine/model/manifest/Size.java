@@ -31,7 +31,10 @@ public final class Size {
     return isWhole(text) || (startsWithDigit(text) && SIZE.matcher(text).matches());
   }
 
-  /** True if the text is an invalid size and not a volume name: {@code -5}, {@code 1,5G}. */
+  /**
+   * True if the text looks like a malformed size rather than a volume name: {@code -5}, {@code
+   * 1,5G}.
+   */
   static boolean isMeantAsSize(String text) {
     return MEANT.matcher(text).matches();
   }
@@ -69,7 +72,7 @@ public final class Size {
     return !text.isEmpty() && text.charAt(0) >= '0' && text.charAt(0) <= '9';
   }
 
-  /** True if it is a whole number that fits a long in any unit. */
+  /** True if the text is a whole number that fits in a long, whatever its unit. */
   private static boolean isWhole(String text) {
     for (int i = 0; i < text.length(); i++) {
       if (text.charAt(i) < '0' || text.charAt(i) > '9') {
@@ -83,7 +86,7 @@ public final class Size {
     if (isWhole(text)) {
       return Long.parseLong(text) * bare;
     }
-    // Faster than a regular expression, for the usual format in configs.
+    // Handles the usual format in configs, and is faster than a regular expression.
     ByteSize usual = Character.isLetter(lastOf(text)) ? ByteSize.parse(text) : null;
     return usual != null ? usual.bytes() : parseAny(text, bare);
   }

@@ -19,8 +19,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * The order in which guests start, from the {@code needs} of their entries. They shut down in the
- * opposite order. A guest without an entry needs nothing.
+ * The order in which guests start, derived from the {@code needs} field of their entries. Guests
+ * shut down in the opposite order. A guest without an entry needs nothing.
  */
 public final class StartOrder {
   private static final Pattern VMIDS = Pattern.compile("(\\d{1,9})(?:\\s*-\\s*(\\d{1,9}))?");
@@ -53,7 +53,8 @@ public final class StartOrder {
   private void add(DesiredGuest guest) {
     for (String name : guest.needs().names()) {
       SortedSet<Integer> named = named(name);
-      // "All need the name servers" doesn't make the name servers need each other.
+      // A rule that all guests need the name servers doesn't make the name servers depend on each
+      // other.
       if (guest.needs().shared() && named.contains(guest.vmid())) {
         continue;
       }
@@ -86,12 +87,12 @@ public final class StartOrder {
     return needs.isEmpty();
   }
 
-  /** Returns the guests that a guest needs, directly or indirectly. */
+  /** Returns the guests that the given guest depends on, directly or indirectly. */
   public SortedSet<Integer> needs(int vmid) {
     return reached(vmid, needs);
   }
 
-  /** Returns the guests that need a guest, directly or indirectly. */
+  /** Returns the guests that depend on the given guest, directly or indirectly. */
   public SortedSet<Integer> neededBy(int vmid) {
     return reached(vmid, neededBy);
   }

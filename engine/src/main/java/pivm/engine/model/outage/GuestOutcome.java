@@ -22,7 +22,10 @@ public record GuestOutcome(
   /** The possible outcomes, worst first. */
   public enum Fate {
     STAYS_DOWN,
-    /** Proxmox starts it without checking, on a node that doesn't have enough memory. */
+    /**
+     * Proxmox starts the guest on a node that doesn't have enough memory, because it doesn't check
+     * first.
+     */
     NO_ROOM,
     UNKNOWN,
     STARTS
@@ -34,7 +37,7 @@ public record GuestOutcome(
     NO_HA,
     NO_ONBOOT,
     NO_QUORUM,
-    /** Its node resets itself, because it runs HA and has lost quorum. */
+    /** The guest's node resets itself, because it runs HA and has lost quorum. */
     SELF_FENCED,
     HA_STATE,
     HA_RULES,
@@ -49,7 +52,7 @@ public record GuestOutcome(
     UNREAD,
     /** It starts with pending changes. */
     PENDING,
-    /** It starts although it is stopped now. */
+    /** The guest is stopped now, but would be started. */
     STOPPED_NOW
   }
 

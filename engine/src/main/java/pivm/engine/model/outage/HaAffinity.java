@@ -63,7 +63,10 @@ final class HaAffinity {
     return apart.getOrDefault(service, Set.of());
   }
 
-  /** Returns the allowed nodes with the highest priority. HA doesn't fall back to lower ones. */
+  /**
+   * Returns the allowed nodes with the highest priority. HA doesn't fall back to nodes with a lower
+   * priority.
+   */
   List<String> preferred(String service, List<String> nodes) {
     HaRule rule = nodeRules.get(service);
     if (rule == null) {

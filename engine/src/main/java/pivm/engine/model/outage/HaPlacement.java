@@ -38,7 +38,7 @@ final class HaPlacement {
     return OperationCalls.serviceId(guest.type(), guest.vmid());
   }
 
-  /** Counts a guest on a node, and no longer on its previous one. */
+  /** Moves a guest's load from its previous node to the given node. */
   void put(ObservedGuest guest, String node) {
     remove(guest);
     if (nodes.contains(node)) {

@@ -15,8 +15,8 @@ import pivm.proxmox.config.GuestConfig;
 
 /**
  * Finds guests that don't fit in a node's memory. A VM is counted with its configured memory. A
- * running container is counted with its current usage, because its setting is only a limit.
- * Whatever runs on a node now is known to fit there, even if it is overcommitted.
+ * running container is counted with its current usage, because its setting is only a limit. Guests
+ * that are running on a node now are known to fit there, even if the node is overcommitted.
  */
 final class MemoryFit {
   private final Inventory inventory;

@@ -17,7 +17,7 @@ import pivm.engine.model.outage.GuestOutcome.Fate;
  * @param votes the votes in a sentence; empty for a power cut and for a single node
  * @param fenced other nodes that reset themselves because quorum is lost
  * @param estimated true if HA may choose other nodes than predicted
- * @param guests the guests that go down, and those that start although they are stopped now; worst
+ * @param guests the guests that go down, and guests that are stopped now but would start; worst
  *     first
  */
 public record Outage(
@@ -54,7 +54,7 @@ public record Outage(
   }
 
   /**
-   * Returns the guests that are set up to come back, and would not. A guest without HA or {@code
+   * Returns the guests that are configured to come back but wouldn't. A guest without HA or {@code
    * onboot} stays down by design.
    */
   public List<GuestOutcome> letDown() {

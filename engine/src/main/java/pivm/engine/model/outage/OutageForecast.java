@@ -31,18 +31,21 @@ public record OutageForecast(List<Outage> nodes, Outage powerCut, List<UnreadPar
         facts.unread());
   }
 
-  /** Returns the failure of each node, and then the power cut. */
+  /** Returns the prediction for each node's failure, followed by the prediction for a power cut. */
   public List<Outage> all() {
     return Stream.concat(nodes.stream(), Stream.of(powerCut)).toList();
   }
 
-  /** Leaves out guests, such as those that a user may not see. */
+  /** Filters out some guests, such as those that a user isn't allowed to see. */
   public OutageForecast only(Predicate<ObservedGuest> shown) {
     return new OutageForecast(
         nodes.stream().map(outage -> outage.only(shown)).toList(), powerCut.only(shown), unread);
   }
 
-  /** Returns the failure of a node, in any letter case; null if it is not an online node. */
+  /**
+   * Returns the prediction for the failure of the named node, ignoring case; null if no online node
+   * has that name.
+   */
   public @Nullable Outage failure(String node) {
     return nodes.stream().filter(one -> node.equalsIgnoreCase(one.node())).findFirst().orElse(null);
   }

@@ -22,8 +22,9 @@ import pivm.proxmox.config.BooleanText;
 import pivm.proxmox.config.GuestConfig;
 
 /**
- * Follows what Proxmox does after an outage: HA's recovery (pve-ha-manager, src/PVE/HA/Manager.pm)
- * and the start of guests at boot (pve-manager, PVE/API2/Nodes.pm {@code startall}).
+ * Simulates what Proxmox does after an outage: HA's recovery (pve-ha-manager,
+ * src/PVE/HA/Manager.pm) and the start of guests at boot (pve-manager, PVE/API2/Nodes.pm {@code
+ * startall}).
  */
 final class OutagePrediction {
   /** The locks that HA removes when it recovers a guest. */
@@ -52,7 +53,7 @@ final class OutagePrediction {
   private final MemoryFit memory;
   private final StorageServers servers;
 
-  /** Without templates, in the order in which HA processes them. */
+  /** The guests, excluding templates, in the order in which HA processes them. */
   private final List<ObservedGuest> guests;
 
   OutagePrediction(OutageFacts facts) {
@@ -159,7 +160,10 @@ final class OutagePrediction {
     return resource != null && resource.keepsRunning() && !hasFailed(guest);
   }
 
-  /** HA also recovers stopped guests, which affects the placement of later ones. */
+  /**
+   * HA also recovers stopped guests, which affects the placement of the guests recovered after
+   * them.
+   */
   private boolean isMovedStopped(ObservedGuest guest) {
     HaResource resource = guest.ha();
     return resource != null && resource.keepsStopped() && !hasFailed(guest);
@@ -220,7 +224,7 @@ final class OutagePrediction {
             .filter(node -> !node.equals(lost) && !manager.maintenance().contains(node))
             .toList();
     var placement = new HaPlacement(affinity, nodes, this::weight);
-    // Proxmox VE 9.0 only counts HA's own guests.
+    // Proxmox VE 9.0 only counts HA-managed guests.
     boolean all = !inventory.cluster().version().startsWith("9.0.");
     for (ObservedGuest guest : guests) {
       if (guest.byHa() ? isKeptRunning(guest) || hasFailed(guest) : all && guest.running()) {
@@ -236,7 +240,7 @@ final class OutagePrediction {
     return manager.byCount() || total == null ? 1 : (double) guest.maxMemory() / total;
   }
 
-  /** The scheduler began to count guests without HA in an update of Proxmox VE 9.1. */
+  /** An update to Proxmox VE 9.1 made the scheduler count non-HA guests as well. */
   private boolean isExact() {
     return manager.byCount()
         && !inventory.cluster().version().startsWith("9.1.")

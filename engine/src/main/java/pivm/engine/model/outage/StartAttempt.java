@@ -78,7 +78,10 @@ final class StartAttempt {
     }
   }
 
-  /** Returns the item's storage; null, with a finding, if the node can't use it. */
+  /**
+   * Returns the item's storage. If the node can't use that storage, records a finding and returns
+   * null.
+   */
   private @Nullable Storage storage(Item item) {
     String id = item.storage();
     Storage storage = facts.inventory().storage(id);

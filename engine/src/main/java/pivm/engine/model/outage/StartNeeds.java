@@ -18,7 +18,8 @@ import pivm.proxmox.schema.GuestKeys;
 /**
  * The resources that a node needs to start a guest, with the guest's pending changes applied.
  *
- * @param cpus the virtual CPUs of a VM; 0 for a container, which starts with fewer if it must
+ * @param cpus the virtual CPUs of a VM; 0 for a container, which starts with fewer CPUs if
+ *     necessary
  */
 public record StartNeeds(List<Item> items, int cpus) {
   /** The kinds of things. */
@@ -32,7 +33,7 @@ public record StartNeeds(List<Item> items, int cpus) {
     ISO,
     BRIDGE,
     MAPPING,
-    /** A device or path, named as on the guest's own node. */
+    /** A device or path, under the name that it has on the guest's own node. */
     HOST_DEVICE
   }
 
@@ -108,7 +109,7 @@ public record StartNeeds(List<Item> items, int cpus) {
     return new Item(left ? Sort.UNREPLICATED_DISK : Sort.DISK, key, storage);
   }
 
-  /** A VM starts without a USB device that is not mapped, so such a device isn't required. */
+  /** A VM still starts if an unmapped USB device is missing, so such a device isn't required. */
   private static @Nullable Item device(GuestType type, String key, String value) {
     int end = key.length();
     while (end > 0 && Character.isDigit(key.charAt(end - 1))) {

@@ -11,7 +11,10 @@ import pivm.engine.model.outage.GuestOutcome.Fate;
 import pivm.engine.model.outage.StartNeeds.Sort;
 import pivm.proxmox.config.GuestConfig;
 
-/** Passes the outcome of a guest that serves a storage on to the guests with disks there. */
+/**
+ * Propagates the outcome for a guest that serves a storage to the guests that have disks on that
+ * storage.
+ */
 final class StorageServers {
   private final Map<String, Integer> servers;
   private final Map<String, List<ObservedGuest>> users = new HashMap<>();
@@ -48,7 +51,7 @@ final class StorageServers {
     return List.copyOf(all.values());
   }
 
-  /** The reason doesn't name the server, which the reader may not be allowed to see. */
+  /** The reason doesn't name the server, because the user may not be allowed to see it. */
   private static GuestOutcome without(String storage, GuestOutcome server, ObservedGuest user) {
     boolean down = server.fate() == Fate.STAYS_DOWN;
     String reason =

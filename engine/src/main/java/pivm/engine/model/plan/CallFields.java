@@ -13,9 +13,9 @@ import pivm.proxmox.config.ByteSize;
 import pivm.proxmox.config.GuestConfig;
 
 /**
- * Determines the fields of an existing guest that a call changes, with their previous values, for a
- * later undo: whole config keys, {@code scsi0.size} and {@code scsi0.storage} of a disk, and {@code
- * node}, {@code power}, {@code pool}, {@code ha.state}.
+ * Determines which fields of an existing guest a call changes, and their previous values, so that
+ * the call can be undone. The fields are whole config keys, {@code scsi0.size} and {@code
+ * scsi0.storage} of a disk, and {@code node}, {@code power}, {@code pool}, {@code ha.state}.
  */
 public final class CallFields {
   /**

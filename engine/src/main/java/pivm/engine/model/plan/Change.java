@@ -5,17 +5,18 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The differences of one object.
+ * The differences found for one object.
  *
  * @param subject the object's name for users: {@code lxc 210 proxy-01}. For objects that aren't
- *     guests or parts of a node, the same as {@link Work#subject}, which finds the change's steps
+ *     guests or parts of a node, it equals {@link Work#subject}, which is used to find the change's
+ *     steps
  * @param vmid null if it isn't a guest
  * @param node its current or future node; null if unknown, or for the whole cluster
  * @param reason a fixed word: {@code declared}, {@code drift}, {@code absent}, {@code power},
  *     {@code pinned}, {@code pending}, {@code undeclared}
  * @param notes information for the user, such as the reason for choosing a node, or how to log in
- * @param momentary those of the notes that change by themselves, such as an uptime. An approval
- *     doesn't depend on them
+ * @param momentary the notes that change on their own, such as an uptime. An approval doesn't
+ *     depend on them
  */
 public record Change(
     ObjectKind kind,
@@ -75,9 +76,9 @@ public record Change(
   }
 
   /**
-   * Returns the fields to show next to their values in the entry. An undeclared key that is pending
-   * is in {@link #fields} twice, as undeclared and as a change that a restart applies; the new
-   * value of the latter is not from the entry.
+   * Returns the fields to show next to their values in the entry. An undeclared key with a pending
+   * change appears in {@link #fields} twice: once as undeclared, and once as a change that a
+   * restart applies. The new value of that change doesn't come from the entry.
    */
   public List<FieldChange> compared() {
     return fields.stream()
@@ -85,7 +86,10 @@ public record Change(
         .toList();
   }
 
-  /** Returns a pending change of the undeclared key that a field reports; null if there is none. */
+  /**
+   * For a field that reports an undeclared key, returns that key's pending change; null if there is
+   * none.
+   */
   public @Nullable FieldChange pendingOf(FieldChange reported) {
     return fields.stream().filter(one -> isPendingValue(one, reported)).findFirst().orElse(null);
   }
@@ -102,7 +106,9 @@ public record Change(
     return fields.stream().anyMatch(field -> field.effect() == ChangeEffect.REPORTED);
   }
 
-  /** True if all differences are of a kind that is never changed, so that no action is needed. */
+  /**
+   * True if all differences are of a kind that PIVM never corrects, so that no action is needed.
+   */
   public boolean isLeft() {
     return !fields.isEmpty() && fields.stream().allMatch(FieldChange::isLeft);
   }

@@ -13,11 +13,11 @@ public enum ChangeAction {
   MIGRATE("migrate", "→"),
   TEMPLATE("template", "#"),
   /**
-   * Pending in Proxmox until a restart, which the manifest doesn't allow. No action is possible
-   * yet.
+   * The change is pending in Proxmox until a restart, which the manifest doesn't allow. Nothing can
+   * be done yet.
    */
   PENDING("pending", "…"),
-  /** Exists without being declared; it is only reported. */
+  /** The object exists but isn't declared, so it is only reported. */
   REPORT("report", "?"),
   /**
    * The guest is declared and existed before, but its entry can't restore it: a user has to decide.
@@ -45,7 +45,7 @@ public enum ChangeAction {
         .orElse(CHANGE);
   }
 
-  /** Returns the sign shown in front of it. */
+  /** Returns the sign shown in front of the change. */
   public String sign() {
     return sign;
   }

@@ -4,15 +4,18 @@ package pivm.engine.model.plan;
 public enum ChangeEffect {
   /** The difference is only reported. */
   REPORTED,
-  /** None, because the guest isn't running or isn't affected. */
+  /** The change has no effect, because the guest isn't running or isn't affected. */
   NONE,
   /** Takes effect immediately. */
   LIVE,
-  /** Pending until the guest is stopped and started again. */
+  /** The change is pending until the guest is stopped and started again. */
   PENDING,
-  /** Takes effect through a restart in this plan. */
+  /** The change takes effect when this plan restarts the guest. */
   RESTART,
-  /** Would only take effect after re-creating the guest, which PIVM never does automatically. */
+  /**
+   * The change would only take effect if the guest were re-created, which PIVM never does
+   * automatically.
+   */
   RECREATE;
 
   /** Returns the word in JSON. */

@@ -13,10 +13,10 @@ import java.util.TreeSet;
  * entries may omit parts that should stay. A part that is missing in the entry is therefore removed
  * only if the entry is known to be complete, or if it contained the part before.
  *
- * @param whole guests that PIVM created or imported under this rule, or for which a user approved
- *     it
+ * @param whole guests that PIVM created or imported under this rule, or for which a user has
+ *     approved the rule
  * @param parts by VMID: the parts in the entry when it was last applied, {@code net0.tag}
- * @param names by VMID: the last name that entry and guest had in common
+ * @param names by VMID: the last name that the entry and the guest had in common
  */
 public record DeclaredBefore(
     SortedSet<Integer> whole,
@@ -50,14 +50,17 @@ public record DeclaredBefore(
     return whole.contains(vmid);
   }
 
-  /** Returns a copy with the common name of entry and guest. */
+  /** Returns a copy that records the name shared by the entry and the guest. */
   public DeclaredBefore withName(int vmid, String name) {
     var all = new TreeMap<>(names);
     all.put(vmid, name);
     return new DeclaredBefore(whole, parts, all);
   }
 
-  /** True if the declared guest had this name, so that a different name in the entry renames it. */
+  /**
+   * True if the declared guest had this name, so that a different name in the entry renames the
+   * guest.
+   */
   public boolean isNamed(int vmid, String name) {
     return name.equalsIgnoreCase(names.get(vmid));
   }

@@ -4,7 +4,7 @@ package pivm.engine.model.plan;
  * An action that destroys or interrupts something.
  *
  * @param words the action, to be followed by the object's name: {@code destroy}
- * @param obvious true if the object's line in a plan says as much as the words
+ * @param obvious true if the object's line in a plan already conveys the action
  */
 public record DestructiveAction(Kind kind, String words, boolean obvious) {
   public DestructiveAction(Kind kind, String words) {
@@ -20,8 +20,8 @@ public record DestructiveAction(Kind kind, String words, boolean obvious) {
     RESTART(true),
     ROLLBACK(false),
     /**
-     * A rollback to the snapshot that the same run took before the update. It only discards changes
-     * of that run, so a manifest that requests it has approved it.
+     * A rollback to the snapshot that the same run took before the update. The rollback only
+     * discards that run's changes, so requesting it in a manifest counts as approval.
      */
     UNDO_UPGRADE(true),
     DELETE_SNAPSHOT(false),
@@ -36,15 +36,18 @@ public record DestructiveAction(Kind kind, String words, boolean obvious) {
      * Removes an object of the cluster's configuration, or changes it so that something is lost.
      */
     WITHDRAW_OBJECT(false),
-    /** Any other change to such an object. It affects all guests, so assistants need approval. */
+    /**
+     * Any other change to such an object. Such a change affects all guests, so assistants need
+     * approval.
+     */
     CONFIGURE_CLUSTER(false),
     REBOOT_NODE(true),
     /**
-     * The author of the script gets root access to the guest, so a person must approve scripts by
-     * an assistant.
+     * The author of the script gets root access to the guest, so a person must approve any script
+     * that comes from an assistant.
      */
     RUN_SCRIPT(true),
-    /** Approved only by a manifest, which an assistant may have written. */
+    /** The action is approved only by a manifest, which an assistant may have written. */
     AGREED_BY_MANIFEST(true);
 
     private final boolean standing;
@@ -53,24 +56,25 @@ public record DestructiveAction(Kind kind, String words, boolean obvious) {
       this.standing = standing;
     }
 
-    /** True if it destroys nothing, and only needs approval if an assistant requests it. */
+    /** True if the action destroys nothing, and only needs approval if an assistant requests it. */
     public boolean ofAssistants() {
       return this == RUN_SCRIPT || this == CONFIGURE_CLUSTER;
     }
 
-    /** True if data of a guest is lost that only a backup can restore. */
+    /** True if the action destroys guest data that can only be restored from a backup. */
     public boolean losesData() {
       return this == DESTROY || this == DELETE_VOLUME || this == ROLLBACK;
     }
 
-    /** True if {@code "restart": "allowed"} approves it. */
+    /** True if {@code "restart": "allowed"} approves the action. */
     public boolean standing() {
       return standing;
     }
   }
 
   /**
-   * Returns an action that only a manifest approves. It is used if an assistant makes the request.
+   * Returns an action that only a manifest approves. This is used when an assistant makes the
+   * request.
    */
   public static DestructiveAction agreedByManifest(String words) {
     return new DestructiveAction(Kind.AGREED_BY_MANIFEST, words);

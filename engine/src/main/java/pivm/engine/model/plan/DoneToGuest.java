@@ -12,10 +12,10 @@ import pivm.proxmox.GuestType;
  * The changes that a run made to a guest, read from its journal.
  *
  * @param name of the guest if the run created it with one; otherwise empty
- * @param destroyed true if the run destroyed the guest, also if it created it again
+ * @param destroyed true if the run destroyed the guest, even if it then re-created it
  * @param restarted true if the run restarted the guest or shut it down temporarily
  * @param fields by path, with the values before the first and after the last step
- * @param untold steps without the earlier values, since an older version wrote their journal
+ * @param untold steps whose earlier values are missing because an older version wrote the journal
  */
 public record DoneToGuest(
     GuestType type,

@@ -21,7 +21,7 @@ public final class Downtime {
     };
   }
 
-  /** A VM moves while it runs; a container restarts. */
+  /** A VM keeps running while it is moved, but a container is restarted. */
   private static boolean restarts(Operation.Migrate move) {
     return move.running() && move.type() == GuestType.LXC;
   }

@@ -23,12 +23,12 @@ public record FieldChange(
     to = to == null ? null : RedactedValue.of(path, to);
   }
 
-  /** True if the entry has a different value that is never applied. */
+  /** True if the entry has a different value, but PIVM never applies it. */
   public boolean isLeft() {
     return effect == ChangeEffect.REPORTED && to != null;
   }
 
-  /** The unit of the values, {@code MiB}; empty if they contain it. */
+  /** The unit of the values, {@code MiB}; empty if the values already include it. */
   public String unit() {
     return path.equals("memory") || path.equals("swap") ? "MiB" : "";
   }

@@ -135,7 +135,7 @@ public sealed interface HostOperation extends Work {
    *
    * @param securityOnly true to upgrade from security repositories only
    * @param hold packages that aren't upgraded
-   * @param minFreeMib free space required on {@code /}; a quarter of it on {@code /boot}
+   * @param minFreeMib free space required on {@code /}; {@code /boot} needs a quarter of that
    * @param timeout time limit in minutes
    */
   record Upgrade(String node, boolean securityOnly, List<String> hold, int minFreeMib, int timeout)
@@ -151,7 +151,7 @@ public sealed interface HostOperation extends Work {
   }
 
   /**
-   * Moves or shuts down the node's guests before a restart, if one is required.
+   * Moves or shuts down the node's guests before a restart, if a restart is required.
    *
    * @param mode the word of {@link pivm.engine.model.manifest.HostUpdates.Drain}
    * @param always true if the node restarts in any case
@@ -257,7 +257,7 @@ public sealed interface HostOperation extends Work {
   }
 
   /**
-   * Brings the node's guests back after its restart, when it is healthy.
+   * Brings the node's guests back once the node has restarted and is healthy.
    *
    * @param mode the word of {@link pivm.engine.model.manifest.HostUpdates.Drain}
    * @param healthChecks commands on the node that exit with 0 if it is healthy

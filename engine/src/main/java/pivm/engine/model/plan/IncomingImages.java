@@ -11,7 +11,7 @@ import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.Storage;
 
 /**
- * Images that the same plan downloads, from which it can create guests.
+ * Images that a plan downloads and can then use to create guests.
  *
  * @param files the images to download
  * @param awaited declared images that can't be downloaded now, with the reason
@@ -44,7 +44,7 @@ public record IncomingImages(List<File> files, SortedMap<String, String> awaited
     return new IncomingImages(all, reasons);
   }
 
-  /** Returns the steps that download the images in a config value to a node. */
+  /** Returns the steps that download to a node the images that a config value refers to. */
   public SortedSet<String> steps(String text, String node) {
     var steps = new TreeSet<String>();
     for (File file : files) {

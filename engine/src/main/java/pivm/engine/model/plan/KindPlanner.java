@@ -24,15 +24,16 @@ public interface KindPlanner {
   SortedSet<Integer> managed(DesiredState desired);
 
   /**
-   * True if it depends on the results of other kinds. It is then planned after them, with these
-   * results in the inventory and in the options.
+   * True if this kind depends on the results of other kinds. It is then planned after those kinds,
+   * and receives their results in the inventory and the options.
    */
   default boolean buildsOnOthers() {
     return false;
   }
 
   /**
-   * Returns the inventory with the objects that its steps create, for kinds that build on others.
+   * Adds the objects that this kind's steps create to the inventory, for use by kinds that depend
+   * on them.
    */
   default Inventory provide(Inventory inventory) {
     return inventory;
@@ -40,19 +41,19 @@ public interface KindPlanner {
 
   Fragment plan(DesiredState desired, Inventory inventory, PlanOptions options);
 
-  /** Plans again with the steps of all other kinds known, if its own depend on them. */
+  /** Replans once the steps of all other kinds are known, if this kind's steps depend on them. */
   default Fragment revise(Fragment draft, Inventory inventory, List<Step> others) {
     return draft;
   }
 
-  /** True if a step of another kind has to wait for one of its own. */
+  /** True if a step of another kind has to wait for one of this kind's steps. */
   default boolean precedes(Step own, Step other) {
     return false;
   }
 
   /**
-   * The facts that are missing in the first inventory and needed for an exact plan and review.
-   * Empty if nothing differs, so that a plan without changes stays cheap.
+   * Returns the facts that the first inventory lacks but that are needed for an exact plan and
+   * review. Empty if nothing differs, so that a plan without changes stays cheap.
    *
    * @param draft the steps planned with the first inventory
    */

@@ -27,13 +27,13 @@ public sealed interface MaintenanceOperation extends Work {
     return "node/" + node + (returns ? "/bring-back" : "/empty");
   }
 
-  /** True if it switches HA's maintenance mode, for which Proxmox has no API call. */
+  /** True if the operation switches HA's maintenance mode, for which Proxmox has no API call. */
   boolean ha();
 
-  /** True if it may change Ceph's flag {@code noout}. */
+  /** True if the operation may change Ceph's flag {@code noout}. */
   boolean ceph();
 
-  /** The containers that restart because they move. */
+  /** The containers that restart because they are moved. */
   List<Integer> restarts();
 
   @Override

@@ -12,8 +12,8 @@ import java.util.TreeSet;
 import pivm.engine.model.manifest.StartOrder;
 
 /**
- * Orders the steps of a plan by the {@code needs} of its guests: a guest starts after those that it
- * needs, and shuts down before them. No step is added.
+ * Orders the steps of a plan by the {@code needs} of its guests: a guest starts after the guests
+ * that it needs, and shuts down before them. No step is added.
  */
 public final class NeedsOrdering {
   private final StartOrder order;
@@ -42,7 +42,9 @@ public final class NeedsOrdering {
     }
   }
 
-  /** Returns the plan in that order; the same plan if it has no guests that need each other. */
+  /**
+   * Returns the plan in dependency order, or unchanged if none of its guests depend on each other.
+   */
   public static Plan of(Plan plan, StartOrder order) {
     if (order.isEmpty()) {
       return plan;
@@ -77,7 +79,7 @@ public final class NeedsOrdering {
     if (first.isEmpty()) {
       return step;
     }
-    // What the plan can't do otherwise, such as freeing memory first, has priority.
+    // Orderings that the plan can't do without, such as freeing memory first, take priority.
     first.removeAll(waitingFor(step.id()));
     first.forEach(before -> follow(before, step.id()));
     first.addAll(step.after());

@@ -101,7 +101,7 @@ public sealed interface NetworkOperation extends Work {
   }
 
   /**
-   * Writes the interfaces from before the last confirmed change as pending changes.
+   * Writes the interfaces as they were before the last confirmed change, as pending changes.
    *
    * @param basis fingerprint of the interfaces when the plan was made
    */
@@ -121,7 +121,7 @@ public sealed interface NetworkOperation extends Work {
   /**
    * Activates the pending changes. They are reverted automatically unless confirmed in time.
    *
-   * @param seconds the time to confirm
+   * @param seconds the time allowed for confirming the change
    * @param keep true to confirm automatically once the node answers over a new connection;
    *     otherwise a user confirms
    */

@@ -1,14 +1,15 @@
 package pivm.engine.model.plan;
 
 /**
- * A kind of object that plans can change. Each one is defined next to its operations, so that
- * plans, safety rails and reports don't need a list of them.
+ * A kind of object that plans can change. Each kind is defined next to its operations, so that
+ * plans, safety rails and reports don't need a list of kinds.
  *
  * @param word in JSON output and on the command line: {@code images}
  * @param noun the singular in texts: {@code image}
  * @param entry the kind of manifest entry in assistants' tools: {@code host_updates}
  * @param made the word for a new object: {@code created}, {@code fetched}
- * @param ofNode true if it is a part of its node, which is then changed completely or not at all
+ * @param ofNode true if the object is part of its node; the node is then changed completely or not
+ *     at all
  */
 public record ObjectKind(String word, String noun, String entry, Made made, boolean ofNode)
     implements Comparable<ObjectKind> {

@@ -41,8 +41,8 @@ public record ObjectOperation(
   /**
    * A consequence of a change.
    *
-   * @param effect starts with a verb, and has {@code {}} in the place of the affected: {@code leave
-   *     {} without a backup job}
+   * @param effect starts with a verb, and contains {@code {}} as a placeholder for the affected
+   *     objects: {@code leave {} without a backup job}
    */
   public record Risk(String effect, String affected) {}
 

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record Obstacle(@Nullable Integer vmid, String subject, String message) {
 
-  /** The message, preceded by the subject unless it starts with it. */
+  /** Returns the message, prefixed with the subject unless it already starts with the subject. */
   public String sentence() {
     return message.startsWith(subject) ? message : subject + ": " + message;
   }

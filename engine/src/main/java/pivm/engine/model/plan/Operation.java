@@ -76,14 +76,17 @@ public sealed interface Operation permits Operation.Call, Work {
 
     GuestType type();
 
-    /** True if the call is sent to the guest's current node, false if always to the planned one. */
+    /**
+     * True if the call is sent to the guest's current node, false if it always goes to the planned
+     * node.
+     */
     default boolean followsGuest() {
       return true;
     }
   }
 
   /**
-   * Creates a guest from a template, an image or a backup, or an empty one.
+   * Creates a guest from a template, an image or a backup, or creates an empty guest.
    *
    * @param parameters of {@code POST /nodes/N/lxc} or {@code …/qemu}, without {@code vmid}
    */
@@ -99,8 +102,8 @@ public sealed interface Operation permits Operation.Call, Work {
     }
 
     /**
-     * True if the backup replaces the disks, snapshots and configuration of an existing guest. Its
-     * HA, replication, jobs and permissions stay.
+     * True if the backup replaces the disks, snapshots and configuration of an existing guest. The
+     * guest keeps its HA and replication settings, jobs and permissions.
      */
     public boolean overwrites() {
       return restores() && parameters.containsKey("force");
@@ -171,8 +174,8 @@ public sealed interface Operation permits Operation.Call, Work {
       implements Call {}
 
   /**
-   * Changes options of a disk. Its volume may get another name before that, so the complete value
-   * is created right before the call ({@link #on}).
+   * Changes options of a disk. An earlier step may rename the disk's volume, so the complete value
+   * is only built right before the call ({@link #on}).
    *
    * @param options by name, as in the disk's property string
    * @param without options to remove
@@ -240,9 +243,9 @@ public sealed interface Operation permits Operation.Call, Work {
   record Rollback(GuestType type, int vmid, String name) implements Call {}
 
   /**
-   * Creates a compressed backup and keeps all older ones. It is protected, so that it doesn't count
-   * towards the storage's retention settings, which could delete older backups or refuse the new
-   * one.
+   * Creates a compressed backup and keeps all older ones. The new backup is protected, so that it
+   * doesn't count towards the storage's retention settings, which could delete older backups or
+   * refuse the new one.
    *
    * @param mode {@code snapshot}, {@code suspend} or {@code stop}
    */
@@ -266,7 +269,7 @@ public sealed interface Operation permits Operation.Call, Work {
   /**
    * Shuts the guest down.
    *
-   * @param timeoutSeconds time after which this fails; the guest isn't powered off then
+   * @param timeoutSeconds time after which this fails; the guest is not forcibly powered off
    */
   record Shutdown(GuestType type, int vmid, int timeoutSeconds) implements Call {}
 
@@ -286,7 +289,7 @@ public sealed interface Operation permits Operation.Call, Work {
    * Destroys the guest with its volumes, and removes it from jobs and HA.
    *
    * @param keepJobs true to leave its VMID in backup jobs, which Proxmox refuses for a guest with
-   *     HA or replication; null otherwise, which isn't stored
+   *     HA or replication; otherwise null, so that the field isn't stored
    */
   record Destroy(GuestType type, int vmid, @Nullable Boolean keepJobs) implements Call {
     public Destroy {

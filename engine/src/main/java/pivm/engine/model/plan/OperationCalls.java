@@ -123,8 +123,8 @@ public final class OperationCalls {
   }
 
   /**
-   * A VM's change runs as a task, because it may allocate disks. For containers there is no such
-   * call.
+   * Changing a VM's config runs as a task, because it may allocate disks. Containers have no
+   * equivalent call.
    */
   private ApiCall configure(String guest, Operation.Configure configure, @Nullable String digest) {
     String path = guest + "/config";

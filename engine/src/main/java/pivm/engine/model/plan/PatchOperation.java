@@ -34,8 +34,8 @@ public sealed interface PatchOperation extends Work {
           RebootVmIfRequired.class);
 
   /**
-   * Time for a container to shut down if its upgrade requires a restart. Proxmox restarts it in one
-   * call, since PIVM itself may run in the container.
+   * The time allowed for a container to shut down if its upgrade requires a restart. The restart is
+   * a single Proxmox call, since PIVM itself may run in the container.
    */
   int RESTART_SECONDS = 180;
 

@@ -14,11 +14,11 @@ import java.util.function.Predicate;
 import pivm.engine.model.inventory.UnreadPart;
 
 /**
- * The differences, and the steps to resolve them. The safety rails have not reviewed it yet. They
- * create a {@code ReviewedPlan} from it, and only that can be applied.
+ * The differences, and the steps to resolve them. The safety rails have not reviewed this plan yet.
+ * Their review produces a {@code ReviewedPlan}, which is the only kind of plan that can be applied.
  *
  * @param id hash of the declared entries, the steps and their basis
- * @param steps in an order in which each one follows those that it depends on
+ * @param steps ordered so that each step comes after its dependencies
  * @param foreign undeclared guests: {@code lxc 105 proxy on pve-01}
  * @param unknown everything that could not be read, declared or not
  * @param coverage the share of the declared objects that was compared
@@ -52,7 +52,7 @@ public record Plan(
     return new Plan(id, changes, others, obstacles, foreign, unknown, coverage, basis);
   }
 
-  /** Returns a copy with the unreadable parts. */
+  /** Returns a copy that lists the parts that could not be read. */
   public Plan withUnknown(List<UnreadPart> unseen) {
     return new Plan(id, changes, steps, obstacles, foreign, unseen, coverage, basis);
   }
@@ -63,8 +63,8 @@ public record Plan(
   }
 
   /**
-   * Returns a copy without some steps. A guest is left out completely if one of its steps is, and
-   * so are all steps that depend on it, each with an obstacle that says why.
+   * Returns a copy without some steps. If one of a guest's steps is left out, the whole guest is
+   * left out, along with all dependent steps. Each omission gets an obstacle that explains it.
    *
    * @param others guests to leave out without an obstacle
    */

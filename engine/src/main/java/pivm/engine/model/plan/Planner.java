@@ -26,7 +26,7 @@ public final class Planner {
   }
 
   /**
-   * A plan from the first inventory, and the facts needed to complete it.
+   * A plan based on the first inventory, together with the facts needed to complete it.
    *
    * @param needs empty if the plan is complete
    */
@@ -75,7 +75,8 @@ public final class Planner {
       KindPlanner.Fragment fragment = planned.get(kind);
       drafts.add(fragment == null ? kind.plan(desired, then, building) : fragment);
     }
-    // A kind is listed after those that it refers to, whose removals wait for its steps.
+    // Each kind is listed after the kinds that it refers to; removals in those kinds wait for its
+    // steps.
     for (int i = kinds.size() - 1; i >= 0; i--) {
       drafts.set(i, kinds.get(i).revise(drafts.get(i), then, stepsBesides(i, drafts)));
     }
@@ -90,7 +91,7 @@ public final class Planner {
         .toList();
   }
 
-  /** Lets the steps of a kind wait for those of other kinds that they need. */
+  /** Makes one kind's steps wait for the steps of other kinds that they depend on. */
   private KindPlanner.Fragment waiting(int kind, List<KindPlanner.Fragment> fragments) {
     List<Step> steps = new ArrayList<>();
     for (Step step : fragments.get(kind).steps()) {
@@ -210,7 +211,7 @@ public final class Planner {
   }
 
   /**
-   * Sorts the steps so that each one follows those that it depends on, and otherwise keeps their
+   * Sorts the steps so that each step comes after its dependencies, and otherwise keeps their
    * order.
    *
    * @throws IllegalStateException if there is a circular dependency; the message contains the steps

@@ -16,8 +16,8 @@ import pivm.engine.model.inventory.ObservedGuest;
  * @param snapshots guests whose snapshots are needed
  * @param fresh guests whose current power state is needed, because the cluster's list is delayed by
  *     some seconds
- * @param volumes storages whose content is needed, by node; for a node without any, only the free
- *     space of its storages
+ * @param volumes storages whose content is needed, by node; if no storages are listed for a node,
+ *     only their free space is needed
  * @param nodes nodes whose bridges and memory details are needed
  */
 public record PlanningNeeds(
@@ -36,7 +36,7 @@ public record PlanningNeeds(
     return new PlanningNeeds(new TreeSet<>(), new TreeSet<>(), new TreeMap<>(), new TreeSet<>());
   }
 
-  /** Only the free space of the nodes' storages. */
+  /** Requests only the free space of the nodes' storages. */
   public static PlanningNeeds room(Collection<String> nodes) {
     var storages = new TreeMap<String, SortedSet<String>>();
     nodes.forEach(node -> storages.put(node, new TreeSet<>()));
@@ -48,12 +48,12 @@ public record PlanningNeeds(
     return new PlanningNeeds(new TreeSet<>(), new TreeSet<>(), storages, new TreeSet<>());
   }
 
-  /** The snapshots of certain guests, and nothing else. */
+  /** Requests the snapshots of certain guests, and nothing else. */
   public static PlanningNeeds snapshotsOf(SortedSet<Integer> guests) {
     return new PlanningNeeds(guests, new TreeSet<>(), new TreeMap<>(), new TreeSet<>());
   }
 
-  /** The power state of certain guests, and nothing else. */
+  /** Requests the power state of certain guests, and nothing else. */
   public static PlanningNeeds power(SortedSet<Integer> guests) {
     return new PlanningNeeds(new TreeSet<>(), guests, new TreeMap<>(), new TreeSet<>());
   }
@@ -77,7 +77,7 @@ public record PlanningNeeds(
   }
 
   /**
-   * The facts needed before any change of guests: the guests, their nodes, and the contents of the
+   * The facts needed before any guest is changed: the guests, their nodes, and the contents of the
    * storages there, which may hold linked clones and backups.
    */
   public static PlanningNeeds toJudge(SortedSet<Integer> guests, Inventory inventory) {

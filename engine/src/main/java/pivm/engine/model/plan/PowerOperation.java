@@ -11,8 +11,9 @@ import pivm.engine.model.plan.WorkDescription.Trait;
 import pivm.proxmox.GuestType;
 
 /**
- * An operation in shutting down or starting a whole cluster. One approval covers it all, and none
- * of the rails for single guests apply: in a power cut, a guest on hold goes down too.
+ * An operation that is part of shutting down or starting a whole cluster. One approval covers all
+ * of these operations. The rails for individual guests don't apply, because in a power cut even a
+ * guest on hold goes down.
  */
 public sealed interface PowerOperation extends Work {
   ObjectKind KIND =
@@ -98,7 +99,7 @@ public sealed interface PowerOperation extends Work {
         needed.add(RequiredPrivileges.on("/vms", "see all guests", "VM.Audit"));
         needed.add(RequiredPrivileges.on("/", "see the state of HA", "Sys.Audit"));
         needed.add(RequiredPrivileges.on("/vms", "shut guests down", "VM.PowerMgmt"));
-        // Nothing is begun that can't be finished.
+        // Don't start anything that can't be finished.
         needed.add(RequiredPrivileges.on("/nodes", "power nodes off", "Sys.PowerMgmt"));
         yield needed;
       }
@@ -152,10 +153,10 @@ public sealed interface PowerOperation extends Work {
   }
 
   /**
-   * Records what the start has to revert, and disarms HA.
+   * Records what must be reverted when the cluster is started again, and disarms HA.
    *
-   * @param guests those that run
-   * @param nodes those that are online
+   * @param guests the running guests
+   * @param nodes the online nodes
    * @param ceph true if the cluster has Ceph
    * @param noout true if Ceph's flag is going to be set
    * @param unattended true if the user has approved it in the command
@@ -175,10 +176,10 @@ public sealed interface PowerOperation extends Work {
       implements PowerOperation {}
 
   /**
-   * Sets Ceph's flag and powers off the nodes. This is a single step, because there is no quorum to
-   * start another one with.
+   * Sets Ceph's flag and powers off the nodes. This is a single step, because there would be no
+   * quorum left to start a second step.
    *
-   * @param first nodes that are told at the same time
+   * @param first nodes that are sent the shutdown command at the same time
    * @param last nodes that PIVM depends on, in their order
    * @param ha true if HA has to release its watchdogs first
    */
@@ -189,10 +190,11 @@ public sealed interface PowerOperation extends Work {
   record AwaitCeph(String cluster) implements PowerOperation {}
 
   /**
-   * Starts a guest, unless Proxmox has done so.
+   * Starts a guest, unless Proxmox has already started it.
    *
    * @param delay seconds to wait afterwards, from its {@code startup}
-   * @param health awaited afterwards; null if it has none, or no guest waits for it
+   * @param health the health check to wait for afterwards; null if the guest has none, or no other
+   *     guest waits for it
    */
   record GuestOn(String cluster, GuestType type, int guest, int delay, @Nullable GuestHealth health)
       implements PowerOperation {}

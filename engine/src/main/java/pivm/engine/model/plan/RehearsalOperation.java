@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.model.manifest.GuestHealth;
 import pivm.proxmox.GuestType;
 
-/** Work on temporary copies of guests. It never changes the guests themselves. */
+/** An operation on temporary copies of guests. It never changes the original guests. */
 public sealed interface RehearsalOperation extends Work {
 
   ObjectKind KIND =

@@ -5,7 +5,7 @@ import java.util.List;
 import pivm.engine.model.inventory.AccessRights;
 
 /**
- * Privileges of which at least one is required on one of the paths.
+ * A set of privileges and paths. At least one of the privileges is required on one of the paths.
  *
  * @param what the purpose
  */

@@ -3,8 +3,10 @@ package pivm.engine.model.plan;
 /**
  * Extra options that a user can request for changes to guests.
  *
- * @param oneByOne true to change one guest at a time, and the next one only if this one is healthy
- * @param growFileSystems true to enlarge the file system in a running VM after its disk
+ * @param oneByOne true to change one guest at a time, moving on only if the changed guest is
+ *     healthy
+ * @param growFileSystems true to enlarge the file system in a running VM after its disk has been
+ *     enlarged
  */
 public record RunManner(boolean oneByOne, boolean growFileSystems) {
   public static final RunManner USUAL = new RunManner(false, false);

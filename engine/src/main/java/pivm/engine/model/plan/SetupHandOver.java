@@ -31,7 +31,7 @@ public record SetupHandOver(
     return new WorkDescription("preparing its first start", "", List.of(), null, Set.of());
   }
 
-  /** Needs no privileges of its own; they are checked for the setup that follows. */
+  /** Needs no privileges of its own; privileges are checked for the setup step that follows. */
   @Override
   public List<RequiredPrivileges> privileges(String node, boolean byCommit) {
     return List.of();

@@ -28,7 +28,7 @@ public record SetupOperation(
       new ObjectKind("setup", "setup", "guest", ObjectKind.Made.CREATED, false);
 
   /**
-   * The names in journals. The first one dates from when only containers were supported, and is
+   * The names in journals. The first name dates from when only containers were supported, and is
    * used for both guest types.
    */
   public static final Map<String, Class<? extends Record>> JOURNAL_WORDS =
@@ -68,7 +68,8 @@ public record SetupOperation(
   }
 
   /**
-   * The script runs as root in the guest. For a commit, PIVM's token needs the privileges for this.
+   * The script runs as root in the guest. If a commit requests the setup, PIVM's token needs the
+   * corresponding privileges.
    */
   @Override
   public List<RequiredPrivileges> privileges(String node, boolean byCommit) {

@@ -12,8 +12,8 @@ import java.util.TreeSet;
  * @param node the guest's expected node; if the guest has moved, the step follows it
  * @param effect on the running guest
  * @param memory additional memory allocated on the node, in bytes; negative if it is released
- * @param lanes resources that it shares with other steps, such as a template or storage. Steps with
- *     a common lane never run at the same time, or at most N of them if its name ends in {@code #N}
+ * @param lanes resources that it shares with other steps, such as a template or storage. Steps that
+ *     share a lane run one at a time, or at most N at a time if the lane's name ends in {@code #N}
  */
 public record Step(
     String id,
@@ -35,7 +35,7 @@ public record Step(
     return operation.vmid();
   }
 
-  /** True if it works on a guest, false for a node. */
+  /** True if the step acts on a guest; false if it acts on a node. */
   public boolean onGuest() {
     return operation.vmid() != 0;
   }
@@ -53,7 +53,7 @@ public record Step(
   /**
    * Returns a copy in a later stage of its plan; all steps begin in stage 0. A step doesn't start
    * while a step of an earlier stage is running or ready to start. Unlike with {@link #after}, it
-   * doesn't matter if those succeed.
+   * doesn't matter whether the earlier steps succeed.
    */
   public Step inStage(int stage) {
     var marked = new TreeSet<>(lanes);

@@ -3,7 +3,10 @@ package pivm.engine.model.plan;
 /** Finds volumes in the values of config keys. */
 public final class VolumeText {
 
-  /** True if a value contains the volume or a part of it, but not if it contains a longer name. */
+  /**
+   * True if a value refers to the volume or to a part of it. A longer name that merely contains the
+   * volume's name doesn't count.
+   */
   public static boolean names(String text, String volume) {
     int at = text.indexOf(volume);
     while (at >= 0) {

@@ -7,9 +7,8 @@ import org.jspecify.annotations.Nullable;
 import pivm.proxmox.GuestType;
 
 /**
- * An operation that consists of several API calls or none, such as downloading and uploading a
- * file, changing a network with an automatic rollback, or upgrading packages. It is executed by a
- * worker.
+ * An operation that isn't a single API call, such as downloading and uploading a file, changing a
+ * network with an automatic rollback, or upgrading packages. It is executed by a worker.
  */
 public sealed interface Work extends Operation
     permits FileSystemGrowth,
@@ -34,9 +33,9 @@ public sealed interface Work extends Operation
    * Returns the required privileges, from the permissions in Proxmox VE 9.2's API schema.
    *
    * @param node that executes it
-   * @param byCommit true if it is requested by a commit. It then also needs the privileges for
-   *     everything that PIVM does as root, because a repository must not have more permissions than
-   *     its token
+   * @param byCommit true if a commit requested the operation. The operation then also needs the
+   *     privileges for everything that PIVM does as root, because a repository must not have more
+   *     permissions than its token
    */
   List<RequiredPrivileges> privileges(String node, boolean byCommit);
 
@@ -63,10 +62,10 @@ public sealed interface Work extends Operation
    */
   @Nullable String consent();
 
-  /** True if it needs a root shell on the node, since there is no API call for it. */
+  /** True if the operation needs a root shell on the node because there is no API call for it. */
   boolean needsShell();
 
-  /** True if it may only start in the maintenance window. */
+  /** True if the operation may only start in the maintenance window. */
   default boolean windowed() {
     return false;
   }
@@ -92,8 +91,8 @@ public sealed interface Work extends Operation
   }
 
   /**
-   * Returns records that are not nested in journals: their members are written next to those of the
-   * operation.
+   * Returns the records that are flattened in journals: their members are written alongside the
+   * operation's own members.
    */
   static Class<?>[] journalParts() {
     return new Class<?>[] {ImageOperation.Origin.class, PatchOperation.Terms.class};

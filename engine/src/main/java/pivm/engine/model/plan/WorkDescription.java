@@ -5,7 +5,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The properties of {@link Work} that plans, safety rails, reports and the undo need.
+ * The properties of {@link Work} that are needed by plans, safety rails, reports and undo.
  *
  * @param running the current action, shown after the object's name: {@code downloading}
  * @param done the result, shown after the object's name: {@code downloaded}; empty if other steps
@@ -29,17 +29,17 @@ public record WorkDescription(
   public enum Trait {
     RESTARTS_NODE,
     RESTARTS_GUEST,
-    /** It only switches things off, which Proxmox allows without quorum. */
+    /** The work only switches things off, which Proxmox allows without quorum. */
     WITHOUT_QUORUM,
     /** The guest is stopped, and only started for the duration of the work. */
     STARTS_GUEST,
-    /** It changes data that is included in a snapshot or backup. */
+    /** The work changes data that is included in a snapshot or backup. */
     CHANGES_GUEST,
-    /** A manifest schedules it and limits the number of guests. */
+    /** A manifest schedules the work and limits the number of guests. */
     MAINTENANCE,
     /** Its manifest accepts that no snapshot or backup protects the guest. */
     UNPROTECTED,
-    /** It only tests something, so its failure is no reason to stop the rest of the run. */
+    /** The work only tests something, so its failure is no reason to stop the rest of the run. */
     ONLY_TESTS
   }
 }

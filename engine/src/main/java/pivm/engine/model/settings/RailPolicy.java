@@ -39,7 +39,7 @@ public record RailPolicy(
     USED
   }
 
-  /** The effect of guests that are not in the manifests. */
+  /** The way to treat guests that aren't in any manifest. */
   public enum Foreign {
     IGNORE,
     WARN,

@@ -157,7 +157,7 @@ public final class SettingKeys {
           "90",
           "usage at which a storage counts as full");
   public static final SettingKey TASK_LIMIT =
-      key("health", "longTask", new SettingType.Duration(), "12h", "time after which a task counts as stuck");
+      key("health", "longTask", new SettingType.Duration(), "12h", "when a task counts as stuck");
 
   public static final SettingKey INSTALL_DIR =
       key(
@@ -350,7 +350,8 @@ public final class SettingKeys {
           .toList();
 
   /**
-   * The sections of {@code variables.json}. Those without settings are accepted if they are empty.
+   * The sections of {@code variables.json}. Sections that have no settings are accepted if they are
+   * empty.
    */
   public static final List<String> SECTIONS =
       List.of(

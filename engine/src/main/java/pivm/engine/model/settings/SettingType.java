@@ -86,7 +86,7 @@ public sealed interface SettingType {
     }
   }
 
-  /** The name of systemd units, without suffix. */
+  /** A systemd unit name without its suffix. */
   record Unit() implements SettingType {
     private static final Pattern FORM = Pattern.compile("[A-Za-z0-9][A-Za-z0-9:_.-]{0,100}");
 

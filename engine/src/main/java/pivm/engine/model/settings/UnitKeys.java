@@ -1,6 +1,6 @@
 package pivm.engine.model.settings;
 
-/** The settings that name the systemd units of the timers. */
+/** The settings that hold the names of the timers' systemd units. */
 public final class UnitKeys {
   public static final SettingKey DRIFT =
       new SettingKey(

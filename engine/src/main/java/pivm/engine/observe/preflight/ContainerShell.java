@@ -24,7 +24,7 @@ public interface ContainerShell {
    */
   String run(String node, int vmid, String script) throws IOException, InterruptedException;
 
-  /** Thrown if the script was not run, for a reason that is independent of the container. */
+  /** Thrown if the script was not run, for a reason unrelated to the container. */
   final class Unavailable extends IOException {
     public Unavailable(String message) {
       super(message);

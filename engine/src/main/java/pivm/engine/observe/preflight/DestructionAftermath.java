@@ -33,7 +33,7 @@ final class DestructionAftermath {
   }
 
   /**
-   * Returns the guest's backups on all storages of its node, newest first, without those of an
+   * Returns the guest's backups on all storages of its node, newest first, excluding backups of an
    * earlier guest with the same VMID.
    */
   Reading<List<Preflight.Backup>> backups(Inventory inventory) {
@@ -136,7 +136,10 @@ final class DestructionAftermath {
     return guest == null ? String.valueOf(vmid) : guest.subject();
   }
 
-  /** Returns what a destroy with purge also removes; empty if no volume is at risk. */
+  /**
+   * Returns what else is removed when the guest is destroyed with purge; empty if no volume is at
+   * risk.
+   */
   Reading<List<String>> goesToo(Inventory inventory) {
     if (inventory.uses() == null) {
       return Reading.of(List.of());

@@ -17,9 +17,8 @@ import pivm.engine.rails.GuestRole.Vital;
 import pivm.proxmox.config.GuestConfig;
 
 /**
- * Detects if a guest is the one in which PIVM runs, or a server that PIVM or the cluster depends
- * on. It compares MAC addresses too, because the IP addresses of a guest without an agent may be
- * unknown.
+ * Detects whether a guest hosts PIVM itself, or a server that PIVM or the cluster depends on. It
+ * compares MAC addresses too, because the IP addresses of a guest without an agent may be unknown.
  *
  * @param repository the URL of the repository that the cluster follows; null for none
  */

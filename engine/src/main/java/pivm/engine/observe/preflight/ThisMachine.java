@@ -22,7 +22,7 @@ import pivm.proxmox.command.NodeShell;
 
 /**
  * Reads the network information of the machine on which PIVM runs, and of nodes with a shell. Each
- * is read only once, even if a plan restarts many guests.
+ * source is read only once, even if a plan restarts many guests.
  */
 public final class ThisMachine implements GuestRoles.Surroundings {
   private static final String TABLE = "/proc/net/arp";

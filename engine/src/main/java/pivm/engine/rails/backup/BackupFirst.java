@@ -112,7 +112,7 @@ public final class BackupFirst {
   }
 
   /**
-   * True if the plan deletes a disk of the guest and the user has requested a backup before that.
+   * True if the plan deletes a disk of the guest and the user has requested a backup beforehand.
    */
   static boolean isAsked(int vmid, ReviewRequest request) {
     return request.backupsFirst().contains(vmid) && deletesDisk(steps(vmid, request));

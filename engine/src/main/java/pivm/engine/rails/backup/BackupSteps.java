@@ -91,7 +91,8 @@ final class BackupSteps {
         made.allowed(
             first,
             why + "; " + vmid + how + removalNote(make.older()) + edit.hint(),
-            // The plan's line names the guest, and its steps show which older backup is removed.
+            // The guest's line in the plan already names it, and the steps show which older backup
+            // is removed.
             new Protection(Means.NEW_BACKUP, why + "; it" + how + edit.hint()));
       }
       case FallbackBackup.None none -> unprotected(why, none.reason());
@@ -118,10 +119,10 @@ final class BackupSteps {
   }
 
   /**
-   * Removes older backups, so that one is kept. They are deleted by name after the new backup is
-   * complete and the change is made, because Proxmox's retention settings would also delete backups
-   * made by users. The deletion runs on the guest's node before the run, as the guest may be
-   * migrated.
+   * Removes older backups, so that one is kept. They are deleted after the new backup is complete
+   * and the change is made. They are deleted by name, because Proxmox's retention settings would
+   * also delete backups made by users. The deletion runs on the node that the guest was on before
+   * the run, as the guest may be migrated.
    */
   private void removeOlder(List<String> older, SortedSet<String> after, Step first) {
     int number = 1;

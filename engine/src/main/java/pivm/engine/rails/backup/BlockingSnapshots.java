@@ -20,8 +20,8 @@ public final class BlockingSnapshots {
   private static final Set<String> ONLY_LATEST = Set.of("zfspool", "zfs", "lvm");
 
   /**
-   * Returns the names, latest first. Empty if snapshots by others are among them, as these are
-   * never removed.
+   * Returns the names, latest first. The result is empty if any blocking snapshot wasn't created by
+   * PIVM, because PIVM never removes such snapshots.
    */
   public static List<String> of(ObservedGuest guest, String target, Inventory inventory) {
     List<Snapshot> known = guest.snapshots();

@@ -80,7 +80,8 @@ sealed interface FallbackBackup {
     List<GuestDisk> disks = GuestDisk.of(guest);
     GuestConfig config = guest.config();
     for (String key : touched) {
-      // An unused disk that doesn't exist yet was detached after the backup was made.
+      // If an unused disk doesn't exist yet, it will only be detached after the backup has been
+      // made.
       if (GuestDisk.isUnused(key) && (config == null || config.value(key) != null)) {
         return key + " is not covered by any snapshot or backup; attach it first to protect it";
       }
@@ -216,8 +217,8 @@ sealed interface FallbackBackup {
   }
 
   /**
-   * VMs are backed up while they run. So are containers if all their volumes support snapshots;
-   * otherwise vzdump suspends them.
+   * VMs are backed up while they run. The same goes for containers if all their volumes support
+   * snapshots; otherwise vzdump suspends them.
    */
   private static String mode(ObservedGuest guest, List<GuestDisk> disks, Inventory inventory) {
     if (!guest.running()) {

@@ -37,7 +37,7 @@ public final class GuestProtection {
     made = new GuestSafeguards(vmid);
   }
 
-  /** Returns the safeguards for a guest's planned changes. */
+  /** Returns the safeguards for the changes planned for a guest. */
   public static GuestSafeguards of(int vmid, ReviewRequest request) {
     var protection = new GuestProtection(vmid, request);
     protection.decide();
@@ -121,7 +121,7 @@ public final class GuestProtection {
     }
   }
 
-  /** The names of PIVM's own snapshots, or of all others. */
+  /** The names of PIVM's own snapshots, or of all other snapshots. */
   private static List<String> names(List<Snapshot> snapshots, boolean ours) {
     return snapshots.stream()
         .filter(one -> OwnSnapshot.is(one) == ours)
@@ -166,7 +166,7 @@ public final class GuestProtection {
             + of.node());
   }
 
-  /** True if a snapshot of the guest in its current state would prevent a migration. */
+  /** True if taking a snapshot of the guest now would prevent a migration. */
   private boolean snapshotPreventsMove(ObservedGuest of, boolean running) {
     GuestConfig config = of.config();
     return SnapshotRail.refusesToMove(of, running, request.inventory())

@@ -8,7 +8,7 @@ import pivm.engine.model.inventory.Storage;
 public final class KnownBackups {
   private KnownBackups() {}
 
-  /** All backups of a VMID, on any storage and by any program. */
+  /** Returns all backups of a VMID, on any storage and regardless of which program made them. */
   public static Stream<Storage.Volume> of(int vmid, Inventory inventory) {
     return inventory.storages().values().stream()
         .flatMap(storage -> storage.volumes().values().stream())

@@ -11,7 +11,7 @@ import pivm.engine.model.settings.RailPolicy;
 import pivm.engine.rails.SpelledNumbers;
 
 /**
- * The backup before a guest is replaced or part of it is destroyed. It is never deleted
+ * The backup made before a guest is replaced or part of it is destroyed. It is never deleted
  * automatically.
  *
  * @param operation null if no backup is possible
@@ -24,12 +24,12 @@ public record LastBackup(Operation.@Nullable Backup operation, String terms, Str
   private static final String BEFORE = " as it was before ";
   private static final String RESTORED = "it was restored";
 
-  /** The backup before a guest is replaced. */
+  /** Plans the backup made before a guest is replaced. */
   public static LastBackup of(ObservedGuest guest, Inventory inventory, RailPolicy policy) {
     return before("it was replaced", guest, ServedStorages.of(inventory), policy);
   }
 
-  /** The backup before a guest is replaced by an older backup. */
+  /** Plans the backup made before a guest is replaced by an older backup. */
   public static LastBackup beforeRestore(
       ObservedGuest guest, Inventory inventory, RailPolicy policy) {
     return before(RESTORED, guest, ServedStorages.of(inventory), policy);
@@ -41,7 +41,7 @@ public record LastBackup(Operation.@Nullable Backup operation, String terms, Str
   }
 
   /**
-   * The backup before another destructive action.
+   * Plans the backup made before any other destructive action.
    *
    * @param loss the action, as in {@code it was destroyed}
    */
@@ -79,7 +79,7 @@ public record LastBackup(Operation.@Nullable Backup operation, String terms, Str
     return notes != null && notes.startsWith(BEGINNING) && notes.contains(BEFORE);
   }
 
-  /** The backups of this type for all guests that ever used the VMID, oldest first. */
+  /** Returns the backups of this kind for all guests that ever used the VMID, oldest first. */
   public static List<Storage.Volume> kept(int vmid, Inventory inventory) {
     return inventory.storages().values().stream()
         .flatMap(storage -> storage.volumes().values().stream())

@@ -11,8 +11,8 @@ import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.Storage;
 
 /**
- * The backups that PIVM makes if no snapshot is possible. Their notes identify them and the guest
- * they belong to, since a VMID can be reused.
+ * The backups that PIVM makes if no snapshot is possible. Their notes mark them as PIVM's and
+ * identify the guest, since a VMID can be reused.
  */
 final class OwnBackups {
   private static final String MARK = "PIVM pre_automation_backup, guest ";

@@ -8,14 +8,14 @@ import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.Storage;
 
 /**
- * Counts a guest's protected backups on a storage. Proxmox limits them by a setting of the storage,
- * or to 5 for users who may not allocate storage (pve-storage, src/PVE/Storage.pm {@code
- * get_max_protected_backups}).
+ * Counts a guest's protected backups on a storage. Proxmox limits their number according to a
+ * storage setting, or to 5 for users who may not allocate storage (pve-storage, src/PVE/Storage.pm
+ * {@code get_max_protected_backups}).
  */
 final class ProtectedBackups {
   private static final int DEFAULT = 5;
 
-  /** Returns why the storage accepts no further protected backup; null if it does. */
+  /** Returns the reason why the storage won't accept another protected backup; null if it will. */
   static @Nullable String full(ObservedGuest guest, Storage storage, Inventory inventory) {
     Integer set = storage.mostProtected();
     boolean allocates = inventory.rights().has("/storage/" + storage.id(), "Datastore.Allocate");

@@ -44,7 +44,7 @@ public record ServedStorages(Inventory inventory, Set<String> addresses) {
     return new ServedStorages(request.inventory(), names);
   }
 
-  /** True if the guest serves the storage, as far as names and addresses show. */
+  /** True if the guest serves the storage, judging by names and addresses. */
   public boolean isBy(ObservedGuest guest, Storage storage) {
     String server = storage.server();
     if (server == null) {

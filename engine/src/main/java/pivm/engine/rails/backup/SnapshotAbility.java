@@ -11,7 +11,8 @@ import pivm.engine.rails.SpelledNumbers;
 import pivm.proxmox.config.GuestConfig;
 
 /**
- * Checks if Proxmox can take a snapshot of a guest (without RAM), and which volumes prevent it.
+ * Checks if Proxmox can take a snapshot of a guest (without RAM), and finds the volumes that
+ * prevent one.
  *
  * <p>Based on {@code volume_has_feature} of the storage plugins in pve-storage (src/PVE/Storage)
  * and {@code has_feature} in qemu-server (src/PVE/QemuConfig.pm) and pve-container
@@ -78,7 +79,7 @@ public record SnapshotAbility(List<String> obstacles) {
   }
 
   /**
-   * The guest's storages without enough free space for a growing snapshot.
+   * Returns the guest's storages that don't have enough free space for a snapshot to grow.
    *
    * @return part of a sentence for each storage
    */

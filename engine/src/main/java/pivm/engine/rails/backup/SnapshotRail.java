@@ -19,8 +19,8 @@ import pivm.proxmox.config.BooleanText;
 import pivm.proxmox.config.GuestConfig;
 
 /**
- * Facts for rail 4, which saves existing guests before they are changed. {@link GuestProtection}
- * makes the decisions.
+ * Provides the facts for rail 4, which protects existing guests before they are changed. {@link
+ * GuestProtection} makes the decisions.
  */
 public final class SnapshotRail {
   private SnapshotRail() {}
@@ -100,9 +100,10 @@ public final class SnapshotRail {
   }
 
   /**
-   * The snapshots that prevent a migration: all of them if the storage can't migrate snapshots;
-   * otherwise those of a VM that contain a CD-ROM image on the node's local storage (qemu-server,
-   * src/PVE/QemuMigrate.pm, scan_local_volumes), even if the drive is empty now.
+   * Returns the snapshots that prevent a migration. If the storage can't migrate snapshots, all of
+   * them do. Otherwise, a VM's snapshot prevents it if the snapshot contains a CD-ROM image on the
+   * node's local storage (qemu-server, src/PVE/QemuMigrate.pm, scan_local_volumes), even if the
+   * drive is empty now.
    */
   public static List<Snapshot> inTheWay(
       ObservedGuest guest, List<Snapshot> snapshots, boolean running, Inventory inventory) {

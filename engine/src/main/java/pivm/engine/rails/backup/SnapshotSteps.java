@@ -18,7 +18,7 @@ final class SnapshotSteps {
   private final boolean broken;
   private boolean there;
 
-  /** True if the temporary second snapshot exists, left by an interrupted run. */
+  /** True if an interrupted run has left the temporary second snapshot behind. */
   private boolean interim;
 
   /**
@@ -41,7 +41,7 @@ final class SnapshotSteps {
     return snapshots.stream().filter(one -> one.name().equals(name)).findFirst().orElse(null);
   }
 
-  /** True if the guest has PIVM's snapshot after the steps created so far. */
+  /** True if PIVM's snapshot will exist once the steps created so far have run. */
   boolean there() {
     return there;
   }
@@ -87,7 +87,7 @@ final class SnapshotSteps {
   }
 
   /**
-   * Removes PIVM's snapshots before steps that Proxmox refuses while they exist.
+   * Removes PIVM's snapshots before steps that Proxmox refuses while snapshots exist.
    *
    * @param ending suffix of the steps' names
    * @return true if a snapshot is removed

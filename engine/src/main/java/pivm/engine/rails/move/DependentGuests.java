@@ -53,7 +53,10 @@ public final class DependentGuests {
     return base.matcher(volume.id()).find() || (parent != null && base.matcher(parent).find());
   }
 
-  /** Volumes of a guest, identified by their names, that other guests use. */
+  /**
+   * Returns the guest's volumes that other guests use. Ownership is determined from the volume
+   * names.
+   */
   public static List<VolumeUses.Use> users(int vmid, Inventory inventory) {
     VolumeUses uses = inventory.uses();
     return uses == null ? List.of() : uses.byOthers(vmid, use -> use.isOf(vmid));

@@ -10,7 +10,7 @@ import pivm.engine.model.inventory.PowerState;
 import pivm.proxmox.GuestType;
 
 /**
- * The plan for the running guests of a node that is emptied.
+ * The plan for the running guests of a node that is being emptied.
  *
  * @param fates by VMID
  */
@@ -22,13 +22,13 @@ public record Evacuation(String node, List<Fate> fates) {
   /** The possible ways for a guest to leave the node or stay on it. */
   public enum Way {
     MOVES,
-    /** HA's maintenance mode moves it, to a node of HA's choice. */
+    /** HA's maintenance mode moves the guest to a node that HA chooses. */
     BY_HA,
     SHUT_DOWN,
     STAYS,
-    /** It can't move, and no alternative was chosen. */
+    /** The guest can't move, and no alternative was chosen. */
     UNDECIDED,
-    /** It can't move, and the chosen alternative is forbidden or impossible. */
+    /** The guest can't move, and the chosen alternative is forbidden or impossible. */
     REFUSES
   }
 
@@ -36,7 +36,7 @@ public record Evacuation(String node, List<Fate> fates) {
    * A guest's fate.
    *
    * @param target a node with room for it; empty if it doesn't move
-   * @param reason why it doesn't move; empty if it does, or if a user has chosen so
+   * @param reason why it doesn't move; empty if it does, or if a user chose not to move it
    * @param copied bytes that its migration copies
    */
   public record Fate(ObservedGuest guest, Way way, String target, String reason, long copied) {
@@ -44,7 +44,7 @@ public record Evacuation(String node, List<Fate> fates) {
       return way == Way.MOVES || way == Way.BY_HA;
     }
 
-    /** True for a container that moves while it runs, or in the middle of its restart. */
+    /** True for a container that is moved while it is running or partway through a restart. */
     public boolean restarts() {
       return moves()
           && guest.type() == GuestType.LXC
@@ -60,7 +60,7 @@ public record Evacuation(String node, List<Fate> fates) {
     return fates.stream().filter(which).map(fate -> fate.guest().vmid()).toList();
   }
 
-  /** The reasons why the node can't be emptied, each with its solution. */
+  /** Returns the reasons why the node can't be emptied, each with a remedy. */
   public List<String> obstacles() {
     List<String> obstacles = new ArrayList<>();
     for (Fate fate : fates) {

@@ -17,11 +17,12 @@ import pivm.engine.rails.move.Evacuation.Way;
 import pivm.proxmox.GuestType;
 
 /**
- * Decides what happens to the guests of a node that is emptied, for maintenance or for an update.
+ * Decides what happens to the guests of a node that is being emptied for maintenance or an update.
  *
  * @param inventory includes the configuration and the snapshots of the node's running guests
- * @param haMaintenance true if HA's maintenance mode moves the guests of HA
- * @param bound by VMID, why a guest must not be interrupted now, such as the one that PIVM runs in
+ * @param haMaintenance true if HA's maintenance mode moves the HA-managed guests
+ * @param bound by VMID, why a guest must not be interrupted now, for example because PIVM runs in
+ *     it
  */
 public record EvacuationPlanner(
     Inventory inventory,

@@ -22,8 +22,9 @@ import pivm.engine.model.manifest.GuestSelector;
 import pivm.engine.model.plan.OperationCalls;
 
 /**
- * Guests that stand in for each other: those that a value of {@code groups} selects, those of one
- * entry, those whose names only differ in a final number, and those that an HA rule keeps apart.
+ * Groups of guests that can stand in for each other. Guests form a group if the same value of
+ * {@code groups} selects them, if they share an entry, if their names only differ in a trailing
+ * number, or if an HA rule keeps them apart.
  */
 public final class GuestGroups {
   private final Map<Integer, List<SortedSet<Integer>>> byMember = new HashMap<>();
@@ -59,7 +60,10 @@ public final class GuestGroups {
     }
   }
 
-  /** Returns a name without its final number; null if it has none, or if that is the VMID. */
+  /**
+   * Returns a name without its trailing number; null if there is no such number, or if the number
+   * is the VMID.
+   */
   private static @Nullable String stem(ObservedGuest guest) {
     String host = guest.name().toLowerCase(Locale.ROOT).split("\\.", 2)[0];
     String stem = host.replaceFirst("-?\\d+$", "");
@@ -100,7 +104,8 @@ public final class GuestGroups {
   }
 
   /**
-   * Returns the guests that a guest has to wait for: the latest one of each of its groups.
+   * Returns the guests that a guest has to wait for: the most recently planned guest in each of its
+   * groups.
    *
    * @param planned the guests before it, in their order
    */

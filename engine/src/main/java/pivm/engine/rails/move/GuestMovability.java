@@ -35,7 +35,7 @@ public record GuestMovability(List<String> hindrances, List<String> own) {
   }
 
   /**
-   * Checks a guest by its configuration and snapshots, as far as they were read. Local disks are
+   * Checks a guest using whatever was read of its configuration and snapshots. Local disks are
    * migrated too.
    */
   public static GuestMovability of(ObservedGuest guest, Inventory inventory) {
@@ -59,7 +59,7 @@ public record GuestMovability(List<String> hindrances, List<String> own) {
     return new GuestMovability(hindrances, own);
   }
 
-  /** The obstacles for the other node with the fewest of them. */
+  /** Returns the obstacles for the target node that has the fewest. */
   private static List<Hindrance> leastHindered(
       ObservedGuest guest, GuestConfig config, Inventory inventory) {
     return inventory.nodes().values().stream()
@@ -71,7 +71,7 @@ public record GuestMovability(List<String> hindrances, List<String> own) {
         .orElse(List.of());
   }
 
-  /** The guest's requirements for a node, as far as its configuration is known. */
+  /** Returns what the guest requires of a node, based on what is known of its configuration. */
   public static NodePlacement.Need need(ObservedGuest guest) {
     Long memory =
         guest.type() == GuestType.QEMU ? GuestMemory.current(guest) : GuestMemory.next(guest);

@@ -9,7 +9,7 @@ import pivm.engine.model.manifest.StartOrder;
 /**
  * The declarations that relate guests to each other.
  *
- * @param groups each selects guests that stand in for each other
+ * @param groups selectors, each of which defines a group of guests that stand in for each other
  */
 public record GuestRelations(DesiredState entries, List<GuestSelector> groups) {
   public static final GuestRelations NONE =

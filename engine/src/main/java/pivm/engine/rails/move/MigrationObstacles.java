@@ -23,9 +23,9 @@ import pivm.proxmox.config.GuestConfig;
  * <p>VMs: based on qemu-server, src/PVE/QemuMigrate.pm {@code prepare} and {@code
  * scan_local_volumes}, src/PVE/QemuServer.pm {@code check_storage_availability}. Volumes on local
  * storage are copied, whether attached or unused, including cloud-init drives; for a running VM
- * this requires {@code with-local-disks}, which PIVM always sets. Never copied are CD-ROM images,
- * host files and devices not marked {@code shared}, linked clones, base volumes of linked clones,
- * and volumes of other guests.
+ * this requires {@code with-local-disks}, which PIVM always sets. Proxmox never copies CD-ROM
+ * images, host files and devices not marked {@code shared}, linked clones, base volumes of linked
+ * clones, or volumes of other guests.
  *
  * <p>Containers: based on pve-container, src/PVE/LXC/Migrate.pm {@code prepare} and {@code phase1}.
  * The rules for volumes are the same; bind and device mount points must be marked {@code shared}.

@@ -109,7 +109,7 @@ public final class MoveTargets {
         new NodePlacement.Planned(memory, siblings(guest)));
   }
 
-  /** Counts a guest on its new node. */
+  /** Records a guest's resource usage on its new node. */
   public void take(ObservedGuest guest, String target) {
     taken.put(guest.vmid(), target);
     memory.merge(target, GuestMovability.need(guest).memory(), Long::sum);
@@ -133,7 +133,9 @@ public final class MoveTargets {
     return taken.getOrDefault(guest.vmid(), guest.node());
   }
 
-  /** The reason, other than memory, why a node can't take the guest; null if there is none. */
+  /**
+   * Returns the reason, other than memory, why a node can't take the guest; null if there is none.
+   */
   private @Nullable String objection(ObservedGuest guest, String target) {
     if (!inventory.online(target)) {
       return "is offline";

@@ -59,7 +59,10 @@ public final class NodePlacement {
   public record None(String reason) implements Choice {}
 
   private record Candidate(String node, int made, boolean struggles, long free, long total) {
-    /** Fewest new guests first, then nodes that don't struggle, then the most free memory. */
+    /**
+     * Prefers nodes with the fewest new guests, then nodes that aren't overloaded, then nodes with
+     * the most free memory.
+     */
     static final Comparator<Candidate> BEST =
         Comparator.comparingInt(Candidate::made)
             .thenComparing(Candidate::struggles)
@@ -71,13 +74,14 @@ public final class NodePlacement {
    * Resources that the plan has allocated so far.
    *
    * @param promised memory not yet included in the inventory, in bytes by node
-   * @param made number of guests placed on each node that new ones should avoid
+   * @param made by node, the number of already placed guests that new guests should be kept apart
+   *     from
    */
   public record Planned(Map<String, Long> promised, Map<String, Integer> made) {}
 
   /**
-   * Chooses the online node with the most free memory that has the required storages, bridges and
-   * volumes. A node that lacks CPU time, memory or disk throughput is avoided.
+   * Of the online nodes that have the required storages, bridges and volumes, chooses the one with
+   * the most free memory. A node that is short of CPU time, memory or disk throughput is avoided.
    */
   public static Choice choose(
       Need need, Inventory inventory, RailPolicy policy, Map<String, Long> promised) {
@@ -124,7 +128,8 @@ public final class NodePlacement {
   }
 
   /**
-   * A struggling node is only taken if guests can't be kept apart without it, or nothing else fits.
+   * An overloaded node is only chosen if guests can't be kept apart without it, or nothing else
+   * fits.
    */
   private static Choice best(List<Candidate> candidates) {
     List<Candidate> calm = candidates.stream().filter(one -> !one.struggles()).toList();
@@ -157,7 +162,7 @@ public final class NodePlacement {
                 + String.join("; ", reasons));
   }
 
-  /** The requirement that the node doesn't meet; null if it meets all. */
+  /** Returns a requirement that the node doesn't meet; null if it meets them all. */
   private static @Nullable String lack(Need need, Node node, Inventory inventory) {
     if (!node.online()) {
       return "is offline";

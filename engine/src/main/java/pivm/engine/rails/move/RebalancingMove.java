@@ -13,7 +13,7 @@ import pivm.proxmox.GuestType;
 
 /**
  * Suggests the most useful migration away from a node that has allocated more memory than the rail
- * allows. Only memory is considered; the plan of the migration checks everything else.
+ * allows. Only memory is considered; everything else is checked when the migration is planned.
  *
  * @param guest preferably a VM, as it keeps running
  * @param target the node with the most free memory

@@ -44,9 +44,9 @@ final class ContainerRestart {
   }
 
   /**
-   * True if PIVM can start the container again, which it can't if it runs in that container itself.
-   * For HA resources it isn't safe either: HA would treat a failed shutdown as an error, and no
-   * longer manage the container.
+   * True if PIVM can start the container again. That is impossible if PIVM itself runs in the
+   * container. Splitting the restart isn't safe for HA resources either: HA would treat a failed
+   * shutdown as an error, and no longer manage the container.
    */
   private static boolean isSafe(Operation.Reboot reboot, ReviewRequest request) {
     ObservedGuest guest = request.inventory().guest(reboot.vmid());

@@ -54,7 +54,7 @@ public record HostPreflight(
     return lines;
   }
 
-  /** Returns those of the lines that change by themselves. */
+  /** Returns the lines whose content changes on its own. */
   public List<String> momentary() {
     return List.of(
         "up for " + said(uptime, HostPreflight::days),

@@ -33,7 +33,7 @@ final class PlanQuestions {
   private final Plan plan;
 
   /**
-   * The verdicts of the review. Those that need approval are updated when their question is
+   * The verdicts of the review. Verdicts that need approval are updated when their question is
    * answered.
    */
   private final List<Verdict> verdicts;
@@ -132,7 +132,7 @@ final class PlanQuestions {
 
   /**
    * Asks about the number of changes made at once. Changes that a user has selected individually
-   * don't count, because they can't be a mistake.
+   * don't count, because they are clearly intentional.
    */
   void askWhole() {
     var start = new ProjectedCluster(request);
@@ -231,7 +231,7 @@ final class PlanQuestions {
         : verdict.answered("confirmed by id " + answer.question().id(), null);
   }
 
-  /** Returns the approvals of a question, followed by the answers for this run. */
+  /** Returns the approvals given for a question, followed by the answers for this run. */
   private Stream<Answer> answersTo(Question asked) {
     return Stream.concat(
             request.approvals().stream().filter(Answer::isApproval),
@@ -241,7 +241,7 @@ final class PlanQuestions {
         .filter(one -> one.question().sameQuestion(asked));
   }
 
-  /** True if a user has approved exactly this, or postponed its restart. */
+  /** True if a user has approved this exact change, or has postponed its restart. */
   private boolean isChosen(Question asked) {
     boolean later =
         request.actor() instanceof Actor.Human
@@ -249,7 +249,8 @@ final class PlanQuestions {
                 .anyMatch(given ->
                     given.when() == Answer.When.LATER
                         && given.question().subject().equals(asked.subject()));
-    // An id approves everything that the same call has printed, so it isn't a choice.
+    // An id approves everything that the same call has printed, so it doesn't count as an
+    // individual selection.
     return later
         || answersTo(asked)
             .filter(one -> one.when() != Answer.When.NOW_BY_ID)
@@ -278,7 +279,7 @@ final class PlanQuestions {
     };
   }
 
-  /** A timer may use an id, but not if the user could not see the loss. */
+  /** A timer may use an id, unless the user couldn't see what would be lost. */
   private boolean timerMayUse(Answer given) {
     QuestionBinding binding = given.question().binding();
     Preflight preflight = binding == null ? null : request.preflights().get(binding.vmid());

@@ -40,8 +40,8 @@ final class PlanReview {
   private final List<RailRule> rules;
 
   /**
-   * True if the connected token is read-only. The plan is then reviewed for the token that makes
-   * changes.
+   * True if the connected token is read-only. The plan is then reviewed as if the read-write token
+   * were in use.
    */
   private final boolean looks;
 
@@ -221,7 +221,7 @@ final class PlanReview {
   }
 
   /**
-   * Blocks stops of guests that could not be started again afterwards.
+   * Blocks steps that stop a guest that could not be started again afterwards.
    *
    * @return true if more steps are blocked now, so that the review must be repeated
    */
@@ -254,8 +254,8 @@ final class PlanReview {
   }
 
   /**
-   * If one step of a guest or of a node's network is blocked, blocks all of its steps, so that
-   * nothing is only partly changed. Other objects are not affected.
+   * Blocks all steps of a guest or of a node's network if any one of them is blocked, so that
+   * nothing is left half changed. Other objects are not affected.
    *
    * @return true if more steps are blocked now, so that the review must be repeated
    */
@@ -294,7 +294,7 @@ final class PlanReview {
         : step.id();
   }
 
-  /** Removes snapshots and backups for changes that are not made. */
+  /** Removes snapshots and backups for changes that won't be made. */
   private void dropIdleProtection() {
     guarded
         .inserted()

@@ -9,7 +9,7 @@ import pivm.engine.rails.Rail;
  */
 public record RailCheck(Rail rail, State state, String text) {
 
-  /** Combines two results into one with the more important state. */
+  /** Combines two results, keeping the more important state. */
   public RailCheck and(RailCheck other) {
     State first = state.compareTo(other.state) <= 0 ? state : other.state;
     return new RailCheck(rail, first, text + "; " + other.text);

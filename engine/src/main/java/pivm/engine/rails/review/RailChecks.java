@@ -32,7 +32,7 @@ import pivm.engine.rails.rule.BlastRadiusRail;
 
 /**
  * Summarizes the rails. A rail that allows a step usually adds no verdict, so its figures are taken
- * from its input. Unreadable facts do not count as passed.
+ * from the rail's input. Unreadable facts do not count as passed.
  */
 public final class RailChecks {
   private static final int MOST = 4;
@@ -111,8 +111,8 @@ public final class RailChecks {
   }
 
   /**
-   * Returns the message of a single verdict. For several, it only names the guests, because the
-   * plan contains the reasons.
+   * Returns the message of a single verdict. For several verdicts, it only names the guests,
+   * because the plan contains the reasons.
    */
   private String told(List<Verdict> verdicts) {
     Set<String> names = names(verdicts);
@@ -181,7 +181,7 @@ public final class RailChecks {
     rights();
   }
 
-  /** A passed check is added to the rail's other result. */
+  /** Merges a passed check into the rail's existing result. */
   private void add(Rail rail, boolean whole, String text) {
     var check = new RailCheck(rail, whole ? State.PASSED : State.OPEN, text);
     for (int i = 0; i < checks.size(); i++) {
@@ -225,7 +225,7 @@ public final class RailChecks {
             : reason(apart.getFirst()));
   }
 
-  /** New guests are summarized by their free VMIDs. */
+  /** Summarizes new guests by stating that their VMIDs are free. */
   private void existence() {
     Map<VerdictDetail.NewVmid, Set<String>> free = new LinkedHashMap<>();
     for (Verdict verdict : of(Rail.EXISTENCE, Verdict.Result.ALLOWED)) {
@@ -276,7 +276,7 @@ public final class RailChecks {
                     + " not readable"));
   }
 
-  /** Adds the free memory of each node on which guests need more. */
+  /** Adds the free memory of each node on which guests need more memory. */
   private void memory() {
     List<String> free = new ArrayList<>();
     boolean hidden = false;

@@ -57,8 +57,8 @@ public final class Rails {
   }
 
   /**
-   * Returns the guests affected by destructive steps, for which a {@link Preflight} is needed
-   * before {@link #review}.
+   * Returns the guests affected by destructive steps. Each of them needs a {@link Preflight} before
+   * {@link #review}.
    */
   public static SortedSet<Integer> targets(ReviewRequest request) {
     var vmids = new TreeSet<Integer>();
@@ -112,7 +112,8 @@ public final class Rails {
 
   /**
    * Checks a step again right before it runs, with current readings, and reserves the memory that
-   * it needs. Release it later with {@link MemoryLedger#done} or {@link MemoryLedger#release}.
+   * it needs. Release the reservation later with {@link MemoryLedger#done} or {@link
+   * MemoryLedger#release}.
    *
    * @return verdicts that got worse since the review; if empty, the step may run
    */
@@ -127,8 +128,8 @@ public final class Rails {
   }
 
   /**
-   * Returns the rules for steps on guests, except that for memory, which is reserved separately
-   * during a run.
+   * Returns the rules for steps on guests. The memory rule is excluded, because memory is reserved
+   * separately during a run.
    */
   static List<RailRule> rules(RightsRail rights, boolean atOnce) {
     List<RailRule> rules = new ArrayList<>();

@@ -84,24 +84,28 @@ public final class ReviewedPlan {
     return request.actor();
   }
 
-  /** Returns the steps that a rail blocks or postpones, and all that depend on them. */
+  /** Returns the steps that a rail blocks or postpones, and all steps that depend on them. */
   public SortedSet<String> blockedSteps() {
     return blockedSteps;
   }
 
-  /** Returns the unanswered questions. Steps that they don't cover can run. */
+  /** Returns the unanswered questions. Steps that these questions don't cover can run. */
   public List<Question> openConfirmations() {
     return open.stream().filter(one -> !blockedSteps.containsAll(one.steps())).toList();
   }
 
-  /** Returns the answered questions whose steps can run now. This uses up their answers. */
+  /**
+   * Returns the answered questions whose steps can run now. Running those steps uses up the
+   * answers.
+   */
   public List<Question> usedAnswers() {
     return answered.stream().filter(one -> !blockedSteps.containsAll(one.steps())).toList();
   }
 
   /**
-   * Returns a question for each guest that a user can select individually, answered or not. If the
-   * number of changes needs approval, this includes changes that don't need it on their own.
+   * Returns a question for each guest that a user can select individually, whether or not it has
+   * been answered. If the number of changes needs approval, this includes changes that wouldn't
+   * need approval on their own.
    */
   public List<Question> singleConfirmations() {
     return single;
@@ -131,16 +135,16 @@ public final class ReviewedPlan {
   }
 
   /**
-   * Returns the steps that need approval, all that depend on them, and steps that would only
-   * protect them.
+   * Returns the steps that need approval, all steps that depend on them, and any steps that exist
+   * only to protect them.
    */
   public SortedSet<String> unconfirmedSteps() {
     return unconfirmed;
   }
 
   /**
-   * True if every step that may run needs an answer, or is needed by one that does. Answering the
-   * questions then approves the whole plan.
+   * True if every step that may run needs an answer, or is a prerequisite of such a step. Answering
+   * the questions then approves the whole plan.
    */
   public boolean asksAboutAll() {
     var about = new TreeSet<>(unconfirmed);
@@ -158,14 +162,14 @@ public final class ReviewedPlan {
   }
 
   /**
-   * True if the connected token is read-only. Nothing can run then, and everything else is reviewed
-   * for the token that makes changes.
+   * True if the connected token is read-only. In that case nothing can run, and the rest of the
+   * review assumes the read-write token.
    */
   public boolean onlyLooks() {
     return verdicts.stream().anyMatch(one -> one.rail() == Rail.TOKEN);
   }
 
-  /** True if a privilege is missing, which has its own exit code. */
+  /** True if a privilege is missing. This case has its own exit code. */
   public boolean notPermitted() {
     return verdicts.stream()
         .anyMatch(verdict -> verdict.isBlocked() && verdict.rail() == Rail.RIGHTS);

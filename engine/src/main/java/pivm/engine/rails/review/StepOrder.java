@@ -16,7 +16,7 @@ final class StepOrder {
   private StepOrder() {}
 
   /**
-   * Sorts the steps so that each one follows those that it depends on, and otherwise keeps their
+   * Sorts the steps so that each step comes after its dependencies, and otherwise keeps their
    * order.
    */
   static List<Step> sorted(List<Step> steps) {
@@ -40,7 +40,7 @@ final class StepOrder {
     done.add(step);
   }
 
-  /** Returns the given steps and all that depend on them, directly or indirectly. */
+  /** Returns the given steps and all steps that depend on them, directly or indirectly. */
   static SortedSet<String> withDependents(List<Step> sorted, Set<String> ids) {
     var all = new TreeSet<>(ids);
     for (Step step : sorted) {
@@ -51,7 +51,7 @@ final class StepOrder {
     return all;
   }
 
-  /** Returns the step and all that it depends on, directly or indirectly. */
+  /** Returns the step and all steps that it depends on, directly or indirectly. */
   static SortedSet<String> withAncestors(List<Step> sorted, String id) {
     var all = new TreeSet<String>();
     all.add(id);

@@ -82,7 +82,7 @@ final class StepRecheck {
     return List.copyOf(worse);
   }
 
-  /** Work on nodes takes long, so the window may have closed since the run started. */
+  /** Work on nodes takes a long time, so the window may have closed since the run started. */
   private void windowed(List<Verdict> worse) {
     if (step.operation() instanceof Work work && work.windowed() && !facts.window().open()) {
       worse.add(
@@ -109,8 +109,8 @@ final class StepRecheck {
   }
 
   /**
-   * An answer is no longer valid if its guest has changed. If this run has already changed the
-   * guest, only its identity is compared.
+   * An answer is no longer valid if the guest that it refers to has changed. If this run has
+   * already changed the guest, only its identity is compared.
    */
   private void unbound(List<Verdict> worse) {
     QuestionBinding before = reviewed.bindings().get(step.vmid());

@@ -15,8 +15,8 @@ import pivm.engine.rails.Verdict;
 
 /**
  * Blocks a guest that would get the MAC or IP address of another one, because neither would be
- * reliably reachable. None of its steps are run, since a re-created guest, for example, is
- * destroyed first.
+ * reliably reachable. None of the guest's steps are run, because an earlier step may do harm: a
+ * guest that is being re-created, for example, is destroyed first.
  */
 public final class AddressRail implements RailRule {
 
@@ -38,7 +38,7 @@ public final class AddressRail implements RailRule {
 
   /**
    * Two declared guests may share an address on purpose if only one runs at a time. The manifest
-   * reader has already warned about it.
+   * reader has already warned about the duplicate.
    */
   private static boolean meant(
       int vmid, int other, AddressUse.Address address, ReviewRequest request) {

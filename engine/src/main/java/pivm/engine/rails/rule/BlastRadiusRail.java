@@ -25,7 +25,8 @@ public final class BlastRadiusRail implements RailRule {
   /**
    * Returns the steps that the question covers. Other steps don't wait for its answer.
    *
-   * @param chosen guests whose change a user has approved individually, which can't be a mistake
+   * @param chosen guests whose change a user has approved individually and is therefore clearly
+   *     intentional
    */
   public static SortedSet<String> reach(ProjectedCluster start, Set<Integer> chosen) {
     SortedSet<Integer> guests = disturbed(start);
@@ -81,8 +82,8 @@ public final class BlastRadiusRail implements RailRule {
             : "";
     RailPolicy policy = start.request().policy();
     int managed = managed(start);
-    // The answer approves all of these changes, so the question names them all, even next to
-    // destructive ones.
+    // The answer approves all of these changes, so the question names them all, even if there are
+    // destructive changes too.
     return disturbed.size() > bound(policy, managed)
         ? first
             + (first.isEmpty() ? "" : ", and ")

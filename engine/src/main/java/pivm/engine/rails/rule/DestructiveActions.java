@@ -131,7 +131,7 @@ public final class DestructiveActions {
   }
 
   /**
-   * Includes the snapshot's time, so that a different snapshot with the same name needs a new
+   * Includes the snapshot's timestamp, so that a different snapshot with the same name needs a new
    * approval.
    */
   private static String taken(Operation.Rollback rollback, ProjectedCluster before) {
@@ -154,7 +154,7 @@ public final class DestructiveActions {
   }
 
   /**
-   * Returns an action that the guest's line in a plan shows.
+   * Returns an action that is already apparent from the guest's line in a plan.
    *
    * @param condition an addition that the line doesn't show; may be empty
    */
@@ -228,7 +228,8 @@ public final class DestructiveActions {
   }
 
   /**
-   * True if the key contains a disk, or if the config was not read, since it may contain one then.
+   * True if the key contains a disk, or if the config was not read and the key might therefore
+   * contain one.
    */
   private static boolean holdsDisk(GuestType type, String key, @Nullable GuestConfig config) {
     if (!GuestDisk.isDisk(type, key)) {

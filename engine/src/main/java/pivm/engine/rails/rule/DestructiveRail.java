@@ -161,7 +161,10 @@ public final class DestructiveRail implements RailRule {
     };
   }
 
-  /** True if everything to be shown was read. A new guest has nothing to show. */
+  /**
+   * True if everything that must be shown to the user could be read. A new guest has nothing to
+   * show.
+   */
   private static boolean known(int vmid, ProjectedCluster before) {
     if (before.inventory().guest(vmid) == null) {
       return true;

@@ -29,7 +29,10 @@ import pivm.proxmox.GuestType;
 /** Rail 1: a step can't create a guest that exists, or change one that doesn't. */
 public final class ExistenceRail implements RailRule {
 
-  /** Finds the VMID in the name of a guest's volume, even after a base image and a folder. */
+  /**
+   * Finds the VMID in the name of a guest's volume, even if the name is prefixed with a base image
+   * and a folder.
+   */
   private static final Pattern OWNER =
       Pattern.compile("(?:^|[:/])(?:vm|subvol|base|basevol)-(\\d+)-[^/]*$");
 

@@ -23,7 +23,7 @@ import pivm.proxmox.schema.KeyAuthority;
  * The privileges needed to set the config keys in a step.
  *
  * @param requirements privileges
- * @param rootOnly sentences about keys that only root can set
+ * @param rootOnly messages about keys that only root can set
  */
 record KeyPrivileges(List<RequiredPrivileges> requirements, List<String> rootOnly) {
 

@@ -66,7 +66,10 @@ final class LostByStopping {
         && about.stream().noneMatch(one -> one.operation() instanceof Operation.HandOver);
   }
 
-  /** Returns the keys that the plan itself changes first; those steps are checked on their own. */
+  /**
+   * Returns the keys that the plan itself changes first; the steps that change them are checked
+   * separately.
+   */
   private static Set<String> changedBefore(Step step, ProjectedCluster before) {
     var keys = new HashSet<String>();
     for (Step one : before.plan().steps()) {

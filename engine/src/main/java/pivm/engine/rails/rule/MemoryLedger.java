@@ -11,8 +11,9 @@ import pivm.engine.model.settings.RailPolicy;
 import pivm.engine.rails.NodeMemory;
 
 /**
- * Reserves memory for running steps until a node's statistics show it. The statistics lag by up to
- * ten seconds, so without this, parallel steps would all count on the same free memory.
+ * Reserves memory for running steps until that memory shows up in the node's statistics. The
+ * statistics lag by up to ten seconds, so without this, parallel steps would all count on the same
+ * free memory.
  *
  * <p>Thread-safe; each reservation is atomic.
  */
@@ -85,7 +86,7 @@ public final class MemoryLedger {
     return sum;
   }
 
-  /** Marks the step as complete. From now on, the statistics may include it. */
+  /** Marks the step as complete. From now on, the statistics may include its memory. */
   public synchronized void done(String step, Instant at) {
     byNode.values().stream()
         .flatMap(List::stream)

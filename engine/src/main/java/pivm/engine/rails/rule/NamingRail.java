@@ -30,7 +30,7 @@ public final class NamingRail implements RailRule {
       return List.of();
     }
     return switch (step.operation()) {
-      // A guest that returns from its own backup keeps its name.
+      // A guest that is restored from its own backup keeps its name.
       case Operation.Create create
           when create.restores()
               && ProjectedCluster.name(create.type(), create.parameters(), "").isEmpty() ->

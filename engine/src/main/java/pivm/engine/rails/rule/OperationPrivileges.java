@@ -25,8 +25,9 @@ import pivm.proxmox.schema.GuestKeys;
 
 /**
  * The privileges needed for each operation, except those for config keys ({@link KeyPrivileges}).
- * From the permissions in Proxmox VE 9.2's API schema and, where the schema only describes them,
- * from qemu-server (src/PVE/API2/Qemu.pm) and pve-container (src/PVE/API2/LXC.pm, src/PVE/LXC.pm).
+ * They are taken from the permissions in Proxmox VE 9.2's API schema and, where the schema only
+ * describes them, from qemu-server (src/PVE/API2/Qemu.pm) and pve-container (src/PVE/API2/LXC.pm,
+ * src/PVE/LXC.pm).
  */
 final class OperationPrivileges {
   private static final String SPACE = "Datastore.AllocateSpace";
@@ -89,13 +90,12 @@ final class OperationPrivileges {
   }
 
   /**
-   * Adds privileges that are needed for the review, because Proxmox silently omits objects from
-   * lists.
+   * Adds privileges that the review needs; without them, Proxmox silently omits objects from lists.
    */
   private static void judging(Step step, ProjectedCluster before, List<RequiredPrivileges> all) {
     all.add(
         RequiredPrivileges.on(
-            "/vms", "see which guests exist and their memory", "VM.Audit"));
+            "/vms", "see every guest and its memory", "VM.Audit"));
     MemoryEffect memory = MemoryEffect.of(step, before);
     Long bytes = memory.bytes();
     if (bytes == null || bytes > 0) {
@@ -141,7 +141,10 @@ final class OperationPrivileges {
     }
   }
 
-  /** A backup is read with the privileges of its own guest (pve-storage, check_volume_access). */
+  /**
+   * Reading a backup requires privileges on the guest that it belongs to (pve-storage,
+   * check_volume_access).
+   */
   private static void restore(Map<String, String> parameters, List<RequiredPrivileges> all) {
     String backup = parameters.getOrDefault("archive", parameters.getOrDefault("ostemplate", ""));
     Integer owner = BackupName.owner(backup);

@@ -40,14 +40,14 @@ public final class OutOfServiceRail implements RailRule {
       case Operation.Create _, Operation.Clone _, Operation.Migrate _ -> true;
       case Operation.Start _ -> !restarts(step, before);
       case Operation.SetHa ha -> !ha.stops();
-      // Maintenance has turned off the start at boot of the guests that are stopped.
+      // Maintenance has disabled start at boot for the stopped guests.
       case Operation.Configure configure -> configure.set().containsKey("onboot");
       case Work work -> work.has(WorkDescription.Trait.STARTS_GUEST);
       default -> false;
     };
   }
 
-  /** True if the plan itself has stopped the guest, which was allowed to keep running. */
+  /** True if the plan itself has stopped a guest that was allowed to keep running. */
   private static boolean restarts(Step start, ProjectedCluster before) {
     return before.plan().steps().stream()
         .filter(step -> step.vmid() == start.vmid())

@@ -49,8 +49,8 @@ public final class QuorumRail implements RailRule {
   }
 
   /**
-   * Describes the quorum. If the token can't read the cluster's status, it is unknown, but without
-   * quorum Proxmox refuses changes itself.
+   * Describes the quorum. If the token can't read the cluster's status, the quorum is unknown;
+   * Proxmox itself still refuses changes when there is no quorum.
    */
   private static String known(Cluster cluster) {
     if (cluster.name() != null) {

@@ -37,7 +37,10 @@ public final class RamRail implements RailRule {
     return bytes <= 0 ? tooLarge(step, before) : List.of(judge(step, effect.node(), bytes, before));
   }
 
-  /** A pending change doesn't use memory yet, but the guest must be able to start with it. */
+  /**
+   * A pending change doesn't use memory yet, but the guest must be able to start with the new
+   * amount.
+   */
   private static List<Verdict> tooLarge(Step step, ProjectedCluster before) {
     Long wanted = MemoryEffect.atNextStart(step, before);
     if (wanted == null) {

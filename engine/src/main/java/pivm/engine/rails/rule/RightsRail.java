@@ -30,8 +30,8 @@ import pivm.engine.rails.Verdict;
 public final class RightsRail implements RailRule {
 
   /**
-   * Only granted on individual storages. For all storages, it would also allow changing their
-   * definitions.
+   * This privilege is only granted on individual storages. Granted on all storages, it would also
+   * allow changing their definitions.
    */
   private static final String ALLOCATE = "Datastore.Allocate";
 
@@ -95,8 +95,9 @@ public final class RightsRail implements RailRule {
   }
 
   /**
-   * Returns a command that grants all missing privileges, except those for files, which are granted
-   * on individual storages; empty if a single verdict already contains it.
+   * Returns a command that grants all missing privileges; empty if a single verdict already
+   * contains the command. Privileges for files are excluded, because they are granted on individual
+   * storages.
    */
   public String grant(Collection<Verdict> verdicts, ReviewRequest request) {
     var missing = new TreeMap<String, SortedSet<String>>();
@@ -121,8 +122,8 @@ public final class RightsRail implements RailRule {
   }
 
   /**
-   * Proxmox filters lists instead of refusing them. If a declared object can't be planned, a
-   * missing read privilege may be the cause, and other reasons would be misleading.
+   * Proxmox filters lists rather than refusing the request. If a declared object can't be planned,
+   * a missing read privilege may be the cause, and other reasons would be misleading.
    */
   @Override
   public List<Verdict> judge(ProjectedCluster start) {
@@ -132,7 +133,7 @@ public final class RightsRail implements RailRule {
         : List.of();
   }
 
-  /** True if a declared guest may exist without being visible. */
+  /** True if a declared guest might exist but be invisible to the user. */
   private static boolean hidden(ProjectedCluster start) {
     Inventory seen = start.inventory();
     return start.request().plan().coverage().compares()

@@ -46,8 +46,8 @@ public final class SelfProtectionRail implements RailRule {
             .noneMatch(one -> INTERRUPTS.contains(one.kind()))) {
       return List.of();
     }
-    // Proxmox executes a reboot completely. For any other operation, PIVM would have to continue
-    // after it was stopped.
+    // Proxmox completes a reboot on its own. Any other operation would require PIVM to carry on
+    // after being stopped.
     if (vital == Vital.PIVM && !(step.operation() instanceof Operation.Reboot)) {
       return blocked(
           step,
@@ -56,7 +56,7 @@ public final class SelfProtectionRail implements RailRule {
               + " and can't continue without it. Run this from another machine");
     }
     Actor actor = before.request().actor();
-    // Scheduled updates were set up by users, and a git server needs them too.
+    // Users set up the scheduled updates themselves, and a git server needs updates too.
     return actor instanceof Actor.Human
             || (step.operation() instanceof Work work && work.has(Trait.MAINTENANCE))
         ? List.of()

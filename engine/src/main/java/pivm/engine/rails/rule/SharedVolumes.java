@@ -15,7 +15,7 @@ import pivm.proxmox.config.GuestConfig;
 
 /**
  * Finds volumes that several guests use. Before Proxmox removes, renames or rolls back a volume
- * with a guest's name, it only checks the configuration of that guest (qemu-server,
+ * that is named after a guest, it only checks the configuration of that guest (qemu-server,
  * src/PVE/QemuServer.pm {@code destroy_vm}, {@code try_deallocate_drive}; pve-container,
  * src/PVE/LXC.pm {@code destroy_lxc_container}).
  */

@@ -18,7 +18,7 @@ import pivm.engine.rails.ReviewRequest;
 import pivm.engine.rails.Verdict;
 import pivm.engine.rails.WindowState;
 
-/** Defers steps until the maintenance window opens, and steps that a user has postponed. */
+/** Defers steps until the maintenance window opens. Also defers steps that a user has postponed. */
 public final class WindowRail implements RailRule {
 
   @Override
@@ -65,8 +65,8 @@ public final class WindowRail implements RailRule {
   }
 
   /**
-   * Everything that was approved for the window waits for it, but not other changes of the guest. A
-   * newer answer replaces the earlier one.
+   * Changes approved for the maintenance window wait until it opens; the guest's other changes
+   * don't. A newer answer replaces the earlier one.
    */
   private static boolean approvedForWindow(Step step, ReviewRequest request) {
     return request.approvals().stream()
@@ -91,7 +91,7 @@ public final class WindowRail implements RailRule {
     return restarts || (step.effect() == ChangeEffect.RESTART && guest != null && guest.running());
   }
 
-  /** Returns the maximum time for the guest to shut down. */
+  /** Returns the maximum time that the guest may take to shut down. */
   private static Duration takes(Step step) {
     return switch (step.operation()) {
       case Operation.Reboot reboot -> Duration.ofSeconds(reboot.timeoutSeconds());

@@ -1,4 +1,4 @@
-/** The individual safety rails, one class each, with their calculations. */
+/** The individual safety rails and their calculations, with one class per rail. */
 @NullMarked
 package pivm.engine.rails.rule;
 

@@ -26,7 +26,8 @@ import pivm.proxmox.schema.GuestKeys;
 public final class EntryFields {
 
   /**
-   * Sets fields of several guests. If these are all guests of a range, the range gets the field.
+   * Sets fields of several guests. If the guests make up a whole range, the field is set on the
+   * range.
    *
    * @throws IllegalArgumentException as for a single guest
    */
@@ -48,7 +49,9 @@ public final class EntryFields {
     return edited;
   }
 
-  /** Groups the guests by their new value. It can differ if an amount is added. */
+  /**
+   * Groups the guests by their new value. The values can differ when a relative amount is added.
+   */
   private static SequencedMap<Json, Set<Integer>> values(
       String text, SortedSet<Integer> vmids, List<String> path, String value) {
     RelativeAmount addition = RelativeAmount.of(path, value);
@@ -80,7 +83,7 @@ public final class EntryFields {
   /**
    * Resolves relative amounts to absolute values, so that the fields can be applied more than once.
    *
-   * @throws IllegalArgumentException if the guest declares nothing to add to
+   * @throws IllegalArgumentException if the guest has no declared value to add the amount to
    */
   public static List<String> whole(DesiredGuest guest, List<String> fields) {
     List<String> whole = new ArrayList<>();

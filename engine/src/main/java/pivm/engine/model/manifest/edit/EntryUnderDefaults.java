@@ -32,7 +32,8 @@ import pivm.proxmox.json.JsonText;
 public final class EntryUnderDefaults {
 
   /**
-   * Fields that aren't properties of the guest itself. Their defaults also apply to adopted guests.
+   * Fields that aren't properties of the guest itself. The defaults for these fields also apply to
+   * adopted guests.
    */
   private static final Set<String> NO_PROPERTIES =
       Set.of(
@@ -74,7 +75,7 @@ public final class EntryUnderDefaults {
   }
 
   /**
-   * Returns an entry that has the same meaning with these defaults.
+   * Rewrites an entry so that it keeps its meaning under these defaults.
    *
    * @param whole all settings of the guest; the entry may contain fewer
    */
@@ -149,8 +150,8 @@ public final class EntryUnderDefaults {
   }
 
   /**
-   * Collects all declared values, by config key if there is one: the same key can be declared in
-   * several places.
+   * Collects all declared values, indexed by config key where there is one, because the same key
+   * can be declared in several places.
    */
   private static Map<String, FieldValue> said(Iterable<JsonTree.Member> fields, GuestType type) {
     var said = new LinkedHashMap<String, FieldValue>();
@@ -192,13 +193,13 @@ public final class EntryUnderDefaults {
     };
   }
 
-  /** True if a default means the same as the value of an entry. */
+  /** True if a default is equivalent to the value in an entry. */
   private boolean same(GuestType type, String key, JsonTree byDefault, JsonTree said) {
     if (byDefault instanceof JsonTree.Nothing || said instanceof JsonTree.Nothing) {
       return byDefault instanceof JsonTree.Nothing && said instanceof JsonTree.Nothing;
     }
     if (key.equals("cipassword")) {
-      // Proxmox does not return the value, so any existing one counts as equal.
+      // Proxmox does not return the value, so any existing value counts as equal.
       return true;
     }
     if (keys.find(type, key) == null || key.equals("sshkeys")) {
@@ -224,7 +225,10 @@ public final class EntryUnderDefaults {
       members = new LinkedHashMap<>(entry.members());
     }
 
-    /** Sets the value at a path; null removes it, along with its group if that becomes empty. */
+    /**
+     * Sets the value at a path; null removes the value, and also its group if the group is left
+     * empty.
+     */
     void put(List<String> path, @Nullable Json value) {
       String name = path.getFirst();
       Json next = value;

@@ -18,7 +18,7 @@ import pivm.engine.text.JsonTreeReader;
  * @param part {@code its entry}, {@code its row}, {@code profile web} or {@code defaults}
  * @param line first line of the field, counted from 1
  * @param end last line of the field
- * @param value the same for equal values, regardless of their layout
+ * @param value a normalized form that is identical for equal values, however they are formatted
  */
 public record FieldSource(String part, int line, int end, String value) {
 
@@ -26,7 +26,7 @@ public record FieldSource(String part, int line, int end, String value) {
    * Finds the source of a field; null if the field is not declared.
    *
    * @param path {@code [memory]} or {@code [options, onboot]}; empty for the whole entry
-   * @throws IllegalArgumentException if the text is no manifest
+   * @throws IllegalArgumentException if the text isn't a manifest
    */
   public static @Nullable FieldSource of(String manifest, int vmid, List<String> path) {
     JsonTree tree = JsonTreeReader.parse(manifest);

@@ -74,7 +74,7 @@ public final class GuestLikeness {
           setup.packages().isEmpty() ? null : String.join(",", setup.packages()));
       put(fields, "setup.script", setup.script());
     }
-    // Without the setup, nothing would pass the checks.
+    // Without the setup, the new guest wouldn't pass the health checks.
     if (setup != null && health != null) {
       put(fields, "health.tcp", health.tcp());
       put(fields, "health.http", health.http());

@@ -8,8 +8,8 @@ import java.util.TreeSet;
 import pivm.proxmox.json.Json;
 
 /**
- * A change to manifests, as data. Commands, the page, assistants and proposals in git all use
- * these, so that the same change always has the same result.
+ * A change to manifests, as data. Commands, the page, assistants and proposals in git all use this
+ * type, so that the same change always has the same result.
  *
  * <p>Fields are written as users type them: {@code memory=2048} sets a value, {@code memory=}
  * removes it.

@@ -13,7 +13,7 @@ import pivm.proxmox.json.Json;
  * Edits the text of a manifest and preserves the rest exactly: layout, comments, order and trailing
  * commas. A change to a single guest of a range becomes an exception in that range.
  *
- * <p>If a field is removed, so is a comment on its line; comments above it are kept.
+ * <p>Removing a field also removes any comment on the same line; comments above the field are kept.
  */
 public final class ManifestEditor {
   private ManifestEditor() {}
@@ -28,7 +28,7 @@ public final class ManifestEditor {
   }
 
   /**
-   * Returns the given guests that the manifest declares.
+   * Returns those of the given guests that the manifest declares.
    *
    * @throws IllegalArgumentException if the text isn't a manifest
    */
@@ -74,7 +74,8 @@ public final class ManifestEditor {
   }
 
   /**
-   * Sets a field of several guests. If these are all guests of a range, the range gets the field.
+   * Sets a field of several guests. If the guests make up a whole range, the field is set on the
+   * range.
    *
    * @throws IllegalArgumentException if the text isn't a manifest, or doesn't declare one of them
    */
@@ -136,7 +137,7 @@ public final class ManifestEditor {
         : unset(text, guest.entry(), path, false);
   }
 
-  /** Removes a field, and its group if that becomes empty. */
+  /** Removes a field, and also its group if the group is left empty. */
   static String unsetWithGroup(String text, int vmid, List<String> path) {
     GuestDeclaration guest = declaration(text, vmid);
     return unset(text, guest.entry(), guest.path(path), true);

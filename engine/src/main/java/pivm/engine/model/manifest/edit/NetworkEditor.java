@@ -18,8 +18,8 @@ public final class NetworkEditor {
   private static final ObjectFields SERVERS = new ObjectFields(NetworkFields.DNS);
 
   /**
-   * Sets fields of an interface, which is added if the manifest doesn't declare it, or the name
-   * servers of a node.
+   * Sets fields of an interface, or the name servers of a node. An interface that the manifest
+   * doesn't declare yet is added.
    *
    * @param id {@code NODE/INTERFACE}, or {@code NODE} for its name servers
    * @throws IllegalArgumentException if the id, the text or a field is wrong
@@ -91,7 +91,7 @@ public final class NetworkEditor {
     return ObjectFields.member(ObjectFields.member(whole, NODES), node);
   }
 
-  /** Converts a plain list of interfaces to a member, so that others can be added. */
+  /** Converts a plain list of interfaces to a member, so that other members can be added. */
   private static String asMember(String text, JsonTree.Arr list) {
     return text.substring(0, list.start())
         + "{ \"interfaces\": "

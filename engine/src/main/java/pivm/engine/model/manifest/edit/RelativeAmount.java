@@ -17,7 +17,7 @@ import pivm.proxmox.schema.GuestKeys;
 import pivm.proxmox.schema.ValueKind;
 
 /**
- * An amount to add to what a guest declares: {@code memory=+256}, {@code cores=-1}, {@code
+ * An amount to add to a guest's declared value: {@code memory=+256}, {@code cores=-1}, {@code
  * storage=+10G}.
  *
  * @param path {@code [memory]} or {@code [options, scsi1]}

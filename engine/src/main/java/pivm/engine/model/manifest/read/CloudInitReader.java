@@ -13,7 +13,7 @@ import pivm.proxmox.config.PercentEscapes;
 
 /** Reads an entry's {@code cloud_init}, and the SSH keys and password of VMs and containers. */
 final class CloudInitReader {
-  /** Receives a field that is a Proxmox config key. */
+  /** Receives a field that corresponds to a Proxmox config key. */
   interface KeyReceiver {
     void keep(String key, String shown, JsonTree.Member member);
   }

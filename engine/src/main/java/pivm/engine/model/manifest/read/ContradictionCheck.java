@@ -16,8 +16,8 @@ import pivm.proxmox.schema.GuestKey;
 import pivm.proxmox.schema.GuestKeys;
 
 /**
- * Settings of a guest that are valid individually but not together: Proxmox would reject them, not
- * start the guest, or lose data.
+ * Finds settings of a guest that are valid individually but not in combination: Proxmox would
+ * reject them, not start the guest, or lose data.
  *
  * @param keys the conflicting config keys, the most important one first
  * @param message the problem and its solution, starting with that key
@@ -26,8 +26,8 @@ public record ContradictionCheck(List<String> keys, String message) {
   private static final Pattern NUMBER = Pattern.compile("(?:current=)?(\\d{1,12})");
 
   /**
-   * Finds all conflicts in a guest's settings. Missing settings are unknown and not assumed to have
-   * their defaults.
+   * Finds all conflicts in a guest's settings. Missing settings are treated as unknown, not as
+   * having their default values.
    */
   public static List<ContradictionCheck> in(GuestType type, SortedMap<String, String> settings) {
     var found = new ArrayList<ContradictionCheck>();

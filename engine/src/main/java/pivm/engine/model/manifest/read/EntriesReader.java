@@ -17,7 +17,7 @@ import pivm.proxmox.GuestType;
 
 /** Reads the guests from all files, and finds conflicts between them. */
 final class EntriesReader {
-  /** Used for an entry without a VMID, so that the rest of it can be checked. */
+  /** Used for an entry without a VMID, so that the rest of the entry can be checked. */
   private static final int SOME_VMID = 999_999_999;
 
   private final KnownKeys keys;
@@ -103,7 +103,7 @@ final class EntriesReader {
   }
 
   /**
-   * Returns the guests of an entry that are already declared elsewhere. Each other entry is
+   * Returns the guests of an entry that are already declared elsewhere. Each conflicting entry is
    * reported once.
    */
   private List<Integer> taken(EntryRow row, Findings found) {
@@ -166,7 +166,7 @@ final class EntriesReader {
     return "";
   }
 
-  /** Returns the readable parts of {@code lxc 210 proxy-01}. */
+  /** Builds a name like {@code lxc 210 proxy-01} from whichever parts could be read. */
   private static String join(String... parts) {
     return String.join(" ", List.of(parts).stream().filter(part -> !part.isEmpty()).toList());
   }

@@ -39,8 +39,8 @@ public record EntryLayer(
     if (lower.isEmpty() || fields.isEmpty()) {
       return fields.isEmpty() ? lower : fields;
     }
-    // Fields of the upper layer come first, because the first of two fields for the same key is
-    // used.
+    // Fields of the upper layer come first, because when two fields set the same key, the first one
+    // wins.
     var all = new LinkedHashMap<String, JsonTree.Member>();
     fields.forEach((name, mine) -> {
       JsonTree.Member theirs = lower.get(name);
@@ -63,7 +63,7 @@ public record EntryLayer(
     return upper.with(new JsonTree.Obj(mine.start(), mine.end(), members));
   }
 
-  /** Returns the fields that a guest of a type can have. */
+  /** Returns the fields that a guest of the given type can have. */
   EntryLayer of(GuestType type, KnownKeys keys) {
     if (!shared || fields.isEmpty()) {
       return this;

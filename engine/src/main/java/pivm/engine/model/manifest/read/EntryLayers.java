@@ -35,7 +35,7 @@ public record EntryLayers(JsonTree.Obj entry, List<EntryLayer> all) {
     return null;
   }
 
-  /** Returns the layer of a value. */
+  /** Returns the layer that a value comes from. */
   int height(JsonTree value) {
     for (int i = all.size() - 1; i >= 0; i--) {
       if (all.get(i).holds(value)) {
@@ -73,7 +73,8 @@ public record EntryLayers(JsonTree.Obj entry, List<EntryLayer> all) {
   }
 
   /**
-   * True if null only resets the value of a lower layer, because the field can't be null otherwise.
+   * True if null merely resets a lower layer's value, because the field doesn't otherwise accept
+   * null.
    */
   private static boolean onlyTakesBack(@Nullable SchemaField field, JsonTree.Member member) {
     return field != null && !field.nullable() && member.value() instanceof JsonTree.Nothing;

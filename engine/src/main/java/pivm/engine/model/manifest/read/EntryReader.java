@@ -348,7 +348,7 @@ final class EntryReader {
     }
   }
 
-  /** A new disk needs a size, except the first one, which has a default. */
+  /** A new disk needs a size, except for the first disk, which has a default. */
   private void openSizes(Origin origin) {
     if (origin instanceof Origin.Clone || origin instanceof Origin.Existing) {
       return;

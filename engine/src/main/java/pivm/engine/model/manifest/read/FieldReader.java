@@ -12,7 +12,7 @@ import pivm.engine.model.manifest.schema.SchemaField;
 import pivm.engine.model.manifest.schema.SchemaFields;
 import pivm.engine.text.JsonTree;
 
-/** Reads fields that are not config keys. All methods return null if they report an error. */
+/** Reads fields that are not config keys. Each method returns null after reporting an error. */
 public final class FieldReader {
   /** Longer than any name in Proxmox. */
   private static final int LONGEST = 1000;

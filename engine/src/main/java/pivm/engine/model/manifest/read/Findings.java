@@ -11,7 +11,7 @@ import pivm.engine.model.manifest.row.VmidText;
 /** Collects the errors and warnings for one file. */
 public final class Findings implements VmidText.Listener {
 
-  /** A part of the text with a name that is used in all messages about it. */
+  /** A part of the text, together with the name by which all messages refer to it. */
   private record Part(int start, int end, String name) {}
 
   private final SourceText source;
@@ -84,8 +84,8 @@ public final class Findings implements VmidText.Listener {
   }
 
   /**
-   * Adds a finding, unless it already exists. An error in the defaults is found again with every
-   * entry.
+   * Adds a finding, unless it already exists. An error in the defaults would otherwise be repeated
+   * for every entry.
    */
   public void add(Finding finding) {
     keep(finding, finding.message());

@@ -83,7 +83,7 @@ final class ImageEntryReader {
     return found.errors() == before ? image : null;
   }
 
-  /** A checksum that is also sent unencrypted offers no protection. */
+  /** A checksum that is itself downloaded unencrypted offers no protection. */
   private void warnOfPlainHttp(ImageSource source, @Nullable String checksumUrl) {
     String address =
         switch (source) {
@@ -195,7 +195,10 @@ final class ImageEntryReader {
     return null;
   }
 
-  /** Returns the expression with the pinned version, or with a group in its place. */
+  /**
+   * Returns the regular expression with the pinned version filled in, or with a group in place of
+   * the version.
+   */
   private @Nullable String pattern(JsonTree.Member member, @Nullable String version) {
     String text = reader.text(member);
     if (text == null) {

@@ -24,7 +24,10 @@ final class InterfaceReader {
   private static final Pattern PLAIN_VLAN = Pattern.compile("vlan(\\d+)");
   private static final int LONGEST = 15;
 
-  /** Additional fields in Proxmox's list of interfaces. An entry can be a copy of that output. */
+  /**
+   * Additional fields in Proxmox's list of interfaces. An entry may have been copied from that
+   * list.
+   */
   private static final Set<String> LISTED =
       Set.of(
           "active",
@@ -133,7 +136,7 @@ final class InterfaceReader {
     return member;
   }
 
-  /** Accepts an address with a netmask if it is the same as the cidr. Proxmox prints both. */
+  /** Accepts an address with a netmask if together they match the cidr. Proxmox prints both. */
   private void address(String suffix, String cidr) {
     JsonTree.Member member = members.get("address" + suffix);
     String address = member == null ? null : member.value().scalar();

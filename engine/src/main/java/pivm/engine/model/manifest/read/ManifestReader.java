@@ -49,8 +49,8 @@ public final class ManifestReader {
   }
 
   /**
-   * Returns the reasons why an edited text can't replace the original: its errors, and warnings
-   * about edited fields.
+   * Returns the findings that prevent an edited text from replacing the original: any errors, and
+   * any warnings about the edited fields.
    */
   public static List<Finding> faults(
       ReadManifest<DesiredState> edited, ReadManifest<DesiredState> before) {

@@ -9,7 +9,7 @@ import pivm.engine.model.manifest.schema.NearestName;
 import pivm.engine.model.manifest.schema.SchemaFields;
 import pivm.engine.text.JsonTree;
 
-/** Reads the members of an object, without comments. */
+/** Reads the members of an object, skipping comments. */
 public final class MemberCheck {
   private final Findings findings;
 

@@ -8,8 +8,8 @@ import java.util.regex.Pattern;
 import pivm.engine.model.manifest.row.VmidRange;
 
 /**
- * Finds the VMIDs in a manifest without parsing it. That is enough to start reading the cluster;
- * {@link ManifestReader} determines the declared guests.
+ * Finds the VMIDs in a manifest without parsing it. This is enough to start reading the cluster;
+ * {@link ManifestReader} determines which guests are actually declared.
  */
 public final class NamedGuests {
   private static final List<String> FIELDS = List.of("\"vmid\"", "\"template\"");
@@ -18,7 +18,7 @@ public final class NamedGuests {
 
   private NamedGuests() {}
 
-  /** Returns all VMIDs, including those of templates to clone. */
+  /** Returns all VMIDs, including the VMIDs of templates that will be cloned. */
   public static SortedSet<Integer> in(String text) {
     var vmids = new TreeSet<Integer>();
     Matcher value = VALUE.matcher(text);

@@ -15,7 +15,10 @@ import pivm.engine.model.manifest.schema.NearestName;
 
 /** Checks the {@code needs} of all entries together, since they may be in different files. */
 public final class NeedsCheck {
-  /** Adds the findings to a manifest that has no other errors; those can hide a needed entry. */
+  /**
+   * Adds the findings only if the manifest has no other errors, because other errors can hide a
+   * needed entry.
+   */
   public static ReadManifest<DesiredState> add(ReadManifest<DesiredState> read) {
     if (read.hasErrors()) {
       return read;

@@ -27,10 +27,11 @@ public record ReadManifest<T>(T value, List<Finding> findings, List<Finding> dou
   }
 
   /**
-   * Parses a text and passes it to the reader of its kind. Text that is not JSON is one error.
+   * Parses a text and passes it to the reader for that kind of manifest. Text that isn't JSON is
+   * reported as a single error.
    *
    * @param file the name of the file in findings
-   * @param none the value where the text can't be parsed
+   * @param none the value to use if the text can't be parsed
    */
   public static <T> ReadManifest<T> of(
       String file, String text, Supplier<T> none, BiFunction<JsonTree, Findings, T> reader) {

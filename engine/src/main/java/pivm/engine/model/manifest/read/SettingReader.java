@@ -85,8 +85,8 @@ public final class SettingReader {
   }
 
   /**
-   * Normalizes numbers and amounts of memory as Proxmox does. It accepts {@code +2} for 2, but no
-   * other non-numeric value, so no guest can have one.
+   * Normalizes numbers and amounts of memory as Proxmox does. Proxmox accepts {@code +2} for 2 but
+   * rejects all other non-numeric values, so no guest can have such a value.
    */
   private static String amount(GuestKey key, String text) {
     ValueKind kind = key.kind();
@@ -197,8 +197,8 @@ public final class SettingReader {
   }
 
   /**
-   * Returns the disk with a volume name instead of its size, as in a config, to validate its
-   * options.
+   * Returns the disk with a volume name instead of its size, as in a config, so that its options
+   * can be validated.
    */
   private static String checkable(DiskSetting disk) {
     String volume =

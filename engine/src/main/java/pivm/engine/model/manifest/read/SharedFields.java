@@ -14,7 +14,7 @@ import pivm.proxmox.GuestType;
 
 /**
  * Fields that several guests of a file share. {@code defaults} apply to all entries, {@code
- * profiles} to those that refer to them.
+ * profiles} only to the entries that name them.
  *
  * @param storage the storage for first disks, {@code STORAGE} or {@code STORAGE:SIZE}
  */
@@ -26,8 +26,8 @@ public record SharedFields(
     JsonTree.Member defaults = manifest.find("defaults");
     EntryLayer layer = defaults == null ? EntryLayer.NONE : layer(defaults, "defaults", findings);
     var fields = new LinkedHashMap<>(layer.fields());
-    // In the defaults, this is only the storage for new disks. In a profile or an entry, it
-    // declares the disk itself.
+    // In the defaults, this field only selects the storage for new disks. In a profile or an entry,
+    // it declares the disk itself.
     JsonTree.Member storage = fields.remove("storage");
     return new SharedFields(
         new EntryLayer(layer.start(), layer.end(), true, fields),
@@ -65,8 +65,8 @@ public record SharedFields(
   }
 
   /**
-   * The defaults apply to both guest types, each with the fields that it supports. A profile that
-   * sets a type only applies to that one.
+   * The defaults apply to both guest types, and each type takes the fields that it supports. A
+   * profile that sets a type only applies to guests of that type.
    */
   private static void onlyOneType(EntryLayer profile, Findings findings) {
     JsonTree.Member named = profile.fields().get("type");

@@ -9,8 +9,9 @@ import pivm.engine.model.manifest.Finding;
  * Findings about keys and values that PIVM's tables do not contain: they are newer than the tables,
  * or Proxmox keeps them but no longer accepts them.
  *
- * <p>For a new guest they are errors. For an existing guest they are valid if it already has
- * exactly that value, which only planning can check; they are never written.
+ * <p>For a new guest, such values are errors. For an existing guest, a value is valid if the guest
+ * already has exactly that value, which can only be checked during planning. Such values are never
+ * written.
  */
 public final class UnknownKeyFindings {
   private final Findings findings;
@@ -18,7 +19,7 @@ public final class UnknownKeyFindings {
   private final SortedMap<String, Finding> all = new TreeMap<>();
 
   /**
-   * @param guestIsThere tests if the guest exists; only called if there is a doubt
+   * @param guestIsThere tests if the guest exists; only called for a questionable value
    */
   public UnknownKeyFindings(Findings findings, BooleanSupplier guestIsThere) {
     this.findings = findings;

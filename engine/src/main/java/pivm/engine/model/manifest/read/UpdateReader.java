@@ -17,7 +17,7 @@ import pivm.engine.model.manifest.schema.UpdateFields;
 import pivm.engine.text.JsonTree;
 import pivm.engine.text.calendar.CalendarExpression;
 
-/** Reads the manifests of container and host updates, with all errors. */
+/** Reads the manifests of container and host updates. All errors are reported at once. */
 public final class UpdateReader {
   private static final Pattern PACKAGE = Pattern.compile("[a-z0-9][a-z0-9+.-]*");
   private static final Pattern NAME = Pattern.compile("[A-Za-z0-9*?.-]+");

@@ -9,8 +9,8 @@ import pivm.engine.text.JsonTree;
 
 /**
  * Texts with placeholders for the VMID: {@code web-{vmid-400}} is {@code web-3} for guest 403, and
- * {@code web-{vmid-400:02}} is {@code web-03}. Two opening braces before {@code vmid} stand for a
- * literal one.
+ * {@code web-{vmid-400:02}} is {@code web-03}. Two opening braces before {@code vmid} stand for one
+ * literal brace.
  */
 public final class VmidText {
   /**
@@ -95,7 +95,7 @@ public final class VmidText {
     return "0".repeat(Math.max(0, missing)) + digits;
   }
 
-  /** Escapes a text, so that it contains no placeholders. */
+  /** Escapes a text, so that nothing in it is read as a placeholder. */
   public static String escape(String text) {
     return text.contains("{vmid")
         ? MARK.matcher(text).replaceAll(mark -> Matcher.quoteReplacement("{" + mark.group()))

@@ -8,8 +8,8 @@ import pivm.proxmox.schema.GuestKey;
 
 /**
  * The JSON Schema (2020-12) of guest manifests, for editors. It is generated from the table that
- * the manifest reader uses. It is stricter about the format only: numbers must be numbers, and
- * names can't be repeated.
+ * the manifest reader uses. The schema is stricter than the reader only about format: numbers must
+ * be numbers, and names can't be repeated.
  */
 public final class GuestSchema {
   private static final Json.Obj SECRET =
@@ -99,7 +99,7 @@ public final class GuestSchema {
         .build();
   }
 
-  /** Returns all fields for an entry, a profile or the defaults. */
+  /** Returns all fields allowed in an entry, a profile or the defaults. */
   private Json.Obj said() {
     var said = Json.object();
     fields(SchemaFields.ENTRY).members().forEach(said::put);
@@ -118,7 +118,8 @@ public final class GuestSchema {
   }
 
   /**
-   * Returns the restrictions for one guest type: its own options, and no fields of the other type.
+   * Returns the restrictions for one guest type: only that type's options are allowed, and fields
+   * of the other type are not.
    */
   private static Json.Obj only(GuestType type) {
     var properties = Json.object();

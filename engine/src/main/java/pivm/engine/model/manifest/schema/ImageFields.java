@@ -2,7 +2,7 @@ package pivm.engine.model.manifest.schema;
 
 import java.util.List;
 
-/** The fields of image manifests, for the reader and the JSON schema. */
+/** The fields of image manifests, used by both the reader and the JSON schema. */
 public final class ImageFields {
   static final String STORAGE_NAME = "[A-Za-z][A-Za-z0-9_.-]*[A-Za-z0-9]";
   static final FieldShape WEB =

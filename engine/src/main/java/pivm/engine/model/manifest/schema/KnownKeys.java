@@ -11,9 +11,9 @@ import pivm.proxmox.schema.GuestKey;
 import pivm.proxmox.schema.GuestKeys;
 
 /**
- * The config keys that a manifest can contain: those in PIVM's own table, and newer ones from the
- * API schema of the connected node, whose values are treated as text. The node is queried at most
- * once, and only for a key that the table lacks. Not thread-safe.
+ * The config keys that a manifest can contain: the keys in PIVM's own table, plus newer keys from
+ * the API schema of the connected node. The values of the newer keys are treated as text. The node
+ * is queried at most once, and only for a key that the table lacks. Not thread-safe.
  */
 public final class KnownKeys {
   private final Supplier<Map<GuestType, Set<String>>> source;
@@ -39,7 +39,8 @@ public final class KnownKeys {
   }
 
   /**
-   * Uses the table first, then a source, which is called at most once.
+   * Looks keys up in the table first and falls back to the given source, which is called at most
+   * once.
    *
    * @param source returns keys that the table lacks; {@code net[n]} stands for all numbers
    * @param guests returns the VMIDs in use
@@ -49,7 +50,7 @@ public final class KnownKeys {
     return new KnownKeys(source, guests);
   }
 
-  /** True if something outside PIVM's own table was needed. */
+  /** True if a lookup has had to go beyond PIVM's own table. */
   public boolean hasAsked() {
     return newer != null || there != null;
   }

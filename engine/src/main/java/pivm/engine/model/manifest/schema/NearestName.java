@@ -45,7 +45,10 @@ public final class NearestName {
     return name.toLowerCase(Locale.ROOT).replace('-', '_');
   }
 
-  /** Returns the number of insertions, deletions, replacements and swaps between two names. */
+  /**
+   * Returns the number of insertions, deletions, replacements and swaps needed to turn one name
+   * into the other.
+   */
   private static int distance(String from, String to, int bound) {
     if (Math.abs(from.length() - to.length()) >= bound) {
       return bound;

@@ -5,8 +5,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The fields of a node's network, with the names of Proxmox's API (pve-manager,
- * PVE/API2/Network.pm), for the reader and the JSON schema.
+ * The fields of a node's network, named as in Proxmox's API (pve-manager, PVE/API2/Network.pm).
+ * Both the reader and the JSON schema use them.
  */
 public final class NetworkFields {
   static final String IP =

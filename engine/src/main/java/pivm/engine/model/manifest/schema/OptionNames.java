@@ -54,7 +54,7 @@ public final class OptionNames {
   }
 
   /**
-   * Returns the reason why a guest can't have a key, as far as known.
+   * Returns the reason why a guest can't have a key, as far as PIVM knows.
    *
    * @param shown the name in messages: {@code options.onboot}
    * @return null if it can

@@ -8,7 +8,7 @@ import pivm.proxmox.GuestType;
  *
  * @param name with {@code [n]} at the end if a number follows
  * @param types the types of guests that can have it
- * @param nullable true if null is valid and means: must not be set
+ * @param nullable true if null is valid and means that the field must not be set
  * @param description for users who edit a manifest
  */
 public record SchemaField(

@@ -33,7 +33,7 @@ public final class UpdateSchema {
     return ManifestFormatter.layOut(schema.build(), 1, 0) + "\n";
   }
 
-  /** VMIDs can be numbers in selections of guests. */
+  /** In a guest selection, VMIDs can be written as numbers. */
   private static Json all(Json properties) {
     var all = Json.object().put("$schema", Json.object().put("type", "string").build());
     properties
