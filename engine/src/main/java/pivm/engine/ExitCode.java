@@ -8,8 +8,7 @@ public enum ExitCode {
   DONE(0, "done"),
   FAILED(1, "failed"),
   /**
-   * Differences in a plan (only with {@code --detailed-exitcode}), or findings of {@code health}
-   * and {@code drift}.
+   * A plan has differences (only with {@code --detailed-exitcode}), or {@code health} or {@code drift} has found a problem.
    */
   DIFFERENCES(2, "something differs or is at risk"),
   BLOCKED(3, "blocked"),

@@ -5,7 +5,7 @@ import pivm.proxmox.ProxmoxException;
 /** Suggests a solution if Proxmox refuses a request. */
 public final class RefusalAdvice {
 
-  /** Returns one sentence, suitable both before and during a run. */
+  /** Returns one sentence of advice that makes sense both before and during a run. */
   public static String on(ProxmoxException refusal) {
     return switch (refusal) {
       case ProxmoxException.Unreachable _ ->

@@ -5,8 +5,7 @@ import java.io.IOException;
 /**
  * An object that set-up creates.
  *
- * <p>Checking and creating can be repeated at any time. If the process is killed in between, the
- * next check finds out if the object exists.
+ * <p>Checking and creating can be repeated at any time. If the process is killed while creating the object, the next check determines whether the object exists.
  */
 public interface InstallPart {
 
@@ -44,8 +43,7 @@ public interface InstallPart {
   }
 
   /**
-   * Returns true if the object belongs to the operator after its creation: an uninstall keeps it,
-   * except with purge.
+   * Returns true if the object belongs to the operator once it has been created. An uninstall only removes such an object when purging.
    */
   default boolean kept() {
     return false;

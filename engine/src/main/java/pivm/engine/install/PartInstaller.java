@@ -69,7 +69,7 @@ public final class PartInstaller {
   }
 
   /**
-   * Carries out the planned actions. Each part is checked again just before.
+   * Carries out the planned actions. Each part is checked again just before its action is carried out.
    *
    * @param tell receives each action that changed something
    */

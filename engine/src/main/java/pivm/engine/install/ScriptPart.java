@@ -9,8 +9,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Adds {@code --yes} to scripts that an earlier version installed, because without it nothing is
- * changed when there is no terminal. The script belongs to the operator, so only lines that still
+ * Adds {@code --yes} to scripts that an earlier version installed, because without that option PIVM changes nothing when there is no terminal. The script belongs to the operator, so only lines that still
  * have their original text are changed.
  *
  * @param place its actual location; {@code path} is the one shown to users

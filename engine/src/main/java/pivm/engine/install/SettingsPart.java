@@ -13,10 +13,9 @@ import pivm.engine.model.settings.VariablesFile;
 import pivm.proxmox.json.Json;
 
 /**
- * Settings in {@code variables.json}. A setting that the operator changed is kept, except for those
- * that must match the machine.
+ * Settings in {@code variables.json}. Settings that the operator changed are kept, unless they must match the machine.
  *
- * @param wanted by {@code section.name}, each with the text of its value
+ * @param wanted the value of each setting as text, keyed by {@code section.name}
  * @param following settings that are corrected if they differ
  */
 public record SettingsPart(

@@ -17,8 +17,7 @@ import pivm.proxmox.json.Json;
 import pivm.proxmox.json.JsonText;
 
 /**
- * A log of the objects that set-up created: JSON lines that are only appended, one before and one
- * after each object. If an object has only the first line, set-up was interrupted, and the object
+ * An append-only log of the objects that set-up created, with one JSON line written before each object is created and one after. If an object has only the first line, set-up was interrupted, and the object
  * may or may not exist.
  */
 public final class SetupRecord {
@@ -95,7 +94,7 @@ public final class SetupRecord {
     return what + " " + name;
   }
 
-  /** Returns the existing objects in the order of their creation. */
+  /** Returns the existing objects in the order in which they were created. */
   public List<Entry> entries() {
     return new ArrayList<>(entries.values());
   }

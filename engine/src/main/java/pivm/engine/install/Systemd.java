@@ -19,7 +19,7 @@ public interface Systemd {
   void stop(String unit) throws IOException;
 
   /**
-   * Used if there is no service manager: for another root folder, or in a container without one.
+   * Returns a substitute for systems without a service manager, such as another root folder or some containers.
    * Timers then run after the next boot.
    */
   static Systemd none() {

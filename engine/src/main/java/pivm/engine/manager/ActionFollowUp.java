@@ -10,9 +10,9 @@ import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.HighAvailability;
 
-/** The fields that an entry needs after an action, so that the next apply doesn't revert it. */
+/** Determines which fields of an entry must change after an action, so that the next apply doesn't revert the action. */
 public final class ActionFollowUp {
-  /** Returns the fields as users type them, for the entries that declare something else. */
+  /** Returns the fields, in the form that users type, for each entry that declares a different value. */
   public static SortedMap<Integer, List<String>> fields(
       DesiredState entries, GuestActionPlanner action) {
     SortedMap<Integer, List<String>> fields = new TreeMap<>();

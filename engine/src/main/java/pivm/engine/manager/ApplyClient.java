@@ -25,7 +25,7 @@ public interface ApplyClient {
   default void begins(Proposal agreed) {}
 
   /**
-   * Starts to follow a run.
+   * Starts following the progress of a run.
    *
    * @param stop stops the run
    */

@@ -74,8 +74,7 @@ public final class ClusterManager implements AutoCloseable {
   }
 
   /**
-   * Resolves words to guests: VMIDs, ranges, names, {@code tag:NAME}, {@code pool:NAME}, {@code
-   * vlan:20}, addresses, also several separated by commas.
+   * Resolves words to guests. A word can be a VMID, a range, a name, {@code tag:NAME}, {@code pool:NAME}, {@code vlan:20}, an address, or a comma-separated list of these.
    *
    * @throws PivmException if a word matches no guest, or a name matches several
    */
@@ -117,8 +116,7 @@ public final class ClusterManager implements AutoCloseable {
   /**
    * Finds the run to undo.
    *
-   * @param words a run or the end of its id, followed by guests; without a run, the last one that
-   *     made changes. An incomplete undo is continued
+   * @param words a run's id or the end of it, followed by guests. If no run is given, the last run that made changes is used. An incomplete undo is continued
    * @throws PivmException if the run doesn't exist
    */
   public Request.Undo undo(List<String> words) {
@@ -146,8 +144,7 @@ public final class ClusterManager implements AutoCloseable {
   }
 
   /**
-   * Plans everything declared in order to show it, and only reads the guests that seem to have
-   * changed since an earlier observation.
+   * Plans everything that is declared, for display. Only guests that seem to have changed since an earlier observation are read again.
    */
   public Proposal plan(Request.Reconcile request, EarlierObservation earlier)
       throws InterruptedException {
@@ -160,8 +157,7 @@ public final class ClusterManager implements AutoCloseable {
   }
 
   /**
-   * Variant that reads the answers later, because their store is only known when the cluster has
-   * responded.
+   * This variant reads the answers later, because PIVM only knows where they are stored once the cluster has responded.
    */
   private Proposal plan(
       Request request, Supplier<PlanApprovals> answers, @Nullable EarlierObservation earlier)
@@ -186,15 +182,14 @@ public final class ClusterManager implements AutoCloseable {
   }
 
   /**
-   * True if guests changed by a run still have to be checked: the run was killed, or they couldn't
-   * be read.
+   * True if guests that a run changed still have to be checked, because the run was killed or the guests couldn't be read.
    */
   public static boolean isUnsettled(Store store) {
     return !HealthWatch.of(store).isEmpty();
   }
 
   /**
-   * Applies a request, as far as the client and the questions allow.
+   * Applies as much of a request as the client and the answers to its questions allow.
    *
    * @param ids of questions that this call answers
    */
@@ -220,7 +215,7 @@ public final class ClusterManager implements AutoCloseable {
     return new RequestApplier(site, declared, parts(), planner(), this::plan);
   }
 
-  /** Keeps plans, and records people's approvals and declines of them. */
+  /** Returns the component that stores plans and records whether people approved or declined them. */
   public PlanApprovals approvals() {
     return new PlanApprovals(around(), site);
   }
@@ -266,7 +261,7 @@ public final class ClusterManager implements AutoCloseable {
     return parts().changing();
   }
 
-  /** Finds the users who manually changed the fields that differ from git, as far as known. */
+  /** Finds the users who manually changed the fields that differ from git, where this is known. */
   public SortedMap<Field, String> authors(Inventory seen) throws InterruptedException {
     var way = new ChangeAuthors.Way(connection.proxmox(), around().shell(), connection.user());
     return new ChangeAuthors(way, around().store()).of(seen, around().time().now());
@@ -319,7 +314,7 @@ public final class ClusterManager implements AutoCloseable {
         .states(declared.guests(), inventory);
   }
 
-  /** Returns the images without the guests that use them, since finding those takes long. */
+  /** Returns the images without listing the guests that use them, since finding those guests is slow. */
   public List<ImageState> images(Inventory inventory) throws InterruptedException {
     return parts()
         .images()
@@ -328,7 +323,7 @@ public final class ClusterManager implements AutoCloseable {
         .states(declared.guests(), inventory);
   }
 
-  /** Returns the components for node networks. */
+  /** Returns the components that manage the networks of nodes. */
   public NetworkParts networks() {
     return parts().networks();
   }

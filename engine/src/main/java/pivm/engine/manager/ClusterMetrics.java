@@ -28,7 +28,7 @@ public final class ClusterMetrics {
     return metrics.text();
   }
 
-  /** Adds the metrics of a cluster to those of others. */
+  /** Adds this cluster's metrics to the metrics of other clusters. */
   public static void add(
       MetricsText metrics, PlanningResult planned, PlanReport report, Store store, Instant now) {
     Instant oldest =

@@ -181,7 +181,7 @@ final class ClusterParts {
   }
 
   /**
-   * Identifies the manager that is changing the cluster, on any machine, or else a run on this one.
+   * Identifies the manager that is changing the cluster from any machine. If there is none, identifies a run on this machine.
    */
   @Nullable String changing() {
     String holder = lock.holder();
@@ -258,9 +258,9 @@ final class ClusterParts {
   }
 
   /**
-   * The planning of kinds other than guests.
+   * Returns the planners and workers for all kinds other than guests.
    *
-   * @throws IllegalArgumentException if one can't be planned
+   * @throws IllegalArgumentException if a kind can't be planned
    */
   List<PlannedKind> kinds(Collection<ResourceKind<?>> wanted) {
     for (ResourceKind<?> one : wanted) {
@@ -289,8 +289,7 @@ final class ClusterParts {
   }
 
   /**
-   * Returns the context for a request's run: an update of everything continues as a whole after a
-   * restart.
+   * Returns the context for a request's run. After a restart, an update of everything is resumed as a whole.
    */
   PipelineContext around(Request request) {
     if (request.urgent()) {

@@ -42,8 +42,7 @@ record CollectionParts(Workspace site, Proxmox proxmox, SecretReader secrets) {
   }
 
   /**
-   * Compares only the backup jobs that the requested guests name, for a request that is about
-   * guests but not about jobs; null if there are none.
+   * Compares only the backup jobs that the requested guests name. This is used for requests that cover guests but not jobs. Returns null if the guests name no jobs.
    */
   @Nullable KindObserver jobsOfGuests(Request.Reconcile request, DeclaredResources declared) {
     boolean alone =

@@ -34,7 +34,7 @@ public final class DeclaredResources {
     this.site = site;
   }
 
-  /** Uses what an earlier manager has read, where the text of a manifest is still the same. */
+  /** Reuses the manifests that an earlier manager has parsed, as long as their text hasn't changed. */
   public synchronized void startFrom(DeclaredResources other) {
     earlier = other.read();
   }
@@ -46,7 +46,7 @@ public final class DeclaredResources {
   /**
    * Returns the declared resources of a kind.
    *
-   * @throws PivmException if the manifest has errors, with all of them
+   * @throws PivmException if the manifest has errors; the message lists them all
    */
   public <T> T of(ResourceKind<T> kind) {
     return value(kind, () -> ManifestFile.of(site, kind));
@@ -94,7 +94,7 @@ public final class DeclaredResources {
   }
 
   /**
-   * @throws PivmException if a manifest has errors, with all of them
+   * @throws PivmException if a manifest has errors; the message lists them all
    */
   public DesiredState guests() {
     return of(ResourceKinds.GUESTS);
@@ -132,7 +132,7 @@ public final class DeclaredResources {
     ResourceKinds.ALL.forEach(this::of);
   }
 
-  /** Reports errors in manifests that plans don't use as warnings. */
+  /** Checks the manifests that plans don't use, and reports their errors as warnings. */
   public void warnOfOthers() {
     for (ResourceKind<?> kind : ResourceKinds.ALL) {
       if (!kind.planned()) {

@@ -29,7 +29,7 @@ record FollowedRun(PlanApplier application, ApplyClient face, @Nullable String c
     }
   }
 
-  /** Determines the outcome of everything that a killed run had in progress. */
+  /** Determines the outcome of everything that was in progress when a run was killed. */
   List<RunResumer.Report> settle() throws InterruptedException {
     var stop = new StopSignal();
     try (ApplyClient.Following following = face.follow(stop)) {

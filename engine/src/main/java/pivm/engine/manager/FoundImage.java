@@ -7,6 +7,6 @@ import pivm.proxmox.json.Json;
  * An image for a new guest.
  *
  * @param volume {@code local:vztmpl/FILE}
- * @param declaration the entry of the images' manifest that downloads it; null if it exists already
+ * @param declaration the image manifest entry that downloads it; null if the image already exists
  */
 public record FoundImage(String volume, Json.@Nullable Obj declaration) {}

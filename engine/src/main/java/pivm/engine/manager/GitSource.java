@@ -9,8 +9,7 @@ import pivm.engine.workspace.Workspace;
 import pivm.proxmox.json.Json;
 
 /**
- * The repository that a cluster follows. While it does, manifests from elsewhere can only be
- * planned, because the next commit would revert them.
+ * The repository that a cluster follows. While a cluster follows a repository, manifests from elsewhere can be planned but not applied, because the next commit would revert their changes.
  *
  * @param repository its display name: {@code infra/proxmox}
  * @param by the user who enabled it
@@ -38,8 +37,7 @@ public record GitSource(
   }
 
   /**
-   * Returns the commit whose manifests a workspace reads; null if it isn't the agent's copy of a
-   * commit, which is named after it.
+   * Returns the commit whose manifests a workspace reads, or null if the workspace isn't one of the agent's copies. Each copy is named after its commit.
    */
   static @Nullable String commitOf(Workspace site) {
     String id = String.valueOf(site.directory().getFileName()).replaceFirst("-.*", "");

@@ -17,7 +17,7 @@ import pivm.engine.observe.Observer;
 import pivm.engine.report.GuestAspect;
 import pivm.proxmox.Proxmox;
 
-/** Searches the guests of a cluster, for the lists of the command line and of assistants. */
+/** Searches the guests of a cluster, for the guest lists shown on the command line and to assistants. */
 public record GuestSearch(ClusterManager manager) {
   /**
    * The guests that were found.
@@ -25,7 +25,7 @@ public record GuestSearch(ClusterManager manager) {
    * @param aspect null if none was requested, and no word is about networks
    */
   public record Listing(GuestFinder.Found found, @Nullable GuestAspect aspect) {
-    /** Returns the guests in the order of the aspect. */
+    /** Returns the guests in the sort order that the aspect defines. */
     public List<ObservedGuest> guests() {
       return aspect == null
           ? found.guests()

@@ -85,7 +85,7 @@ record GuestTexts(Workspace site, GuestManifests guests, KnownKeys keys, EditedT
     texts.edit(file, EditedTexts.EMPTY_LIST, edit, this::guestFaults);
   }
 
-  /** Returns the files that declare guests, by VMID, without undeclared guests. */
+  /** Returns the file that declares each guest, by VMID. Undeclared guests are omitted. */
   SortedMap<Integer, Path> declaring(SortedSet<Integer> vmids) throws IOException {
     SortedMap<Integer, Path> declaring = new TreeMap<>();
     for (Path file : files()) {

@@ -39,7 +39,7 @@ import pivm.engine.workspace.Workspace;
  * done once: the guests are then on hold until their entries change.
  */
 final class HealthRollback {
-  /** If a guest can't be checked for this long, users have to decide. */
+  /** If a guest can't be checked for this long, the decision is left to the user. */
   private static final Duration LONGEST = Duration.ofDays(1);
 
   private final PipelineContext around;
@@ -189,8 +189,7 @@ final class HealthRollback {
   }
 
   /**
-   * Returns guests whose rollback was interrupted or waits for the maintenance window. It is
-   * continued later.
+   * Returns guests whose rollback was interrupted or waits for the maintenance window. These rollbacks are continued later.
    */
   private List<HealthWatch.Guest> back(String run, List<HealthWatch.Guest> ill, Runner runner)
       throws InterruptedException {
@@ -228,7 +227,7 @@ final class HealthRollback {
     return later;
   }
 
-  /** Approving a change includes the restart for its rollback, as stated in the question. */
+  /** Approving a change also approves the restart that its rollback needs, as the question states. */
   private Proposal approved(Proposal back) {
     Instant now = back.planned().request().now();
     List<Answer> approvals = new ArrayList<>(back.planned().request().approvals());

@@ -51,7 +51,7 @@ public record HealthWatch(String plan, Instant since, List<Guest> guests) {
     return all.stream().map(one -> RecordCodec.COMMON.read(HealthWatch.class, one)).toList();
   }
 
-  /** If a guest was healthy again in the meantime, its earlier change is forgotten. */
+  /** If a guest has become healthy again in the meantime, the record of its earlier change is dropped. */
   void keep(Store store) {
     Set<Integer> here = health().keySet();
     store.change(
@@ -85,7 +85,7 @@ public record HealthWatch(String plan, Instant since, List<Guest> guests) {
     return health;
   }
 
-  /** Finds the run of these guests; null if it was never started. */
+  /** Finds the run that changed these guests; returns null if that run never started. */
   @Nullable Run run(Store store) {
     for (Run run : new History(store).latestFirst()) {
       JournalRecord.RunStarted start = run.started();

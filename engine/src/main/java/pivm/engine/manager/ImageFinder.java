@@ -46,8 +46,7 @@ final class ImageFinder {
   }
 
   /**
-   * Finds an image on a storage, or else one to download from Proxmox's list of container templates
-   * or from the distribution.
+   * Finds an image on a storage. If there is none, finds one that can be downloaded from Proxmox's list of container templates or from the distribution.
    *
    * @param word the beginning of its file name, or the whole volume id
    * @throws PivmException if there is none
@@ -110,7 +109,7 @@ final class ImageFinder {
     return found;
   }
 
-  /** Returns the words for which there are images, such as {@code debian-13}. */
+  /** Returns the short names of the available images, such as {@code debian-13}. */
   private SortedSet<String> words(SortedSet<String> volumes, GuestType type, String node) {
     var words = new TreeSet<String>(type == GuestType.LXC ? Set.of() : CloudImages.names());
     var files = new TreeSet<>(volumes);

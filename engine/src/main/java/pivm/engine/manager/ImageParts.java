@@ -39,8 +39,7 @@ final class ImageParts {
   }
 
   /**
-   * Creates the comparison of images: those needed by the requested guests, or all; null if there
-   * are none.
+   * Creates an observer that compares either all images or only those that the requested guests need; returns null if there are no such images.
    */
   @Nullable KindObserver observer(Request.Reconcile request, DeclaredResources declared) {
     DesiredImages images =

@@ -15,7 +15,7 @@ import pivm.engine.rails.move.Evacuation;
 import pivm.engine.rails.move.StayingGuests;
 import pivm.engine.report.DateText;
 
-/** Forecasts requests that empty nodes or bring them back, so that users can make their choices. */
+/** Predicts the effects of emptying a node or returning it to service, so that users can make their choices beforehand. */
 public final class MaintenanceRequests {
   private final ClusterParts parts;
   private final DeclaredResources declared;
@@ -41,7 +41,7 @@ public final class MaintenanceRequests {
         : parts.maintenance().emptying(terms, request.reason());
   }
 
-  /** The guests that an update of nodes can't move, and for which no choice was made yet. */
+  /** Returns the guests that a node update can't move and for which the user hasn't made a choice yet. */
   public List<Evacuation.Fate> undecided(Request.UpdateHosts request) {
     HostUpdate update = hostUpdate(request);
     return update.undecided(
@@ -51,7 +51,7 @@ public final class MaintenanceRequests {
         parts.around().policy());
   }
 
-  /** The update of nodes, with the choices for guests that can't move. */
+  /** Returns the node update, including the user's choices for guests that can't be moved. */
   HostUpdate hostUpdate(Request.UpdateHosts request) {
     return parts
         .hostUpdate()
@@ -63,7 +63,7 @@ public final class MaintenanceRequests {
     return new MaintenanceSchedule(parts.around().store());
   }
 
-  /** Describes the scheduled maintenances, each with the command that cancels it. */
+  /** Describes each scheduled maintenance, along with the command that cancels it. */
   List<String> scheduled() {
     var dates = new DateText(ZoneId.systemDefault(), parts.around().time().now(), false);
     return schedule().all().stream()
@@ -76,7 +76,7 @@ public final class MaintenanceRequests {
   }
 
   /**
-   * Any run for a node replaces what was scheduled for it, which would otherwise follow unasked.
+   * Any run for a node cancels the maintenance scheduled for that node, which would otherwise start later without asking.
    */
   PlanRenewal unscheduling(String node) {
     return agreed -> {

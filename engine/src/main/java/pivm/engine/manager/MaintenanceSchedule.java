@@ -11,7 +11,7 @@ import pivm.engine.rails.Answer;
 import pivm.engine.store.Store;
 import pivm.proxmox.json.Json;
 
-/** The maintenances that wait for their window, at most one for each node. */
+/** Stores the maintenance requests that are waiting for their window, at most one per node. */
 public record MaintenanceSchedule(Store store) {
   private static final String DOCUMENT = "maintenance";
 
@@ -36,12 +36,12 @@ public record MaintenanceSchedule(Store store) {
     return all().stream().filter(one -> one.request().node().equals(node)).findFirst().orElse(null);
   }
 
-  /** Schedules a maintenance, in place of an earlier one of its node. */
+  /** Schedules maintenance for a node, replacing any that was scheduled for that node before. */
   public void put(ScheduledMaintenance scheduled) {
     store.change(DOCUMENT, all -> all.asObject().with(scheduled.request().node(), form(scheduled)));
   }
 
-  /** Records why a maintenance didn't begin, unless it has been cancelled or replaced. */
+  /** Records why scheduled maintenance didn't start, unless it has been cancelled or replaced. */
   public void failed(ScheduledMaintenance scheduled, String problem) {
     String node = scheduled.request().node();
     Json.Obj waiting = form(scheduled);

@@ -20,7 +20,7 @@ import pivm.engine.store.Store;
 import pivm.engine.workspace.SafeFile;
 import pivm.engine.workspace.Workspace;
 
-/** Updates manifests after an action whose result they would otherwise revert. */
+/** Updates the manifests after an action, so that applying them doesn't revert the action. */
 final class ManifestEdits {
   private final Workspace site;
   private final Store store;

@@ -45,8 +45,7 @@ import pivm.proxmox.json.Json;
  * The manifests of a folder with changes applied. All other text is preserved, and nothing is
  * written before {@link #write}.
  *
- * <p>{@link #apply} is the only way to apply a {@link ManifestChange}: in the folder itself, in the
- * copy that a plan is made from, and in the manifests of a commit.
+ * <p>{@link #apply} is the only way to apply a {@link ManifestChange}, whether to the folder itself, to the copy that a plan is made from, or to the manifests of a commit.
  */
 public final class ManifestTexts {
   private static final String NETWORKS = "{ \"nodes\": {} }\n";
@@ -87,7 +86,7 @@ public final class ManifestTexts {
   }
 
   /**
-   * Applies changes to the manifest folder and writes them, while no other process edits it.
+   * Applies changes to the manifest folder and writes them, making sure that no other process edits the folder at the same time.
    *
    * @return the files that were written
    * @throws PivmException if a change is refused; nothing is written then
@@ -166,7 +165,7 @@ public final class ManifestTexts {
     }
   }
 
-  /** Returns the guests by the files that declare them. */
+  /** Returns the guests, grouped by the file that declares them. */
   private SortedMap<Path, SortedSet<Integer>> declared(SortedSet<Integer> vmids)
       throws IOException {
     SortedMap<Path, SortedSet<Integer>> places = new TreeMap<>();

@@ -46,8 +46,7 @@ public record NetworkParts(
   private static final Duration ANSWER = Duration.ofSeconds(5);
 
   /**
-   * Pings the default router first. If it doesn't answer pings, its entry in the ARP table is
-   * sufficient.
+   * Pings the default router first. If the router doesn't answer pings, it is enough that it has an entry in the ARP table.
    */
   private static final String OUTSIDE =
       """
@@ -132,7 +131,7 @@ public record NetworkParts(
   }
 
   /**
-   * Checks other nodes with a new ssh connection, and this node by its connection to the network.
+   * Checks other nodes by opening a new ssh connection, and checks this node by testing its connection to the network.
    */
   private static ReachabilityCheck byShell(ClusterConnection connection, NodeShell shell) {
     NodeAccess here = connection.node();

@@ -19,14 +19,14 @@ import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.json.Json;
 
 /**
- * The existing objects of collections, as changes of their manifests.
+ * The manifest changes that import the existing objects of collections.
  *
  * @param unread the collections that could not be read completely
  */
 public record ObjectAdoption(List<ManifestChange.DeclareObjects> changes, List<UnreadPart> unread) {
 
   /**
-   * Reads the objects that the manifests lack.
+   * Reads the objects that aren't declared in the manifests yet.
    *
    * @param updated the collections whose declared objects are imported again too
    * @throws pivm.engine.PivmException if a manifest has errors

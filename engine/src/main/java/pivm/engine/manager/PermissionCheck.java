@@ -75,8 +75,7 @@ public final class PermissionCheck {
   }
 
   /**
-   * Returns the steps that an answer covers: a guest's restart includes everything else that is
-   * done to it.
+   * Returns the steps that an answer covers. An answer about a guest's restart also covers every other step for that guest.
    */
   public static Collection<String> steps(Plan plan, Question question) {
     QuestionBinding about = question.binding();

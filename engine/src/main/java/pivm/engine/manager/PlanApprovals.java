@@ -22,7 +22,7 @@ import pivm.engine.rails.review.Rails;
 import pivm.engine.workspace.Workspace;
 
 /**
- * Handles the answers to plans for all interfaces: stores the questions, records approvals and
+ * Handles the answers to plans for all interfaces. It stores the questions, records approvals and
  * declines, passes them to the review, and uses them up when the run starts.
  */
 public final class PlanApprovals {
@@ -74,8 +74,7 @@ public final class PlanApprovals {
   }
 
   /**
-   * Approves a plan as it was shown, for its next run. It includes permanent permissions in
-   * manifests that the plan relies on.
+   * Approves a plan as it was shown, for its next run. The approval also covers any permanent permissions in the manifests that the plan relies on.
    *
    * @param answers must include the questions for which a guest's name is typed; all others are
    *     approved by this call
@@ -100,9 +99,8 @@ public final class PlanApprovals {
    * Approves questions in advance. Every approval is recorded here, including those for the next
    * maintenance window.
    *
-   * @param answers at least to the questions that take a guest's name; each can ask for a backup,
-   *     and wait for the window
-   * @param at the time from which it counts
+   * @param answers must cover at least the questions that require typing a guest's name; each answer can request a backup or wait for the window
+   * @param at the time from which the approval is valid
    * @throws IllegalArgumentException if the actor is not a person, or such an answer is missing
    */
   public void approve(Collection<Question> questions, List<Answer> answers, Instant at) {
@@ -122,7 +120,7 @@ public final class PlanApprovals {
   }
 
   /**
-   * Approves removing what the entries of guests leave out, now and in future.
+   * Approves removing the parts of guests that their entries omit, now and in the future.
    *
    * @throws IllegalArgumentException if the actor is not a person
    */
@@ -161,7 +159,7 @@ public final class PlanApprovals {
   }
 
   /**
-   * Declines questions. They are not asked again until something else would be done.
+   * Declines questions. They are not asked again until the planned change is different.
    *
    * @throws IllegalArgumentException if the actor is not a person
    */
@@ -203,15 +201,14 @@ public final class PlanApprovals {
     return new Pipeline.ReviewInput(given, approvals(), store.holds(), named);
   }
 
-  /** Returns the approvals, including standing ones, as they count for this call. */
+  /** Returns the approvals that apply to this call, including standing ones. */
   List<Answer> approvals() {
     read = store.answers().stream().filter(one -> !one.isDecline()).toList();
     return backup ? read.stream().map(one -> one.withBackup(true)).toList() : read;
   }
 
   /**
-   * Approvals are only used up right before the run. Waiting for it can take hours, in which users
-   * may change their minds.
+   * Approvals are only used up right before the run. The wait for the run can take hours, and users may change their minds in that time.
    */
   void use(PlanningResult planned) {
     List<Answer> now = store.approvals();

@@ -21,12 +21,12 @@ import pivm.proxmox.json.Json;
  * @param resolved the assistant's request with all defaults filled in, so that it means the same
  *     later; for others the {@link #request}
  * @param by the actor who requested it
- * @param user the user whose Proxmox permissions apply to an assistant; empty for those of PIVM
+ * @param user the user whose Proxmox permissions apply to an assistant; empty if PIVM's own permissions apply
  * @param directory the folder in which PIVM was called
  * @param options that name manifests
  * @param person the user who approved it for an assistant; empty if it isn't approved
  * @param run its run in the history, or the commit that proposes it; empty if there is none
- * @param told the result, or the address for merging it
+ * @param told the result, or the URL at which the proposal can be merged
  * @param needs the approval that it needed at the last review
  */
 public record PlanRecord(
@@ -99,7 +99,7 @@ public record PlanRecord(
     options = Collections.unmodifiableSortedMap(new TreeMap<>(options));
   }
 
-  /** Records a plan of a person, a timer or git, made in a workspace. */
+  /** Records a plan that a person, a timer or git made in a workspace. */
   static PlanRecord of(Proposal proposal, Workspace site, String by, Instant at) {
     return new PlanRecord(
         proposal.planned().plan().id(),
@@ -179,7 +179,7 @@ public record PlanRecord(
         PlanRecord.class, form.has("request") ? form.with("wish", form.get("request")) : form);
   }
 
-  /** The stored form of a plan of a user, a timer or git. */
+  /** The stored form of a plan that was made by a user, a timer or git. */
   private record Requested(
       String id,
       Json.Obj request,

@@ -48,8 +48,7 @@ public record PlanRecords(Store store) {
   private static final Duration LATELY = Duration.ofHours(1);
 
   /**
-   * Stores a plan of a user, a timer or git. It replaces an earlier plan with the same id, and
-   * deletes expired ones.
+   * Stores a plan that was made by a user, a timer or git. An earlier plan with the same id is replaced, and expired plans are deleted.
    */
   void keep(PlanRecord plan, Instant now) {
     store.change(
@@ -68,8 +67,7 @@ public record PlanRecords(Store store) {
   }
 
   /**
-   * Finds a plan of a user, a timer or git by its id or an unambiguous prefix; null if it has
-   * expired.
+   * Finds a plan made by a user, a timer or git, using its id or an unambiguous prefix; returns null if the plan has expired.
    */
   public @Nullable PlanRecord kept(String id) {
     List<Json.Obj> found =
@@ -95,7 +93,7 @@ public record PlanRecords(Store store) {
   }
 
   /**
-   * Ends a plan whose effect has changed, and its approval.
+   * Expires a plan whose effect has changed, along with its approval.
    *
    * @return true if the plan was still open; a plan that was started in the meantime continues
    */
@@ -169,12 +167,12 @@ public record PlanRecords(Store store) {
         one -> one.with(State.DECLINED, "", person.user() + " has declined it."));
   }
 
-  /** Stores the approval that a plan needed at the last check. */
+  /** Records which kind of approval a plan needed when it was last checked. */
   public void judged(String id, PlanRecord.Needs needs) {
     changeOpen(id, one -> one.needs() != needs, one -> one.judged(needs));
   }
 
-  /** Returns who approved the plans of assistants, by run. */
+  /** Returns the person who approved each assistant's plan, keyed by run. */
   public Map<String, String> approvers() {
     var approvers = new TreeMap<String, String>();
     all().stream()
@@ -253,7 +251,7 @@ public record PlanRecords(Store store) {
     return lately(store.read(BEGUN), now).size();
   }
 
-  /** Stores the result of a run. If the same plan is open again, it stays open. */
+  /** Stores the result of a run. If the same plan has been requested again in the meantime, it stays open. */
   public void end(PlanRecord begun, State state, String run, String told) {
     change(
         begun.id(),

@@ -30,7 +30,7 @@ import pivm.engine.run.progress.StepResult;
  * @param remains the parts that an undo leaves as they are
  * @param edits the entries of guests after the run
  * @param objectEdits the entries of storages, pools and the like after the run
- * @param renewal updates the plan once its run has the cluster's lock
+ * @param renewal updates the plan once its run has acquired the cluster's lock
  */
 public record Proposal(
     Request request,
@@ -73,7 +73,7 @@ public record Proposal(
         request, planned, all, leftOut, packages, remains, edits, objectEdits, renewal);
   }
 
-  /** Removes some steps, and everything else that concerns their guests. */
+  /** Removes the given steps, along with everything else that concerns the same guests. */
   Proposal without(Collection<String> steps) {
     PlanningResult rest = planned.without(steps);
     SortedSet<Integer> gone = guests(planned);
@@ -96,7 +96,7 @@ public record Proposal(
   }
 
   /**
-   * Returns the edits of the objects that are as planned now.
+   * Returns the manifest edits for the objects that have reached their planned state.
    *
    * @param result null if nothing had to be run
    */

@@ -45,7 +45,7 @@ import pivm.proxmox.GuestType;
 public record RehearsalPlanning(
     PipelineContext around, DesiredState desired, RehearsalSettings settings) {
 
-  /** Guests rehearsed this recently count towards a share, since every node may have a timer. */
+  /** Guests that were rehearsed within this period count towards the requested share, since every node may run its own timer. */
   private static final Duration LATELY = Duration.ofHours(12);
 
   /**
@@ -85,7 +85,7 @@ public record RehearsalPlanning(
     return proposal(request, planner, planner.plan(vmids, most, named), List.of());
   }
 
-  /** Plans to try the changes of another plan. */
+  /** Plans a trial of another plan's changes. */
   public Proposal plan(Request.TryOut request, PlanningResult changes) throws InterruptedException {
     Inventory seen = changes.inventory();
     var upgraded = new TreeSet<Integer>();
@@ -102,7 +102,7 @@ public record RehearsalPlanning(
     return proposal(request, planner, planner.plan(vmids, vmids.size(), false), trials.untried());
   }
 
-  /** Makes each container's upgrade depend on its success on a copy. */
+  /** Makes each container's upgrade depend on the same upgrade succeeding on a copy first. */
   public Plan triedFirst(Plan updates, Inventory seen) {
     var trials = new TreeMap<Integer, RehearsalOperation.Trial>();
     for (Step step : updates.steps()) {

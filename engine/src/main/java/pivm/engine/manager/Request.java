@@ -48,9 +48,9 @@ public sealed interface Request {
   }
 
   /**
-   * Returns the same request, with a different run manner.
+   * Returns a copy of this request that is run in a different manner.
    *
-   * @throws IllegalArgumentException if this kind of request has only the usual one
+   * @throws IllegalArgumentException if this kind of request can only be run in the usual manner
    */
   default Request in(RunManner manner) {
     if (manner.equals(RunManner.USUAL)) {
@@ -213,7 +213,7 @@ public sealed interface Request {
    * Tests backups on temporary copies, and removes copies left by earlier runs.
    *
    * @param vmids selected guests; empty for all
-   * @param share percent of them, those that have waited longest
+   * @param share the percentage of these guests to test, starting with those that have waited longest
    * @param storage for the copies; null for the usual one
    */
   record Rehearse(SortedSet<Integer> vmids, int share, @Nullable String storage)
@@ -224,7 +224,7 @@ public sealed interface Request {
   }
 
   /**
-   * Tests the changes that the manifests ask for on copies restored from backups.
+   * Tests the changes that the manifests require, using copies of the guests that are restored from backups.
    *
    * @param vmids selected guests; empty for all
    * @param upgrades true to upgrade the packages of containers too
@@ -234,14 +234,14 @@ public sealed interface Request {
       vmids = Collections.unmodifiableSortedSet(new TreeSet<>(vmids));
     }
 
-    /** Returns the request whose plan is tried. */
+    /** Returns the request that produces the changes to be tested. */
     Reconcile changes() {
       return new Reconcile(new TreeSet<ResourceKind<?>>(List.of(ResourceKinds.GUESTS)), vmids);
     }
   }
 
   /**
-   * Undoes the changes of a run, including those of manifests.
+   * Undoes the changes that a run made, including its edits to manifests.
    *
    * @param run its full name
    * @param guests selected guests; empty for all that it changed
@@ -277,7 +277,7 @@ public sealed interface Request {
   /**
    * Updates containers, VMs and nodes in one run.
    *
-   * @param goesOn true to do what the last such update has left
+   * @param goesOn true to finish what the previous update left undone
    * @param staying choices for guests that can't move; null for none
    */
   record UpdateAll(boolean goesOn, @Nullable StayingGuests staying) implements Request {
@@ -320,7 +320,7 @@ public sealed interface Request {
    *
    * @param end true to bring it back
    * @param reason for other users; may be empty
-   * @param staying guests that don't move; at the end, those that stay where they are
+   * @param staying guests that aren't moved; when maintenance ends, guests that aren't moved back
    * @param window true if it may only start in the maintenance window
    */
   record Maintenance(String node, boolean end, String reason, StayingGuests staying, boolean window)
@@ -353,7 +353,7 @@ public sealed interface Request {
     }
   }
 
-  /** Restores a node's network from before the last confirmed change. */
+  /** Restores a node's network configuration to its state before the last confirmed change. */
   record RevertNetwork(String node, NetworkOptions network) implements Request {
     public RevertNetwork(String node) {
       this(node, NetworkOptions.DEFAULT);

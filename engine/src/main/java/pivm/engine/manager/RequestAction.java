@@ -40,8 +40,8 @@ public enum RequestAction {
   /**
    * The details of a request.
    *
-   * @param guests for actions on guests: at least one; for updates of containers, none means all
-   * @param nodes for updates, none means all
+   * @param guests at least one for actions on guests; for container updates, empty means all
+   * @param nodes for updates, empty means all
    * @param name the name of a snapshot, or of the node to move to
    * @param description of a new snapshot, or the reason for emptying a node
    * @param network how a change of a network is confirmed
@@ -109,7 +109,7 @@ public enum RequestAction {
     return name.toLowerCase(Locale.ROOT).replaceAll("[_-]", "");
   }
 
-  /** True for an action on guests that must be named. */
+  /** True if the action applies to guests, which the request must name. */
   public boolean isOnGuests() {
     return switch (this) {
       case START,

@@ -75,8 +75,7 @@ record RequestApplier(
   }
 
   /**
-   * Leaves interrupted runs and the checks of their guests to the next run, since they can take
-   * long.
+   * Leaves interrupted runs and their guests' health checks to the next run, since both can take a long time.
    */
   private ApplyOutcome urgently(Request request, ApplyClient face) throws InterruptedException {
     var answers = new PlanApprovals(parts.around(request), site);
@@ -87,7 +86,7 @@ record RequestApplier(
     }
   }
 
-  /** Records that guests were verified now: a later difference is a later change. */
+  /** Records that the guests have just been verified, so that any difference found later must come from a later change. */
   private void looked(Request request, PlanningResult verified) {
     if (!(request instanceof Request.Reconcile reconcile)
         || !reconcile.resources().contains(ResourceKinds.GUESTS)) {
@@ -126,7 +125,7 @@ record RequestApplier(
     rollback().after(back -> run.run(back, unanswered()));
   }
 
-  /** Applies the decision to the plan. */
+  /** Applies the user's decision to the plan. */
   private Proposal answered(Proposal proposal, PlanDecision.Run decision, PlanApprovals answers) {
     if (!decision.forWindow().isEmpty()) {
       answers.approve(decision.forWindow(), decision.answers(), proposal.planned().request().now());

@@ -96,7 +96,7 @@ final class RequestPlanner {
   }
 
   /**
-   * Plans the differences from the manifests.
+   * Plans the changes needed to match the manifests.
    *
    * @param look an observation that has started already
    */
@@ -194,7 +194,7 @@ final class RequestPlanner {
     return new UpdateRequests(parts, declared, site, pipeline, answers);
   }
 
-  /** An error in a manifest must not keep a cluster running in a power cut, or down after it. */
+  /** An error in a manifest must not prevent shutting the cluster down during a power cut, or starting it again afterwards. */
   private Proposal power(Request request, PlanApprovals answers, Function<DesiredState, Plan> make)
       throws InterruptedException {
     DesiredState entries = NO_GUESTS;

@@ -5,7 +5,7 @@ import pivm.engine.report.DateText;
 import pivm.engine.report.PrintableText;
 
 /**
- * A maintenance that waits for its window. Its approval is stored like any other.
+ * Maintenance that is scheduled and waiting for its window. Its approval is stored like any other.
  *
  * @param by the user who has scheduled it
  * @param opens the start of the window

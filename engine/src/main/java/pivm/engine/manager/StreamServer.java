@@ -5,8 +5,7 @@ import java.io.OutputStream;
 import pivm.engine.workspace.Workspace;
 
 /**
- * An interface for other programs over standard input and output. It is loaded as a service, so
- * that only its own command needs its libraries.
+ * An interface for other programs over standard input and output. It is loaded as a service, so that its libraries are only needed by the command that starts it.
  */
 public interface StreamServer {
 

@@ -51,7 +51,7 @@ record SwitchedBack(AnswerStore consents, PlanningResult planned, SortedSet<Inte
     };
   }
 
-  /** If the entry leaves the power state to HA, HA's state counts. */
+  /** If the entry lets HA control the power state, HA's state is used. */
   private static boolean isDeclared(GuestActionPlanner action, DesiredGuest entry) {
     HighAvailability ha = entry.ha();
     String managed = entry.power() == Power.UNMANAGED && ha != null ? ha.state() : null;

@@ -80,7 +80,7 @@ public record TrialReport(
     return RehearsalText.trials(results, took);
   }
 
-  /** Returns a line for each guest, without the guests' own output. */
+  /** Returns one line per guest, excluding any output from the guests themselves. */
   public List<String> lines() {
     return Stream.concat(
             results.stream()

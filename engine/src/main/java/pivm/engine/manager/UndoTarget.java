@@ -46,7 +46,7 @@ final class UndoTarget {
     return named == null ? last(vmids) : new Request.Undo(named.id(), vmids);
   }
 
-  /** A number can be a run or a guest. */
+  /** A number can refer to either a run or a guest. */
   private @Nullable Run named(String word) {
     Run run = history.run(word).orElse(null);
     boolean guest =
@@ -90,7 +90,7 @@ final class UndoTarget {
         null);
   }
 
-  /** Returns the request of an incomplete undo, which is continued; null if the run isn't one. */
+  /** Returns the request of an incomplete undo, so that it can be continued; null if the run isn't an incomplete undo. */
   private Request.@Nullable Undo begun(Run run) {
     return isWhole(run) ? null : undone(run);
   }

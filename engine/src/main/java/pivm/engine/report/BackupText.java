@@ -44,8 +44,7 @@ public record BackupText(DateText dates) {
   }
 
   /**
-   * Returns a sentence without a full stop for each kind of gap, and for anything unknown; empty if
-   * all is well.
+   * Returns one sentence, without a full stop, for each kind of gap and for anything that is unknown. The list is empty if all is well.
    */
   public static List<String> gaps(BackupStatus status) {
     List<String> gaps = new ArrayList<>();
@@ -69,7 +68,7 @@ public record BackupText(DateText dates) {
     return gaps;
   }
 
-  /** Like {@link #gaps}, but also reports that all is well. */
+  /** Like {@link #gaps}, but says so explicitly if all is well. */
   public static List<String> coverage(BackupStatus status) {
     List<String> gaps = gaps(status);
     return gaps.isEmpty() && !status.guests().isEmpty()
@@ -107,7 +106,7 @@ public record BackupText(DateText dates) {
     };
   }
 
-  /** The heading for all guests in a state. */
+  /** Returns the heading for the guests that are in a given state. */
   public static String heading(State state) {
     return switch (state) {
       case NOT_BACKED_UP -> "No backup, and not in any job";

@@ -31,7 +31,7 @@ public enum BlockCause {
     this.word = word;
   }
 
-  /** One or two words for the start of a line. */
+  /** Returns a label of one or two words for the start of a line. */
   public String word() {
     return word;
   }

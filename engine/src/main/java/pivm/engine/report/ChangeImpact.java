@@ -11,7 +11,7 @@ import pivm.engine.model.plan.WorkDescription.Trait;
 import pivm.engine.report.PlanReport.StepLine;
 import pivm.proxmox.GuestType;
 
-/** The effect of a change for the users of a guest or other object, as one word with a symbol. */
+/** Describes how a change affects the users of a guest or other object, using one word and a symbol. */
 public enum ChangeImpact {
   DESTROYED(PlanSign.DESTROYS, "destroyed"),
   RECREATED(PlanSign.DESTROYS, "re-created"),
@@ -28,7 +28,7 @@ public enum ChangeImpact {
   FETCHED(PlanSign.ADDS, "fetched"),
   REHEARSED(PlanSign.ADDS, "on a copy"),
   STARTS(PlanSign.ADDS, "starts"),
-  /** Already written, but only effective after the guest's next restart. */
+  /** The change is already written, but only takes effect after the guest's next restart. */
   LATER(PlanSign.CHANGES, "at restart"),
   LIVE(PlanSign.CHANGES, "live"),
   CHANGED(PlanSign.CHANGES, "changed"),

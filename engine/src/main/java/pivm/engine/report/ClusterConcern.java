@@ -22,10 +22,10 @@ public enum ClusterConcern {
   /** A node is in maintenance. */
   OUT_OF_SERVICE,
   SCHEDULED,
-  /** No action by a user is needed. */
+  /** Nothing requires a user's attention right now. */
   WELL;
 
-  /** Describes the number of affected guests in a sentence. */
+  /** Returns a sentence that states how many guests are affected. */
   String sentence(long guests) {
     return switch (this) {
       case APPROVAL -> CountedNouns.of(guests, "change needs", "changes need") + " your approval.";

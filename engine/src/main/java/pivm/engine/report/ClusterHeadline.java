@@ -30,7 +30,7 @@ public final class ClusterHeadline {
     return number == 0 ? this : add(concern, concern.sentence(number));
   }
 
-  /** Adds the number of affected guests, with their names if they are few. */
+  /** Adds the number of affected guests, and their names if there are only a few. */
   public ClusterHeadline addNamed(ClusterConcern concern, List<String> guests) {
     if (guests.isEmpty() || guests.size() > MOST_NAMES) {
       return add(concern, guests.size());
@@ -45,7 +45,7 @@ public final class ClusterHeadline {
    * Adds problems of the cluster itself: offline nodes and lost quorum.
    *
    * @param since the time since which nodes have been offline, if known
-   * @param known tests by VMID if the reader may know about a guest
+   * @param known tests whether the reader is allowed to see the guest with a given VMID
    */
   public ClusterHeadline add(
       Inventory seen, Map<String, Instant> since, DateText dates, IntPredicate known) {
@@ -97,7 +97,7 @@ public final class ClusterHeadline {
         .orElse("");
   }
 
-  /** Title and text in one line. */
+  /** Returns the title and text on one line. */
   public String text() {
     return rest().isEmpty() ? title() : title() + " " + rest();
   }

@@ -94,7 +94,7 @@ final class ColumnGrid {
     }
   }
 
-  /** The header line. Columns below their row have no header. */
+  /** The header line. Columns that were moved below their row have no header. */
   List<String> titles(List<String> titles) {
     List<String> there = new ArrayList<>();
     for (int i = 0; i < widths.length; i++) {

@@ -10,13 +10,13 @@ import pivm.engine.rails.GuestDisk;
 import pivm.proxmox.GuestType;
 
 /**
- * The change that makes room in a full file system of a guest: enlarging its disk by a quarter.
+ * Makes room in a guest's full file system by enlarging its disk by a quarter.
  *
  * @param disks the disks that may hold the file system; usually one
  */
 public record DiskGrowth(ObservedGuest guest, FileSystemUse full, List<GuestDisk> disks) {
 
-  /** A VM's disks, without those that hold firmware settings. */
+  /** Matches a VM's disks, except those that hold firmware settings. */
   private static final Pattern DATA = Pattern.compile("(?:scsi|virtio|sata|ide)\\d+");
 
   public DiskGrowth {
@@ -24,7 +24,7 @@ public record DiskGrowth(ObservedGuest guest, FileSystemUse full, List<GuestDisk
   }
 
   /**
-   * Finds the disk of a full file system.
+   * Finds the disk that holds a full file system.
    *
    * @param guest with its configuration
    */
@@ -42,7 +42,7 @@ public record DiskGrowth(ObservedGuest guest, FileSystemUse full, List<GuestDisk
   /**
    * Returns the requests for all full file systems.
    *
-   * @param request the command or tool that takes the field after it
+   * @param request the command or tool to which the field is appended
    */
   public static List<String> all(ObservedGuest guest, GuestLoad load, String request) {
     return load.full().stream().map(one -> of(guest, one).text(request)).distinct().toList();
@@ -50,16 +50,16 @@ public record DiskGrowth(ObservedGuest guest, FileSystemUse full, List<GuestDisk
 
   /**
    * Returns the manifest field with its new value, such as {@code storage=local-lvm:10}; empty if
-   * it isn't known which disk holds the file system, or how large that is.
+   * it isn't known which disk holds the file system, or how large that disk is.
    */
   public String field() {
     return disks.size() == 1 && disks.getFirst().size() != null ? field(disks.getFirst()) : "";
   }
 
   /**
-   * Returns the request that grows the disk, and how to enlarge the file system.
+   * Returns the request that enlarges the disk, followed by instructions for enlarging the file system.
    *
-   * @param request the command or tool that takes the field after it
+   * @param request the command or tool to which the field is appended
    */
   public String text(String request) {
     if (disks.isEmpty()) {
@@ -78,7 +78,7 @@ public record DiskGrowth(ObservedGuest guest, FileSystemUse full, List<GuestDisk
         + inside();
   }
 
-  /** Returns how to enlarge the file system after its disk has grown. */
+  /** Returns instructions for enlarging the file system after its disk has grown. */
   public String inside() {
     if (guest.type() == GuestType.LXC) {
       return "The file system grows with it.";
@@ -125,7 +125,7 @@ public record DiskGrowth(ObservedGuest guest, FileSystemUse full, List<GuestDisk
                 DATA.matcher(one.getKey()).matches() && one.getValue().contains("cloudinit"));
   }
 
-  /** Manifests have a field for the first disk, and the others in the options. */
+  /** In a manifest, the first disk has its own field; the other disks are declared in the options. */
   private static String field(GuestDisk disk) {
     boolean first = disk.key().equals("rootfs") || disk.key().equals("scsi0");
     return (first ? "storage=" : "options." + disk.key() + "=") + larger(disk);

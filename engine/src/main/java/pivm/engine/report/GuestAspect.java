@@ -13,9 +13,9 @@ import pivm.engine.model.manifest.NetworkCard;
 import pivm.engine.rails.SpelledNumbers;
 import pivm.proxmox.config.Subnet;
 
-/** A fact that lists can show for each guest, with a suitable sort order. */
+/** A property that lists can show for each guest, together with a suitable sort order. */
 public sealed interface GuestAspect {
-  /** The names that users type to select them. */
+  /** The names that users type to select an aspect. */
   List<String> WORDS = List.of("network", "load", "start");
 
   /** Returns the fact about a guest. */

@@ -14,7 +14,7 @@ import pivm.engine.model.inventory.Inventory;
 public final class GuestStates {
   private static final int SHOWN = 4;
 
-  /** The states by VMID, without guests that are in sync. */
+  /** Returns the state of each guest by VMID, omitting guests that are in sync. */
   public static SortedMap<Integer, GuestState> of(PlanReport report, DateText dates) {
     var states = new TreeMap<Integer, GuestState>();
     for (PlanLine line : PlanLines.each(report, dates)) {
@@ -65,7 +65,7 @@ public final class GuestStates {
     return NameList.some(names, SHOWN).replace(LineWrapper.TIE, ' ');
   }
 
-  /** Null for anything that stays unchanged. */
+  /** Returns null for anything that stays unchanged. */
   private static @Nullable GuestState state(PlanGroup.Category category) {
     return switch (category) {
       case APPROVAL, TOGETHER -> GuestState.APPROVAL;

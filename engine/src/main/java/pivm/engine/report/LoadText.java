@@ -31,8 +31,7 @@ public record LoadText(DateText dates, UnaryOperator<String> path) {
 
   /**
    * Returns full file systems and current shortages, the worst first: {@code Waits for its disk 40
-   * % of the time since 09:10; pve-1 waits for disks 45 % of the time.} If there are none, says so
-   * and names the latest.
+   * % of the time since 09:10; pve-1 waits for disks 45 % of the time.} If there are none, the text says so and names the most recent shortage.
    */
   public String summary(GuestLoad load) {
     List<String> sentences = new ArrayList<>();
@@ -63,7 +62,7 @@ public record LoadText(DateText dates, UnaryOperator<String> path) {
     return String.join(" ", sentences);
   }
 
-  /** Returns a node's current shortages with the tasks that may cause them, or the latest one. */
+  /** Returns a node's current shortages and the tasks that may be causing them. If there are none, returns the most recent shortage. */
   public String summary(NodeLoad load) {
     LoadSeries series = load.series();
     if (series == null) {
@@ -96,8 +95,7 @@ public record LoadText(DateText dates, UnaryOperator<String> path) {
   }
 
   /**
-   * Returns what a node waits for, for a column: {@code disks 45 %, CPU 30 %}; empty if it waits
-   * for nothing, {@code ?} if that is unknown.
+   * Returns the resources that a node is waiting for, formatted for a table column: {@code disks 45 %, CPU 30 %}; empty if it waits for nothing, {@code ?} if that is unknown.
    */
   public static String waits(@Nullable NodeLoad load) {
     LoadSeries series = load == null ? null : load.series();
@@ -136,14 +134,14 @@ public record LoadText(DateText dates, UnaryOperator<String> path) {
     return percent(share) + " of the time";
   }
 
-  /** A VM can use slightly more than its cores, since the emulator runs too. */
+  /** A VM can use slightly more CPU than its cores provide, since the emulator needs some too. */
   private static String percent(double share) {
     return Math.round(Math.min(1, share) * 100) + " %";
   }
 
   /**
    * Returns what the node's own figures say about the same resource. If a guest waits for a CPU
-   * while its node has idle ones, its own limit is the cause.
+   * while its node has idle CPUs, the guest's own limit is the cause.
    */
   private static String onNode(Shortage one, @Nullable NodeLoad node) {
     LoadSeries series = node == null ? null : node.series();

@@ -13,7 +13,7 @@ import pivm.engine.rails.Preflight;
 import pivm.engine.rails.Preflight.Reading;
 import pivm.engine.rails.SpelledNumbers;
 
-/** Summarizes the consequences for the user before a guest is destroyed or stopped. */
+/** Tells the user what the consequences will be before a guest is destroyed or stopped. */
 final class LossText {
   private static final int SHOWN = 6;
 
@@ -138,7 +138,7 @@ final class LossText {
   }
 
   /**
-   * @param informative true if the start of the sentence is worth showing without any services
+   * @param informative true if the start of the sentence is worth showing even when no services are listed
    */
   private void running(String start, boolean informative) {
     if (check.power() == PowerState.STOPPED) {

@@ -11,9 +11,9 @@ import pivm.engine.model.plan.SetupOperation;
 import pivm.engine.model.plan.Step;
 import pivm.proxmox.GuestType;
 
-/** The remarks of a plan about the health check and the file system of an existing guest. */
+/** Writes a plan's notes about an existing guest's health check and file system. */
 public final class MannerNotes {
-  /** Returns sentences about the steps of one change. */
+  /** Returns the notes for the steps of one change. */
   public static List<String> of(Change change, List<Step> steps) {
     List<String> notes = new ArrayList<>();
     if (change.action() == ChangeAction.CREATE) {

@@ -27,7 +27,7 @@ public final class MetricsText {
    */
   public record LastRun(Instant ended, Duration took, boolean failed) {}
 
-  /** Sets the cluster for the following metrics. */
+  /** Sets the cluster that subsequent metrics refer to. */
   public void on(String cluster) {
     label = "{cluster=\"" + cluster + "\"}";
   }

@@ -14,7 +14,7 @@ public final class NameList {
     return String.join(", ", parts(names));
   }
 
-  /** Combines names and limits their number; the rest is only counted. */
+  /** Combines names and limits how many are shown; the remaining names are only counted. */
   public static String some(List<String> names, int most) {
     List<String> all = parts(names);
     if (all.size() <= most) {

@@ -52,7 +52,7 @@ public final class NodeScript {
     return List.copyOf(works.values());
   }
 
-  /** The commands with a shell variable in place of the VMID. */
+  /** Returns the commands, with a shell variable in place of the VMID. */
   private static List<String> shape(Work work) {
     Pattern number = Pattern.compile("(?<![\\w.:$-])" + work.vmid() + "(?![\\w.:-])");
     List<String> shape = new ArrayList<>();

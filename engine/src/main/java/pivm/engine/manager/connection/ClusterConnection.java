@@ -125,7 +125,7 @@ public record ClusterConnection(
   /**
    * Returns the lock that allows only one manager to change the cluster at a time.
    *
-   * @param store the store whose own lock is held whenever this one is acquired
+   * @param store the store, whose own lock is always held when the cluster lock is acquired
    */
   public ClusterLock lock(Store store) {
     String holder =
@@ -211,7 +211,7 @@ public record ClusterConnection(
   }
 
   /**
-   * Returns the identity of this cluster, the same on a node as over HTTPS.
+   * Returns the identity of this cluster, which is the same whether it is read on a node or over HTTPS.
    *
    * @throws PivmException if Proxmox VE doesn't show it
    */
@@ -248,7 +248,7 @@ public record ClusterConnection(
     return store(site, cluster, node == null ? filesHere(cluster) : node.pmxcfs());
   }
 
-  /** Opens the store of a cluster that need not be reachable now. */
+  /** Opens a cluster's store, even if the cluster is currently unreachable. */
   public static Store remembered(Workspace site, String cluster) {
     return store(site, cluster, filesHere(cluster));
   }
@@ -259,8 +259,7 @@ public record ClusterConnection(
   }
 
   /**
-   * Finds the cluster file system if this runs as root on a node of that cluster, however it is
-   * accessed; null elsewhere.
+   * Finds the cluster file system if PIVM is running as root on one of the cluster's nodes, regardless of how it connects to the cluster. Returns null otherwise.
    */
   private static @Nullable Path filesHere(String cluster) {
     NodeAccess here = NodeAccess.here();

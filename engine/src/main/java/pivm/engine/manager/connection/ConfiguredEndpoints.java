@@ -78,7 +78,7 @@ public final class ConfiguredEndpoints {
     return new RecordingProxmox(proxmox, this);
   }
 
-  /** Updates the list of nodes at the end of a command, so that it doesn't delay the command. */
+  /** Updates the list of nodes at the end of a command, so that the update doesn't delay the command. */
   private record RecordingProxmox(HttpsProxmox proxmox, ConfiguredEndpoints endpoints)
       implements Proxmox {
     @Override
@@ -100,7 +100,7 @@ public final class ConfiguredEndpoints {
     }
   }
 
-  /** Returns the other nodes as they were last reported; empty if they never were. */
+  /** Returns the other nodes that the cluster last reported; empty if it has never reported any. */
   private List<Endpoint> remembered() {
     var nodes = new ArrayList<Endpoint>();
     try {

@@ -41,8 +41,7 @@ public record LoginTicket(String text, boolean needsCode) {
   }
 
   /**
-   * Uses Proxmox's own rules to tell them apart; it compares recovery keys literally, in the form
-   * in which it showed them.
+   * Uses Proxmox's own rules to tell the types of code apart. Proxmox compares recovery keys literally, in the form in which it displayed them.
    */
   private static String response(String code) {
     if (code.matches("\\d{6,8}")) {

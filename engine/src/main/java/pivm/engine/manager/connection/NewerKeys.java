@@ -40,13 +40,13 @@ public final class NewerKeys {
     this.site = site;
   }
 
-  /** Returns the keys in the table and those of the configured node. */
+  /** Returns the keys in PIVM's table, plus the keys that the configured node supports. */
   public static KnownKeys of(Workspace site) {
     return KnownKeys.asking(new NewerKeys(site)::ask, new NewerKeys(site)::guests);
   }
 
   /**
-   * Returns the keys of the table and those that any node has reported before, without a request.
+   * Returns the keys in PIVM's table, plus any that a node has reported before. No request is sent.
    */
   public static KnownKeys remembered(Workspace site) {
     return KnownKeys.asking(new NewerKeys(site)::remember, Set::of);

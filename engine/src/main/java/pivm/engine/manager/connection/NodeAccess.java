@@ -45,20 +45,20 @@ public record NodeAccess(String node, Path pmxcfs, @Nullable Path folder, Comman
 
   /**
    * Returns access to the node with the given cluster file system, which may be a simulated one;
-   * null if its commands or its name can't be found.
+   * null if the node's commands or name can't be found.
    */
   public static @Nullable NodeAccess at(Path pmxcfs, Map<String, String> environment) {
     return at(pmxcfs, environment, here());
   }
 
   /**
-   * Like {@link #at}, but null on a real node, where the folder may be a copy from another cluster.
+   * Like {@link #at}, but returns null on a real node, where the folder may be a copy from another cluster.
    */
   static @Nullable NodeAccess simulated(Path pmxcfs, Map<String, String> environment) {
     return Files.exists(PMXCFS) ? null : at(pmxcfs, environment, null);
   }
 
-  /** The commands of a simulated node are in one folder, those of a real one in several. */
+  /** A simulated node keeps its commands in one folder, while a real node has them in several. */
   static @Nullable NodeAccess at(
       Path pmxcfs, Map<String, String> environment, @Nullable NodeAccess here) {
     if (here != null && here.pmxcfs().equals(pmxcfs)) {
@@ -90,9 +90,8 @@ public record NodeAccess(String node, Path pmxcfs, @Nullable Path folder, Comman
   }
 
   /**
-   * A root shell on this node, and by ssh on the others of its cluster. A folder with substitutes
-   * for a node's commands counts as a node only if it has a shell too; otherwise this machine would
-   * be mistaken for one.
+   * Returns a root shell that runs commands directly on this node, and over ssh on the other nodes of the cluster. A folder with substitutes
+   * for a node's commands counts as a node only if it has a shell too; otherwise this machine would be mistaken for a node.
    */
   public NodeShell nodes() {
     return folder == null || Files.isExecutable(folder.resolve("sh"))

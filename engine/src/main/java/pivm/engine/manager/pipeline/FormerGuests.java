@@ -12,7 +12,7 @@ import pivm.engine.run.history.History;
 import pivm.engine.run.history.JournalRecord;
 import pivm.engine.run.history.Run;
 
-/** Searches the history for earlier guests with the VMIDs of new ones. */
+/** Searches the history for earlier guests that had the same VMIDs as new guests. */
 final class FormerGuests {
   private final PipelineContext around;
 

@@ -83,12 +83,12 @@ public final class Pipeline {
       return about(new TreeSet<>());
     }
 
-    /** No answers, for a command that names guests. */
+    /** Creates an input without any answers, for a command that names guests. */
     public static ReviewInput about(SortedSet<Integer> named) {
       return new ReviewInput(List.of(), List.of(), new TreeMap<>(), named);
     }
 
-    /** Adds guests that return to the state in their entries. */
+    /** Adds guests that are to be reset to the state that their entries declare. */
     public ReviewInput resetting(SortedSet<Integer> guests) {
       return new ReviewInput(given, approvals, holds, named, guests);
     }
@@ -166,7 +166,7 @@ public final class Pipeline {
   }
 
   /**
-   * Plans a command about single guests, regardless of the manifests.
+   * Plans a command that acts on individual guests, regardless of the manifests.
    *
    * @param guests the guests to read
    * @param make creates the plan from the observation
@@ -187,7 +187,7 @@ public final class Pipeline {
   }
 
   /**
-   * Plans a single change of a guest, with a temporary manifest entry.
+   * Plans a one-off change to a guest, using a temporary manifest entry.
    *
    * @param once creates the entry from the observed state
    */
@@ -260,7 +260,7 @@ public final class Pipeline {
     }
   }
 
-  /** Returns the nodes with a root shell, among those where the plan needs one. */
+  /** Returns the nodes on which the plan needs a root shell and one is available. */
   private SortedSet<String> shells(Plan plan) {
     var shells = new TreeSet<String>();
     for (Step step : plan.steps()) {
@@ -315,7 +315,7 @@ public final class Pipeline {
   }
 
   /**
-   * A token has at most the permissions of its user, so missing ones may have to be granted to
+   * A token has at most the permissions of its user, so missing permissions may have to be granted to
    * both.
    */
   private @Nullable AccessRights owner() {

@@ -9,7 +9,7 @@ import pivm.engine.rails.Preflight;
 public interface PreflightSource {
 
   /**
-   * Reads everything that is readable; the result contains the reason for the rest.
+   * Reads whatever can be read. For anything else, the result explains why it couldn't be read.
    *
    * @throws InterruptedException if the wait for a guest's answer is interrupted
    */

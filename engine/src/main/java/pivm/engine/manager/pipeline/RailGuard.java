@@ -25,10 +25,8 @@ import pivm.engine.rails.rule.MemoryLedger;
 import pivm.engine.run.StepGuard;
 
 /**
- * Checks the rails again before each step of a run. The cluster as a whole is read again at most
- * every few seconds and shared by the steps in between; the step's own guest is always read again.
- * If there isn't enough memory, the guests that this run has stopped or moved are read one by one
- * for some time before the step is refused.
+ * Checks the rails again before each step of a run. The cluster as a whole is read at most once every few seconds, and the steps in between share that reading. The step's own guest is always read again.
+ * If there isn't enough memory, the guard polls the guests that this run has stopped or moved for a while before it refuses the step.
  */
 final class RailGuard implements StepGuard {
   private static final Duration MAX_AGE = Duration.ofSeconds(3);
@@ -128,8 +126,8 @@ final class RailGuard implements StepGuard {
   }
 
   /**
-   * Returns the holds from the review, and later ones. A guest that this run has shut down can be
-   * started again, but not destroyed; a rollback isn't blocked by the hold that belongs to it.
+   * Returns the holds that were known at the review, plus any that were added later. A guest that this run has shut down can be
+   * started again, but not destroyed. A rollback isn't blocked by its own hold.
    */
   private SortedMap<Integer, Hold> holds(Step step) {
     var all = new TreeMap<>(consents.holds());
@@ -160,7 +158,7 @@ final class RailGuard implements StepGuard {
     return present;
   }
 
-  /** This run may have created the source of the copy after the reading. */
+  /** This run may have created the source of the copy after the cluster was last read. */
   private Reading forCopying(Step step, Reading present) {
     return step.operation() instanceof Operation.Clone clone
             && present.inventory().guest(clone.source()) == null
@@ -168,7 +166,7 @@ final class RailGuard implements StepGuard {
         : present;
   }
 
-  /** Returns the reading with the latest data about the step's guest. */
+  /** Returns the cluster reading, updated with the latest data about the step's guest. */
   private Inventory with(
       Step step,
       String node,

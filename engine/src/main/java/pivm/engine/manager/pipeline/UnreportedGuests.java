@@ -15,7 +15,7 @@ final class UnreportedGuests {
   private UnreportedGuests() {}
 
   /**
-   * Returns these guests on certain nodes. They are read individually, because the memory rail has
+   * Returns the unreported guests on the given nodes. They are read individually, because the memory rail has
    * to count them.
    */
   static PlanningNeeds on(SortedSet<String> nodes, Inventory inventory) {
