@@ -26,13 +26,13 @@ public final class RefusalAdvice {
       case ProxmoxException.NoQuorum _ ->
           "Nothing can be changed until the cluster has quorum again. To check, run on a"
               + " node: pvecm status";
-      case ProxmoxException.Locked _ -> "Run it again when the other task has finished.";
+      case ProxmoxException.Locked _ -> "Run the command again when the other task has finished.";
       case ProxmoxException.DigestMismatch _ ->
           "It was changed manually in the meantime. Next: pivm plan";
       default ->
           switch (refusal.remedy()) {
             case PERSON -> "Correct this, then plan again.";
-            case WAIT -> "Run it again when the other task has finished.";
+            case WAIT -> "Run the command again when the other task has finished.";
             case RETRY -> "Run it again.";
             case BUG -> "This looks like a bug in PIVM; please report it.";
           };

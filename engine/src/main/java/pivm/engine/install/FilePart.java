@@ -61,7 +61,7 @@ public record FilePart(
         ? new Look(State.OTHER, "its content differs")
         : new Look(
             State.BARRED,
-            "it was edited, so it is kept; to restore it, delete the file and run this again");
+            "it was edited, so it is kept; to restore the original, delete the file and run this command again");
   }
 
   @Override

@@ -87,7 +87,7 @@ public final class InstallParts {
 
     @Override
     public String remove() throws java.io.IOException {
-      throw new java.io.IOException("this is not a Proxmox VE node, or not root on it");
+      throw new java.io.IOException("this is not a Proxmox VE node, or PIVM isn't running as root");
     }
   }
 }

@@ -37,7 +37,7 @@ public record ScriptPart(Path place, String path, String text) implements Instal
   public Look look() throws IOException {
     return !Files.exists(place) || Files.readString(place).equals(mended())
         ? Look.of(State.THERE)
-        : new Look(State.OTHER, "it runs pivm without --yes, which changes nothing in a timer");
+        : new Look(State.OTHER, "it runs pivm without --yes, so nothing is changed when a timer starts it");
   }
 
   private String mended() throws IOException {

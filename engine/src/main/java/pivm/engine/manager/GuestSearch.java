@@ -75,7 +75,7 @@ public record GuestSearch(ClusterManager manager) {
             manager
                 .site()
                 .remark(
-                    "warning: not searched for "
+                    "warning: incomplete search for "
                         + word
                         + ": "
                         + part.subject()

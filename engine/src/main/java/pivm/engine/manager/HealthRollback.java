@@ -88,7 +88,7 @@ final class HealthRollback {
                 subject
                     + (found.fails()
                         ? " already fails its health check before this run"
-                        : " can't be seen before this run")
+                        : " can't be checked before this run")
                     + ", so it won't be checked afterwards: "
                     + found.reason());
           }

@@ -127,7 +127,7 @@ public final class PlanApprovals {
   public void approveOmissions(SortedSet<Integer> vmids) {
     if (!(around.actor() instanceof Actor.Human)) {
       throw new IllegalArgumentException(
-          around.actor().label() + " cannot approve what entries leave out: only a person can");
+          around.actor().label() + " cannot approve removing what entries leave out: only a person can");
     }
     new DeclaredStore(around.store()).takeWhole(vmids);
   }

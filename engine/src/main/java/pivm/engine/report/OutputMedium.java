@@ -1,7 +1,7 @@
 package pivm.engine.report;
 
 /**
- * The target of text output.
+ * The destination to which text output is written.
  *
  * @param width number of columns. Text for users is wrapped, except ids and commands
  * @param terminal true for a user at a terminal; false for programs and files, which get one item

@@ -75,7 +75,7 @@ public final class PlanComment {
     }
   }
 
-  /** The remaining free memory of each affected node, from the last message of the memory rail. */
+  /** Adds the remaining free memory of each affected node, taken from the memory rail's last message. */
   private static void memory(PlanReport report, List<String> lines) {
     Map<String, String> nodes = new TreeMap<>();
     for (Verdict verdict : report.verdicts()) {
@@ -90,7 +90,7 @@ public final class PlanComment {
     }
   }
 
-  /** Formats lines as a code block with a fence that doesn't occur in them. */
+  /** Formats lines as a code block, using a fence that doesn't occur in any of the lines. */
   public static String code(List<String> lines) {
     String fence = "```";
     Matcher fences = FENCES.matcher(String.join("\n", lines));

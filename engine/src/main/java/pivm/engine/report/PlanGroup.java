@@ -13,13 +13,13 @@ public record PlanGroup(Category category, List<Line> lines) {
   /** The categories of a plan's changes, in display order. */
   public enum Category {
     APPROVAL("Needs approval"),
-    /** Harmless changes that need approval because there are so many. */
+    /** Harmless changes that need approval because there are so many of them. */
     TOGETHER("Needs approval together"),
     BLOCKED("Blocked"),
     /** Destructive changes that a user or the manifest has already approved. */
     APPROVED("Approved already"),
     FREE("No approval needed"),
-    /** Changes without approval that are applied in the next maintenance window. */
+    /** Changes that need no approval and are applied in the next maintenance window. */
     SCHEDULED("Scheduled"),
     WAITING("Waits for a restart"),
     /** Changes that a user has put on hold. */
@@ -53,10 +53,10 @@ public record PlanGroup(Category category, List<Line> lines) {
   }
 
   /**
-   * A change of one object, or the same change of several.
+   * A change to one object, or the same change to several objects.
    *
-   * @param impact null if a cause keeps it from being made, or if the line is only a question
-   * @param cause null if nothing keeps it from being made
+   * @param impact null if the change is blocked, or if the line is only a question
+   * @param cause null if the change isn't blocked
    * @param names {@code web-01 to web-34}
    * @param place {@code lxc 401, pve-3}
    * @param what the old and new values
@@ -80,7 +80,7 @@ public record PlanGroup(Category category, List<Line> lines) {
       steps = List.copyOf(steps);
     }
 
-    /** What happens, in one or two words: {@code restarts}. Empty for a question. */
+    /** Describes the change in one or two words: {@code restarts}. Empty for a question. */
     public String word() {
       return impact != null ? impact.word() : cause != null ? cause.word() : "";
     }
@@ -112,7 +112,7 @@ public record PlanGroup(Category category, List<Line> lines) {
   /**
    * Returns the groups for a user who may not see all guests.
    *
-   * @param known tests by VMID if the user may know about a guest
+   * @param known tests whether the user is allowed to see the guest with a given VMID
    */
   public static List<PlanGroup> of(PlanReport report, DateText dates, IntPredicate known) {
     List<PlanLine> each =

@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.report.PlanGroup.Category;
 
-/** The first line of a plan: a summary with numbers. */
+/** Writes the first line of a plan, which summarizes the plan in numbers. */
 final class PlanHeadline {
 
   /**
@@ -20,7 +20,7 @@ final class PlanHeadline {
     return of(report, lines, "your approval");
   }
 
-  /** Variant for readers who may not be the ones to approve. */
+  /** This variant is for readers who might not be the person who approves the plan. */
   static String impersonal(PlanReport report, List<PlanLine> lines) {
     return of(report, lines, "approval");
   }
@@ -66,7 +66,7 @@ final class PlanHeadline {
     return words.isEmpty() ? "The plan" : PlanWords.listed(words);
   }
 
-  /** Removes duplicates: a node or guest has a line for its change and one for each obstacle. */
+  /** Removes duplicates, which occur because a node or guest has one line for its change and another for each obstacle. */
   private static Collection<PlanSubject> distinct(Stream<PlanLine> changes) {
     Map<Object, PlanSubject> things = new LinkedHashMap<>();
     changes

@@ -17,7 +17,7 @@ import pivm.engine.report.PlanReport.Standing;
 import pivm.engine.report.PlanReport.StepLine;
 
 /**
- * An object changed by a plan, as counted and named for users.
+ * An object that a plan changes, in the form in which it is counted and named for users.
  *
  * @param noun {@code guest}, {@code image}, {@code node}
  * @param steps the steps to be applied now, in the plan's order
@@ -29,7 +29,7 @@ public record PlanItem(String name, String noun, List<Step> steps, boolean block
   }
 
   /**
-   * A declared change that is impossible.
+   * A declared change that can't be made.
    *
    * @param reason a short reason: {@code no memory on pve-5}
    */
@@ -81,7 +81,7 @@ public record PlanItem(String name, String noun, List<Step> steps, boolean block
         .toList();
   }
 
-  /** Changes postponed until a restart is allowed, with the reason. */
+  /** Returns the changes that are postponed until a restart is allowed, each with its reason. */
   public static List<Hindrance> waiting(PlanReport report, DateText dates) {
     Map<String, Integer> guests = new HashMap<>();
     report.steps().forEach(line -> guests.put(line.id(), line.step().vmid()));

@@ -5,7 +5,7 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.report.PlanGroup.Category;
 
 /**
- * A planned change of one object, or the same change of several.
+ * A planned change to one object, or the same change to several objects.
  *
  * @param sign a symbol that has the same meaning as the effect
  * @param impact the effect; null if the change can't be made
@@ -30,7 +30,7 @@ record PlanLine(
     steps = List.copyOf(steps);
   }
 
-  /** True if both lines differ only in their objects. */
+  /** True if the two lines differ only in the objects that they refer to. */
   boolean alike(PlanLine other) {
     return category == other.category
         && impact == other.impact
@@ -40,7 +40,7 @@ record PlanLine(
         && things.getFirst().type().equals(other.things.getFirst().type());
   }
 
-  /** What happens, in one or two words: {@code restarts}. */
+  /** Describes the change in one or two words: {@code restarts}. */
   String word() {
     return impact != null ? impact.word() : cause != null ? cause.word() : "";
   }

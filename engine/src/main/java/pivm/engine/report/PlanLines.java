@@ -94,7 +94,7 @@ final class PlanLines {
   }
 
   /**
-   * Combines similar lines of some categories.
+   * Combines similar lines within the selected categories.
    *
    * @param categories selects the categories to combine
    */
@@ -177,7 +177,7 @@ final class PlanLines {
     return there.stream().filter(line -> belongs(line.step(), change)).toList();
   }
 
-  /** True for a step of a change that isn't about a guest. */
+  /** True if the step belongs to a change that isn't about a guest. */
   private static boolean belongs(Step step, Change change) {
     return step.operation() instanceof Work work
         && work.kind().equals(change.kind())
@@ -330,8 +330,7 @@ final class PlanLines {
   }
 
   /**
-   * Describes the protection of a guest only if it matters: for changes that can't be undone, and
-   * for those that wait for a backup.
+   * Describes a guest's protection, but only where it matters: for changes that can't be undone, and for changes that wait for a backup.
    */
   private List<String> protection(List<StepLine> steps) {
     return steps.stream().map(step -> protection.get(step.id())).filter(Objects::nonNull).toList();
@@ -387,7 +386,7 @@ final class PlanLines {
         List.of());
   }
 
-  /** Formats a sentence, without a full stop after a command, so that it can be copied. */
+  /** Formats a sentence. If it ends with a command, the full stop is omitted so that the command can be copied. */
   private String sentence(String message) {
     String sentence = dates.moments(LossText.sentence(message));
     return RailRemarks.endsWithCommand(message)

@@ -23,7 +23,7 @@ import pivm.engine.rails.Verdict;
 import pivm.engine.rails.review.ReviewedPlan;
 
 /**
- * A plan after all checks, as the common source for every output format.
+ * A plan that has been through all checks. Every output format is generated from it.
  *
  * @param obstacles declarations that can't be planned; the verdicts contain them as well
  * @param confirmations open questions
@@ -71,7 +71,7 @@ public record PlanReport(
     BLOCKED
   }
 
-  /** A step with the equivalent shell command. */
+  /** A step, together with its equivalent shell command. */
   public record StepLine(Step step, Standing standing) {
     public String id() {
       return step.id();
@@ -174,7 +174,7 @@ public record PlanReport(
   }
 
   /**
-   * Removes the command for a single permission from a message if one command grants all of them.
+   * Removes from a message the command that grants a single permission, if another command grants all missing permissions at once.
    */
   String said(String sentence) {
     return grant.isEmpty() ? sentence : sentence.replaceFirst("(?s); grant (?:it|them): .*", ".");
@@ -194,7 +194,7 @@ public record PlanReport(
         .count();
   }
 
-  /** Declared guests that no longer exist and need a decision by the user. */
+  /** Returns the declared guests that no longer exist, about which the user has to make a decision. */
   public List<Change> gone() {
     return changes.stream().filter(change -> change.action() == ChangeAction.GONE).toList();
   }
@@ -212,7 +212,7 @@ public record PlanReport(
     return isEmpty() && coverage.complete() && waiting().isEmpty() && gone().isEmpty();
   }
 
-  /** Summarizes a plan without steps in one sentence. */
+  /** Returns a one-sentence summary of a plan that has no steps. */
   public String standing() {
     return PlanWords.standing(this);
   }

@@ -1,8 +1,7 @@
 package pivm.engine.report;
 
 /**
- * The sign in front of a line of a plan. It conveys the same as the word, for readers who only
- * skim.
+ * The sign in front of a line of a plan. It has the same meaning as the word next to it, and helps readers who only skim the plan.
  */
 public enum PlanSign {
   ADDS("+"),

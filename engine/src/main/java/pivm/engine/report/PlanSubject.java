@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.ResourceKinds;
 
 /**
- * The object of a plan's line: a guest, an image or a node's network interface.
+ * The object that a line of a plan is about: a guest, an image or a node's network interface.
  *
  * @param type {@code lxc}, {@code vm}, {@code image}; may be empty
  * @param vmid 0 if it isn't a guest

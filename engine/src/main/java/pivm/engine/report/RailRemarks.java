@@ -9,8 +9,7 @@ import pivm.engine.rails.VerdictDetail;
 import pivm.engine.report.PlanReport.StepLine;
 
 /**
- * Additional remarks by the safety rails about changes that need approval: consequences and missing
- * information.
+ * Collects the safety rails' additional remarks about changes that need approval, such as consequences and missing information.
  */
 final class RailRemarks {
   private static final Pattern COMMAND =

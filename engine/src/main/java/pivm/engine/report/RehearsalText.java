@@ -38,7 +38,7 @@ public final class RehearsalText {
         + (started == 0 ? "" : " " + started + " started, but couldn't be checked.");
   }
 
-  /** The end of a sentence that starts with the guest's name. */
+  /** Describes a rehearsal's result, as the end of a sentence that starts with the guest's name. */
   public static String result(RehearsalResult result) {
     return switch (result.outcome()) {
       case CAME_BACK -> "came back in " + SpelledNumbers.took(result.took());
@@ -48,7 +48,7 @@ public final class RehearsalText {
   }
 
   /**
-   * The result of a change on a copy, as the end of a sentence that starts with the guest's name.
+   * Describes the result of testing a change on a copy, as the end of a sentence that starts with the guest's name.
    */
   public static String trial(RehearsalResult result) {
     return switch (result.outcome()) {

@@ -6,8 +6,7 @@ import java.util.regex.Pattern;
 /** Wraps text to the width of a terminal, but never inside a command to be copied. */
 public final class WrappedText {
   /**
-   * Finds commands: everything after "Next:", and node commands after a colon; only their first
-   * words within a sentence.
+   * Matches commands: everything after "Next:", and node commands that follow a colon. Within a sentence, only a command's first words are matched.
    */
   private static final Pattern COMMAND =
       Pattern.compile(

@@ -19,7 +19,7 @@ import pivm.proxmox.config.GuestConfig;
 
 /**
  * Tracks the expected state of each guest: the state that the plan is based on, plus the changes
- * made by this run. A step isn't sent if the guest differs, so that other people's edits are never
+ * made by this run. A step isn't sent if the guest differs from this state, so that other people's edits are never
  * overwritten.
  */
 final class BasisTracker {
@@ -30,7 +30,7 @@ final class BasisTracker {
     record Planned(PlanBasis basis) implements Expected {}
 
     /**
-     * Changed only by steps of this run since the last read.
+     * A guest that only this run's steps have changed since it was last read.
      *
      * @param config null for a guest that this run created and has not read yet
      * @param power null for any power state
@@ -212,9 +212,8 @@ final class BasisTracker {
   }
 
   /**
-   * Updates the expected state of a guest that a step for another guest changed too. If the guest
-   * was not read since planning, only a hash of its config is known, which can't be updated; then
-   * only the power state is compared.
+   * Updates the expected state of a guest that was also changed by a step for another guest. If the guest
+   * was not read since planning, only a hash of its config is known, and a hash can't be updated. In that case, only the power state is compared.
    */
   private static Expected and(Expected now, Operation.Call operation) {
     return switch (now) {

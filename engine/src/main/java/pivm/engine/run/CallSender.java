@@ -28,11 +28,11 @@ import pivm.proxmox.ProxmoxMessages;
 import pivm.proxmox.Upid;
 import pivm.proxmox.config.GuestConfig;
 
-/** Sends the API call of a step once, with a journal entry before it, and determines the result. */
+/** Sends a step's API call once and determines the result. A journal entry is written before the call. */
 final class CallSender {
 
   /**
-   * The error when a guest was started by someone else first (QemuServer.pm, API2/LXC/Status.pm).
+   * The error that Proxmox returns if someone else started the guest first (QemuServer.pm, API2/LXC/Status.pm).
    */
   private static final String RUNS = "already running";
 
@@ -164,8 +164,7 @@ final class CallSender {
   }
 
   /**
-   * Returns true if the call only sent a request to the HA manager. This is visible from the task's
-   * type; if the connection can't name the task, it is derived from the guest.
+   * Returns true if the call only sent a request to the HA manager. The task's type shows this. If the connection can't identify the task, the answer is derived from the guest.
    */
   private static boolean onlyAsked(Sending sending) {
     Upid upid = sending.flight().upid();
@@ -194,7 +193,7 @@ final class CallSender {
     };
   }
 
-  /** Adds advice for the user, which a task's error message doesn't contain. */
+  /** Adds advice for the user, because a task's error message doesn't contain any. */
   private static StepAttempt advised(StepAttempt attempt, ProxmoxException refused) {
     return attempt instanceof StepAttempt.End end && end.status() == StepStatus.FAILED
         ? StepAttempt.failed(end.message() + ". " + RefusalAdvice.on(refused), end.log())
@@ -355,12 +354,11 @@ final class CallSender {
   private static String notOurs(Operation.Call operation) {
     return operation.makesGuest()
         ? "; it was not created by this run: import it, or choose another VMID"
-        : "; it was created by someone else, plan again";
+        : "; it was created by someone else; plan again";
   }
 
   /**
-   * The object belongs to this run only if one of its tasks created it: in an earlier attempt whose
-   * answer was lost or that was interrupted.
+   * The object belongs to this run only if one of the run's tasks created it, in an earlier attempt that was interrupted or whose answer was lost.
    */
   private StepAttempt exists(Sending sending, String message) {
     if (!sending.life().sentBefore()) {

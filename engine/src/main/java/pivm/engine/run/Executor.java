@@ -235,7 +235,7 @@ public final class Executor {
               .because(StepOmission.DEPENDENT);
     }
 
-    /** Waits for the running steps and starts no new ones, after a journal or internal error. */
+    /** After a journal error or an internal error, waits for the running steps and starts no new ones. */
     private void letOthersEnd(Step first) {
       context.stop().ask();
       schedule.ended(first, false);

@@ -123,7 +123,7 @@ public record RunContext(
     return draft.done();
   }
 
-  /** A mutable copy, for changing single components. */
+  /** A mutable copy, used to replace individual components. */
   private static final class Draft {
     private String run;
     private Actor actor;

@@ -12,7 +12,7 @@ import pivm.engine.run.settle.GuestUnlocker;
 import pivm.engine.run.settle.TaskLeftovers;
 import pivm.proxmox.Proxmox;
 
-/** The services that running and resuming share. */
+/** The services that are needed both to execute a run and to resume one. */
 record RunParts(
     RunWaits patience,
     CurrentGuestReader guests,

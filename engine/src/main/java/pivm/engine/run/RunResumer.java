@@ -106,7 +106,7 @@ public final class RunResumer {
     }
   }
 
-  /** Settles an unfinished run if no guest is on hold. */
+  /** Settles an unfinished run, assuming that no guest is on hold. */
   public Report settle(Run run, Journal journal) {
     return settle(run, journal, Map.of());
   }
@@ -274,7 +274,7 @@ public final class RunResumer {
               + (started.decision().equals("done") ? "was started again" : "is still stopped"));
     }
 
-    /** Ends the step with the determined result. */
+    /** Ends the step with the result that was determined for it. */
     Finding end(CallSettlement settlement) {
       recorder.settled(intent.step(), settlement);
       record(settlement, Duration.ZERO);

@@ -10,7 +10,7 @@ import pivm.engine.rails.Verdict;
 public interface StepGuard {
 
   /**
-   * Checks a step with current readings. Resources for an accepted step (such as memory on a node)
+   * Checks a step against current readings. Resources for an accepted step (such as memory on a node)
    * stay reserved until {@link #ended}.
    *
    * @param node the node on which the step will run
@@ -22,7 +22,7 @@ public interface StepGuard {
   /** Releases the resources of an accepted step. */
   void ended(Step step, boolean done);
 
-  /** Accepts every step: for runs whose plan was reviewed a moment ago and has no further steps. */
+  /** Returns a guard that accepts every step. It is meant for runs whose plan was reviewed a moment ago and has no further steps. */
   static StepGuard admitting() {
     return new StepGuard() {
       @Override

@@ -6,7 +6,7 @@ import pivm.engine.model.plan.Step;
 /** Counts the attempts of a step; used by one thread. */
 final class StepLife {
 
-  /** The maximum number of migrations by others that don't count as failed attempts. */
+  /** The maximum number of times that someone else may migrate the guest before this counts as a failed attempt. */
   private static final int MOVES = 10;
 
   private final Step step;

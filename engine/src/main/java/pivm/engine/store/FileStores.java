@@ -20,8 +20,7 @@ public final class FileStores {
   private static final int DIGITS = 16;
 
   /**
-   * Returns the store of a cluster, and migrates the data that earlier versions kept for all
-   * clusters together.
+   * Returns the store of a cluster, and migrates the data that earlier versions kept in one place for all clusters.
    *
    * @param identity a fingerprint in hexadecimal digits
    */

@@ -41,7 +41,7 @@ public final class OwnerOnly {
     }
   }
 
-  /** Reads a file. Accepts a character that was written only partly when the process was killed. */
+  /** Reads a file. Tolerates a character that was only partly written because the process was killed. */
   static String text(Path file) throws IOException {
     return new String(Files.readAllBytes(file), StandardCharsets.UTF_8);
   }

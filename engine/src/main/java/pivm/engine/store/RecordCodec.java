@@ -49,7 +49,7 @@ public record RecordCodec(
               Spelling.text(Path.class, Path::of),
               Spelling.word(GuestType.class, GuestType::apiName)));
 
-  /** The reflection of a record type, which is slow to look up. */
+  /** Caches the reflection data of each record type, which is slow to look up. */
   private static final ClassValue<Shape> SHAPES =
       new ClassValue<>() {
         @Override
@@ -59,9 +59,9 @@ public record RecordCodec(
       };
 
   /**
-   * The JSON of a type.
+   * Defines how a type is represented in JSON.
    *
-   * @param read returns null if the member is missing and may be
+   * @param read returns null if the member is missing and is optional
    */
   public record Spelling<T>(
       Class<T> type, Function<T, Json> write, Function<Json, ? extends @Nullable T> read) {
@@ -70,7 +70,7 @@ public record RecordCodec(
     public static final Spelling<String> TEXT_OR_EMPTY =
         new Spelling<>(String.class, Json::of, json -> Objects.toString(json.asText(), ""));
 
-    /** A type with a {@code toString} that can be parsed. */
+    /** Returns the spelling for a type whose {@code toString} output can be parsed. */
     public static <T> Spelling<T> text(
         Class<T> type, Function<String, ? extends @Nullable T> parse) {
       Function<Json, @Nullable T> read =
@@ -81,7 +81,7 @@ public record RecordCodec(
       return new Spelling<>(type, value -> Json.of(value.toString()), read);
     }
 
-    /** An enum whose constants have words for users. */
+    /** Returns the spelling for an enum whose constants have user-facing words. */
     public static <E extends Enum<E>> Spelling<E> word(Class<E> type, Function<E, String> word) {
       Function<Json, @Nullable E> read =
           json -> {
@@ -137,7 +137,7 @@ public record RecordCodec(
     return new RecordCodec(names, all, spellings);
   }
 
-  /** Returns a copy with spellings that replace earlier ones of the same types. */
+  /** Returns a copy with additional spellings, which replace earlier spellings for the same types. */
   public RecordCodec with(Spelling<?>... more) {
     return new RecordCodec(
         names, flat, Stream.concat(Stream.of(more), spellings.stream()).toList());

@@ -24,7 +24,7 @@ public interface Store {
   Json read(String document);
 
   /**
-   * Changes a document atomically, even in case of a power failure. Concurrent changes are applied
+   * Changes a document atomically, even if the power fails. Concurrent changes are applied
    * one after the other, and none is lost.
    *
    * @param change receives the result of {@link #read}; nothing is written if it returns an equal

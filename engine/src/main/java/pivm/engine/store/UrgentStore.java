@@ -8,8 +8,7 @@ import org.jspecify.annotations.Nullable;
 import pivm.proxmox.json.Json;
 
 /**
- * The store of a run that must not be held up, neither by another run on this machine nor by a
- * cluster file system that can't be written without quorum.
+ * The store for a run that must not be delayed, either by another run on this machine or by a cluster file system that can't be written without quorum.
  */
 public final class UrgentStore implements Store {
   private final Store store;
@@ -29,7 +28,7 @@ public final class UrgentStore implements Store {
     return store.read(document);
   }
 
-  /** A node's own copy of a document is read too, and shared again with the next change. */
+  /** The node's local copy of a document is read as well, and the next change shares its content with the cluster again. */
   @Override
   public void change(String document, UnaryOperator<Json> change) {
     try {

@@ -10,7 +10,7 @@ import pivm.engine.text.ManifestFormatter.Item;
 import pivm.proxmox.json.Json;
 import pivm.proxmox.json.JsonText;
 
-/** Edits JSON text and follows the formatting of the surrounding lines. */
+/** Edits JSON text, matching the formatting of the surrounding lines. */
 public final class TextEdit {
   private static final Pattern INDENTED = Pattern.compile("\\n([ \\t]+)\\S");
 

@@ -26,7 +26,7 @@ record TextGap(List<Comment> comments, int comma, int newlines) {
     }
   }
 
-  /** Parses the text between two positions, inclusive and exclusive. */
+  /** Parses the text from a start position (inclusive) to an end position (exclusive). */
   static TextGap read(String text, int from, int to) {
     return new Scan(text, to).read(from);
   }

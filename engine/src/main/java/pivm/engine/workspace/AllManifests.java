@@ -11,7 +11,7 @@ import pivm.engine.model.manifest.Finding;
 import pivm.engine.model.manifest.read.ReadManifest;
 import pivm.engine.model.manifest.schema.KnownKeys;
 
-/** The manifests of a workspace, of every kind. */
+/** Holds all of a workspace's manifests, for every kind of resource. */
 public record AllManifests(List<Manifest<?>> manifests) {
 
   /** A manifest with its content. */

@@ -19,7 +19,7 @@ import pivm.engine.model.manifest.read.NamedGuests;
 import pivm.engine.model.manifest.read.ReadManifest;
 import pivm.engine.model.manifest.schema.KnownKeys;
 
-/** The files with the declared guests of a workspace. */
+/** The files that declare a workspace's guests. */
 public final class GuestManifests {
   public static final String FOLDER = "compute/guest";
   public static final String FILE = "proxmox_dsc_state.json";
@@ -62,7 +62,7 @@ public final class GuestManifests {
   }
 
   /**
-   * Returns the given guests that the text of a file declares.
+   * Returns which of the given guests are declared in a file's text.
    *
    * @throws PivmException if the text isn't a manifest
    */
@@ -145,7 +145,7 @@ public final class GuestManifests {
    * Returns the declared guests, and passes warnings on.
    *
    * @param keys the config keys that a guest can have
-   * @throws PivmException if a manifest has errors, with all of them
+   * @throws PivmException if a manifest has errors; the message lists them all
    */
   public static DesiredState desired(Workspace site, KnownKeys keys) {
     return ManifestFile.of(site, ResourceKinds.GUESTS).value(keys);

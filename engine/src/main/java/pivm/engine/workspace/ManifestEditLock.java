@@ -19,7 +19,7 @@ public final class ManifestEditLock {
   /** Threads of one process can't share a file lock, so they synchronise on this object. */
   private static final Object TURN = new Object();
 
-  /** Reads, edits and replaces manifests by {@link SafeFile#replace}; may be run again. */
+  /** Reads and edits manifests, and replaces them using {@link SafeFile#replace}. It may be run more than once. */
   @FunctionalInterface
   public interface Edit<T extends @Nullable Object> {
     T run() throws IOException;
@@ -60,8 +60,8 @@ public final class ManifestEditLock {
           throw new PivmException(
               ExitCode.FAILED,
               List.of(
-                  changed.file() + " keeps being changed by another user or program.",
-                  "Nothing was written; try again once it is saved."),
+                  changed.file() + " is being changed repeatedly by another user or program.",
+                  "Nothing was written; try again once the file has been saved."),
               changed);
         }
       }

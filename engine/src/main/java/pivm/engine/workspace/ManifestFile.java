@@ -52,8 +52,7 @@ public final class ManifestFile<T> {
   }
 
   /**
-   * Finds the manifest of a kind, for commands that only use this one: {@code --manifest} names its
-   * file.
+   * Finds the manifest of a kind, for commands that only use that kind. In this case, {@code --manifest} names the file.
    *
    * @throws PivmException if a named file doesn't exist, or another user can write it
    */
@@ -62,8 +61,7 @@ public final class ManifestFile<T> {
   }
 
   /**
-   * Finds the manifests of all kinds. If {@code --manifest} names a file or folder, only those in
-   * it.
+   * Finds the manifests of all kinds. If {@code --manifest} names a file or folder, only the manifests in it are returned.
    *
    * @throws PivmException if a named file does not exist, or another user can write it
    */
@@ -114,7 +112,7 @@ public final class ManifestFile<T> {
   }
 
   /**
-   * Reads the manifest with all findings. Without a file, nothing is declared.
+   * Reads the manifest and reports all findings. Without a file, nothing is declared.
    *
    * @throws PivmException if a file can't be read
    */
@@ -140,7 +138,7 @@ public final class ManifestFile<T> {
   /**
    * Returns the declared resources, and passes warnings on.
    *
-   * @throws PivmException if the manifest has errors, with all of them
+   * @throws PivmException if the manifest has errors; the message lists them all
    */
   public T value(KnownKeys keys) {
     return value(keys, null).value();
@@ -163,7 +161,7 @@ public final class ManifestFile<T> {
   /**
    * Passes warnings on.
    *
-   * @throws PivmException if there are errors, with all of them
+   * @throws PivmException if there are errors; the message lists them all
    */
   public static void check(Workspace site, List<Finding> findings) {
     findings.stream()

@@ -59,7 +59,7 @@ record ManifestSearch(Workspace site, ResourceKind<?> kind, boolean alone) {
     return isMine(existing(place)) ? List.of(existing(place)) : List.of();
   }
 
-  /** Uses the setting, otherwise the manifest folder. */
+  /** Uses the location in the settings if there is one, and otherwise the manifest folder. */
   private List<Path> elsewhere() {
     SettingKey setting = kind.location().setting();
     String set = setting == null ? null : site.settings().text(setting);
@@ -111,8 +111,7 @@ record ManifestSearch(Workspace site, ResourceKind<?> kind, boolean alone) {
   }
 
   /**
-   * A file with unclear content belongs to the requested kind if there is only one, otherwise to
-   * guests.
+   * If a file's kind isn't clear from its content, the file belongs to the requested kind if only one was requested, and to guests otherwise.
    */
   private boolean isMine(Path file) {
     ResourceKind<?> found = recognized(file);

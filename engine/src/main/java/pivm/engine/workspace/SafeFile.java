@@ -86,7 +86,7 @@ public final class SafeFile {
     }
   }
 
-  /** Root could write read-only files, but they are respected. */
+  /** Root could write to read-only files, but PIVM leaves them alone. */
   private static boolean mayBeWritten(Path file) throws IOException {
     return Files.isWritable(file)
         && Files.getPosixFilePermissions(file).stream()

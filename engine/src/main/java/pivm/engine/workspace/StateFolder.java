@@ -13,8 +13,7 @@ import pivm.engine.workspace.secret.ThisUser;
 public final class StateFolder {
 
   /**
-   * Returns the state folder of this machine, which contains those of the clusters: the configured
-   * one, otherwise the system's for root and a personal one for other users.
+   * Returns this machine's state folder, which contains the clusters' folders. Unless one is configured, root uses the system-wide folder and other users get a personal one.
    *
    * @throws PivmException if another user could write approvals into it
    */

@@ -53,7 +53,7 @@ public final class Workspace {
     this.remarks = remarks;
   }
 
-  /** Returns a workspace in another folder, with other manifests. */
+  /** Returns a workspace for another folder, which has its own manifests. */
   public Workspace at(Path folder, Map<String, String> manifests) {
     var other = new HashMap<>(options);
     other.keySet().removeAll(MANIFESTS);
@@ -82,8 +82,7 @@ public final class Workspace {
   }
 
   /**
-   * Returns a command for the user that continues with this cluster: {@code pivm plan --cluster
-   * berlin}.
+   * Returns a command for the user to run next, with this cluster selected: {@code pivm plan --cluster berlin}.
    */
   public String command(String words) {
     String cluster = option(CLUSTER);
@@ -130,7 +129,7 @@ public final class Workspace {
     return known;
   }
 
-  /** Returns the settings with errors as findings instead of an exception. */
+  /** Returns the settings, reporting errors as findings instead of throwing an exception. */
   public Settings uncheckedSettings() {
     return SettingsFile.unchecked(this);
   }
@@ -174,7 +173,7 @@ public final class Workspace {
     return null;
   }
 
-  /** True if a folder has a folder for guests' manifests, or the manifest of any other kind. */
+  /** True if a folder contains a subfolder for guest manifests, or a manifest of any other kind. */
   private static boolean isManifestFolder(Path folder) {
     return Files.isDirectory(folder.resolve("compute/guest"))
         || ResourceKinds.ALL.stream()

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.store.OwnerOnly;
 
 /**
- * Ensures that only one agent of a machine works at a time: the service, or the one of the page.
+ * Ensures that only one agent on a machine works at a time: either the service or the web page's agent.
  * When that process ends, the next agent continues.
  */
 final class AgentLock implements AutoCloseable {

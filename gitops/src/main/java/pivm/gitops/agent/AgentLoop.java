@@ -31,14 +31,14 @@ public final class AgentLoop {
   private final AgentLimiter gate;
   private int failures;
 
-  /** Number of successive checks that were started early by a signal. */
+  /** The number of consecutive checks that a signal started early. */
   private int hints;
 
   private @Nullable GitAgent agent;
   private @Nullable SyncStatus told;
   private @Nullable String trouble;
 
-  /** An additional task after each check, such as comments on a forge. */
+  /** An additional task that runs after each check, such as posting comments on a forge. */
   @FunctionalInterface
   public interface Beside {
     /** Does nothing. */
@@ -82,7 +82,7 @@ public final class AgentLoop {
     this.beside = beside;
   }
 
-  /** Runs until it is asked to end. */
+  /** Runs until the agent is asked to stop. */
   public void run(ShutdownSignal ending) throws InterruptedException {
     try (var turn = new AgentLock(repository.state().resolve("agent"))) {
       run(ending, turn);
@@ -110,9 +110,7 @@ public final class AgentLoop {
   }
 
   /**
-   * Waits for the next check or a wake-up signal. Any user can send one, and each check costs
-   * requests to the forge: the first signal takes effect at once, and further ones after longer and
-   * longer waits.
+   * Waits for the next check or a wake-up signal. Any user can send a signal, and each check sends requests to the forge. So the first signal takes effect immediately, but further signals are delayed for longer and longer.
    */
   private void pause(ShutdownSignal ending, Duration whole, BooleanSupplier hinted)
       throws InterruptedException {
@@ -200,7 +198,7 @@ public final class AgentLoop {
     return same;
   }
 
-  /** If the report fails, such as with a full disk, it is repeated after the next check. */
+  /** If the report fails, for example because the disk is full, it is repeated after the next check. */
   private boolean tell(SyncStatus status) {
     try {
       tell.accept(status);

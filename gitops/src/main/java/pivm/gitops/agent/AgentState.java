@@ -16,10 +16,10 @@ import pivm.proxmox.json.Json;
  * The agent's state between its checks.
  *
  * @param applied the commit whose manifests are in force; null before the first
- * @param accepted a commit that a person has accepted, although it doesn't follow the applied one
+ * @param accepted a commit that a person has accepted, although it isn't a descendant of the applied one
  * @param seen the newest commit at the last check
  * @param left the part of the applied commit that is still to be done
- * @param tries the number of attempts at it
+ * @param tries the number of attempts to apply that part
  * @param tried the time of the last attempt
  * @param compared the time at which the cluster was last compared with the applied commit
  * @param outcome of the applied commit
@@ -48,7 +48,7 @@ public record AgentState(
           null, null, null, Left.NOTHING, 0, Instant.EPOCH, Instant.EPOCH, NONE, NONE, List.of());
 
   /**
-   * The remaining differences from a commit.
+   * The differences that remain between the cluster and a commit.
    *
    * @param resources other than guests, by their words
    */
@@ -90,7 +90,7 @@ public record AgentState(
   }
 
   /**
-   * Stores the result of a check, and keeps what a person has set during it.
+   * Stores the result of a check, preserving anything that a person set while the check was running.
    *
    * @param before the state at the start of the check
    */
@@ -126,7 +126,7 @@ public record AgentState(
     return tries == 0 || tried.isAfter(now) || !tried.plus(pause).isAfter(now);
   }
 
-  /** Variant with the status of an obstacle, which prevents a check or the newest commit. */
+  /** Returns a copy whose status describes an obstacle that prevents a check or keeps the newest commit from being applied. */
   AgentState with(SyncStatus other) {
     return new AgentState(
         applied,
@@ -141,13 +141,13 @@ public record AgentState(
         reached);
   }
 
-  /** Variant that keeps the report of manual changes. */
+  /** This variant keeps the report of manual changes. */
   AgentState besides(SyncStatus other) {
     return with(
         outcome.state() == SyncStatus.State.DIFFERS ? other.and(outcome.sentence()) : other);
   }
 
-  /** Variant in which everything is due now. */
+  /** Returns a copy in which everything is due immediately. */
   AgentState dueNow() {
     return new AgentState(
         applied, accepted, seen, left, 0, tried, Instant.EPOCH, outcome, status, reached);
@@ -172,7 +172,7 @@ public record AgentState(
 
   /**
    * The state after a commit was applied, at least in part. The rest of the cluster was not
-   * compared; this follows soon if a difference was seen.
+   * compared; if a difference was seen, a full comparison follows soon.
    */
   AgentState applied(String commit, Left rest, SyncStatus result, Instant now) {
     int more = rest.isEmpty() ? 0 : commit.equals(applied) ? tries + 1 : 1;
@@ -189,7 +189,7 @@ public record AgentState(
         isWhole(rest, result) ? reaching(commit, now) : reached);
   }
 
-  /** The state after a commit that changes nothing here. Ring waiting times continue. */
+  /** Returns the state after a commit that changes nothing on this cluster. The waiting periods between rings keep running. */
   AgentState untouched(String commit, SyncStatus result, Instant now) {
     AgentState after = applied(commit, Left.NOTHING, result, now);
     Instant since = reached.isEmpty() ? now : reached.getLast().since();
@@ -230,12 +230,12 @@ public record AgentState(
     return !only ? applied : reached.isEmpty() ? null : reached.getLast().commit();
   }
 
-  /** Returns true if the applied commit is complete. */
+  /** Returns true if the applied commit has been applied completely. */
   boolean isWhole() {
     return applied != null && isWhole(left, outcome);
   }
 
-  /** Variant with the time of the last comparison. */
+  /** Returns a copy with a new time for the last comparison. */
   AgentState comparedAt(Instant now) {
     return new AgentState(
         applied, accepted, seen, left, tries, tried, now, outcome, status, reached);

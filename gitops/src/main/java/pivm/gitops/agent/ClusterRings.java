@@ -27,8 +27,7 @@ import pivm.gitops.git.RepositoryMirror;
 import pivm.proxmox.ProxmoxException;
 
 /**
- * The clusters that get a change before this one. It must be applied on each of them, its guests
- * must work, and a waiting time must have passed.
+ * The clusters that receive a change before this cluster does. On each of them, the change must be applied, the affected guests must work, and a waiting period must have passed.
  *
  * @param before those clusters
  * @param rest the waiting time after a commit
@@ -104,7 +103,7 @@ record ClusterRings(List<ManagedCluster> before, Duration rest, String version) 
   }
 
   /**
-   * Finds the newest commit that works on all of them.
+   * Finds the newest commit that works on all of the earlier clusters.
    *
    * @param head the newest commit of the branch
    * @param applied the commit applied here; null for none
@@ -131,7 +130,7 @@ record ClusterRings(List<ManagedCluster> before, Duration rest, String version) 
     return ill.isEmpty() ? new Passage(ready, waits) : new Passage(null, ill);
   }
 
-  /** Returns true if a person let this cluster go ahead. */
+  /** Returns true if a person allowed this cluster to move ahead of the earlier ones. */
   private static boolean isBehind(Commit ready, String applied, RepositoryMirror mirror)
       throws InterruptedException {
     Commit here = mirror.find(applied);
@@ -146,7 +145,7 @@ record ClusterRings(List<ManagedCluster> before, Duration rest, String version) 
     }
   }
 
-  /** Finds the newest commit, up to another one, whose waiting time has passed there. */
+  /** Finds the newest commit, no later than the given one, whose waiting period has passed on the other cluster. */
   private @Nullable Commit passed(
       AgentState state, Commit most, RepositoryMirror mirror, Instant now)
       throws InterruptedException {
@@ -177,7 +176,7 @@ record ClusterRings(List<ManagedCluster> before, Duration rest, String version) 
             + new DateText(ZoneId.systemDefault(), now, false).moment(last.since().plus(rest));
   }
 
-  /** Returns why the change stops here. A guest may only turn out to be broken after a while. */
+  /** Returns the reason why the change must not spread any further. A guest may only turn out to be broken after a while. */
   private String ill(Instant now) throws InterruptedException {
     for (ManagedCluster ring : before) {
       var caller = new ManagerCaller(new Actor.Timer("rings"), version, NetworkConfirmation.NOBODY);

@@ -9,7 +9,7 @@ import pivm.gitops.git.GitException;
 import pivm.gitops.git.RepositoryMirror;
 
 /**
- * Checks a commit before it is applied: it must follow the applied one, have an allowed signature,
+ * Checks a commit before it is applied: it must be a descendant of the applied commit, have an allowed signature,
  * and still contain manifests.
  */
 final class CommitChecks {
@@ -33,13 +33,13 @@ final class CommitChecks {
     return manifests;
   }
 
-  /** Returns the applied commit; null if it no longer exists here. */
+  /** Returns the applied commit; null if it no longer exists in the local copy. */
   @Nullable CommitTree applied(AgentState state) throws InterruptedException, GitException {
     Commit commit = state.applied() == null ? null : mirror.find(state.applied());
     return commit == null ? null : tree(repository.proposed().with(mirror, commit, null));
   }
 
-  /** An applied commit is kept here, even if the branch is rewritten. */
+  /** An applied commit is kept in the local copy, even if the branch is rewritten. */
   void keep(Commit commit) throws GitException, InterruptedException {
     mirror.keep(commit);
   }

@@ -19,7 +19,7 @@ final class CommitRefusal extends Exception {
     this.details = List.copyOf(details);
   }
 
-  /** Converts it for a command that requested the commit's plan. */
+  /** Converts the refusal to an error for a command that requested the commit's plan. */
   PivmException failure() {
     return new PivmException(
         ExitCode.BAD_MANIFEST, details.isEmpty() ? List.of(sentence()) : details, this);

@@ -87,7 +87,7 @@ record CommitResult(
     return new AgentState.Left(guests, resources);
   }
 
-  /** Returns the questions that need a person, without the declined ones. */
+  /** Returns the questions that a person has to answer, excluding those that were declined. */
   List<Question> questions() {
     return now.reviewed().choices().stream().filter(one -> declined(one).isEmpty()).toList();
   }
@@ -138,7 +138,7 @@ record CommitResult(
           SyncStatus.State.WAITS,
           "is applied except for "
               + CountedNouns.of(declined.size(), "declined change")
-              + ". That won't change until git changes or someone approves it.",
+              + ". That won't change until there is a new commit or someone approves it.",
           declined,
           at);
     }

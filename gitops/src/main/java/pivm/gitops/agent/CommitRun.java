@@ -56,7 +56,7 @@ record CommitRun(
   }
 
   /**
-   * Finds errors in a commit's manifests that show only in comparison with the cluster.
+   * Finds the errors in a commit's manifests that only show up when the manifests are compared with the cluster.
    *
    * @param before the manifests of the applied commit; null for none
    * @return null if there is no error and the cluster could be read, otherwise the state while the
@@ -141,7 +141,7 @@ record CommitRun(
     }
   }
 
-  /** The details list what can be approved until then. */
+  /** The status details list what can be approved before the window opens. */
   private SyncStatus scheduled(
       Commit commit, CommitResult foreseen, String plan, WindowState window) {
     List<String> asked = foreseen.questions().stream().map(Question::question).toList();
@@ -205,8 +205,7 @@ record CommitRun(
   }
 
   /**
-   * Applies approved changes separately. Later additions may need a question about all of them
-   * together, which must not delay what is already approved.
+   * Applies approved changes separately. Changes that are added later may trigger a question about all changes together, and that question must not delay the approved ones.
    */
   private void approvedFirst(ClusterManager manager, CommitDifference delta, ShutdownSignal ending)
       throws InterruptedException {

@@ -51,7 +51,7 @@ record CommitTree(Commit commit, Path folder, Workspace site) {
     return declared(NewerKeys.of(site));
   }
 
-  /** Returns the collections for which it declares anything. */
+  /** Returns the collections in which the commit declares at least one object. */
   List<ResourceKind<DesiredObjects>> declaredCollections() {
     return ResourceKinds.COLLECTIONS.stream()
         .filter(kind -> !ManifestFile.of(site, kind).read(KnownKeys.builtIn()).value().isEmpty())
@@ -59,8 +59,7 @@ record CommitTree(Commit commit, Path folder, Workspace site) {
   }
 
   /**
-   * Variant for the previous commit; null if it can't be read. A newer PIVM may find an error in
-   * it, which must not block the commit that corrects it.
+   * This variant is for the previous commit, and returns null if that commit can't be read. A newer version of PIVM may find an error in the previous commit, and that error must not block the commit that corrects it.
    */
   @Nullable DesiredState declaredIfSound() {
     try {
@@ -71,7 +70,7 @@ record CommitTree(Commit commit, Path folder, Workspace site) {
   }
 
   /**
-   * Variant with known config keys of Proxmox.
+   * This variant takes the config keys that Proxmox is known to support.
    *
    * @throws CommitRefusal if any manifest has an error
    */
@@ -93,7 +92,7 @@ record CommitTree(Commit commit, Path folder, Workspace site) {
   }
 
   /**
-   * Finds errors that show only in comparison with existing guests.
+   * Finds errors that only show up when the manifests are compared with existing guests.
    *
    * @param before the manifests in force until now; null for none
    * @param inventory with the configuration of the guests concerned
@@ -115,7 +114,7 @@ record CommitTree(Commit commit, Path folder, Workspace site) {
     }
   }
 
-  /** The sentence contains the first error, and the details its location. */
+  /** The sentence states the first error, and the details give its location. */
   private CommitRefusal wrong(List<Finding> errors) {
     Finding first = errors.getFirst();
     int more = errors.size() - 1;

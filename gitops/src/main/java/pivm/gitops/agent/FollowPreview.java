@@ -15,7 +15,7 @@ import pivm.gitops.git.GitException;
 import pivm.gitops.git.RepositoryMirror;
 
 /**
- * The effect of starting to follow a repository.
+ * Previews what will happen when a cluster starts following a repository.
  *
  * @param site reads the manifests of the newest commit
  * @param request applies everything that they declare
@@ -24,7 +24,7 @@ import pivm.gitops.git.RepositoryMirror;
 public record FollowPreview(Commit commit, Workspace site, Request request, DesiredState declared) {
 
   /**
-   * Fetches the repository in the settings.
+   * Fetches the repository that the settings name.
    *
    * @throws GitException if it can't be read
    * @throws PivmException if its manifests can't be used
@@ -54,7 +54,7 @@ public record FollowPreview(Commit commit, Workspace site, Request request, Desi
   }
 
   /**
-   * Finds errors that show only in comparison with existing guests.
+   * Finds errors that only show up when the manifests are compared with existing guests.
    *
    * @throws PivmException if there is one
    */

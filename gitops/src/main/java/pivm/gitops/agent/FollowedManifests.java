@@ -18,7 +18,7 @@ import pivm.gitops.git.Commit;
 import pivm.gitops.git.GitException;
 import pivm.gitops.git.RepositoryMirror;
 
-/** The active manifests on a cluster that follows git. */
+/** The manifests that are in force on a cluster that follows git. */
 public final class FollowedManifests {
   private static final int SHORTEST = 7;
 
@@ -83,7 +83,7 @@ public final class FollowedManifests {
    */
   public record Manifested(Commit commit, Path folder, Workspace site) {}
 
-  /** Variant for displaying the cluster: nothing is declared before the first commit is applied. */
+  /** This variant is for displaying the cluster. Until the first commit is applied, it declares nothing. */
   public static Workspace shown(Workspace settings, Store store) throws InterruptedException {
     if (AgentState.of(store).applied() != null) {
       return site(settings, store);

@@ -19,7 +19,7 @@ import pivm.gitops.cluster.ManagedCluster;
 import pivm.proxmox.TimeSource;
 
 /**
- * The agents of all clusters that follow git from this machine. Each has its own thread, so that an
+ * Runs the agents for all git-following clusters that this machine manages. Each has its own thread, so that an
  * unreachable or busy cluster doesn't delay the others.
  */
 public final class GitAgents {
@@ -43,7 +43,7 @@ public final class GitAgents {
     RunEventListener events(ManagedCluster cluster);
   }
 
-  /** A running agent, with the time of its cluster's settings when it started. */
+  /** A running agent, and the modification time that its cluster's settings had when it started. */
   private record Running(
       ManagedCluster cluster, FileTime written, ShutdownSignal ending, @Nullable Thread thread) {}
 
@@ -108,7 +108,7 @@ public final class GitAgents {
     }
   }
 
-  /** Runs until it is asked to end, then stops active runs gracefully. */
+  /** Runs until it is asked to stop, then stops active runs gracefully. */
   public void run() throws InterruptedException {
     while (!ending.asked()) {
       keepUp();
@@ -121,7 +121,7 @@ public final class GitAgents {
     }
   }
 
-  /** Asks all agents to end; safe from any thread and from signal handlers. */
+  /** Asks all agents to stop. Can be called from any thread and from signal handlers. */
   public void end() {
     ending.ask();
     all().forEach(one -> one.ending().ask());
@@ -139,7 +139,7 @@ public final class GitAgents {
     }
   }
 
-  /** Starts agents for new clusters, and ends those of removed ones. */
+  /** Starts agents for new clusters, and stops the agents of removed clusters. */
   private void keepUp() {
     Map<String, ManagedCluster> now = new HashMap<>();
     clusters.get().forEach(cluster -> now.put(cluster.name(), cluster));

@@ -57,7 +57,7 @@ public record MergePreview(
     return new MergePreview(settings, repository, repository.mirror(), version);
   }
 
-  /** Variant for another cluster that follows this repository. */
+  /** This variant is for another cluster that follows the same repository. */
   public MergePreview on(Workspace other) {
     TokenOnly.check(other);
     return new MergePreview(other, RepositorySettings.of(other), mirror, version);
@@ -85,10 +85,10 @@ public record MergePreview(
   }
 
   /**
-   * Plans a merge for the current state of the cluster.
+   * Plans a merge against the current state of the cluster.
    *
    * @return null if the manifests declare the same as before
-   * @throws PivmException if those of the new commit have errors, with every finding
+   * @throws PivmException if the new commit's manifests have errors; the message lists them all
    */
   public @Nullable PlanningResult plan(Commit before, Commit after)
       throws GitException, InterruptedException {
@@ -111,7 +111,7 @@ public record MergePreview(
     }
   }
 
-  /** Tests a merge's changes to some guests on copies. */
+  /** Tests the changes that a merge would make to the given guests, using copies of those guests. */
   public TrialReport tryOut(Commit after, SortedSet<Integer> guests)
       throws GitException, InterruptedException {
     try (ClusterManager manager = ClusterManager.open(tree(after).site(), caller(after))) {
@@ -125,7 +125,7 @@ public record MergePreview(
   }
 
   /**
-   * Plans the guests of a commit by an author without write access. Its untrusted text triggers no
+   * Plans the guest changes in a commit whose author has no write access. The commit's untrusted text triggers no
    * requests: it is compared only with data about guests that were declared before.
    */
   public @Nullable PlanningResult planOfStranger(Commit before, Commit after)
@@ -189,7 +189,7 @@ public record MergePreview(
   }
 
   /**
-   * The declared guests of two commits, and their difference.
+   * The guests that two commits declare, and the difference between them.
    *
    * @param was null if there is no earlier commit, or it can't be read
    */
@@ -211,7 +211,7 @@ public record MergePreview(
       } catch (CommitRefusal wrong) {
         throw wrong.failure();
       } catch (IOException unreadable) {
-        throw new UncheckedIOException("the folder for commits can't be used", unreadable);
+        throw new UncheckedIOException("the folder that holds the commits' manifests can't be used", unreadable);
       }
     }
   }

@@ -5,12 +5,12 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.run.follow.StopSignal;
 
-/** Asks an agent to end: immediately while it waits, and gracefully during a run. */
+/** Asks an agent to stop. A waiting agent stops immediately; an agent in the middle of a run stops gracefully. */
 public final class ShutdownSignal {
   private boolean asked;
   private @Nullable StopSignal run;
 
-  /** Asks it to end; safe from any thread and from signal handlers. */
+  /** Asks the agent to stop. Can be called from any thread and from signal handlers. */
   public synchronized void ask() {
     asked = true;
     if (run != null) {
@@ -35,7 +35,7 @@ public final class ShutdownSignal {
     run = null;
   }
 
-  /** Waits, but returns immediately when asked to end. */
+  /** Waits, but returns immediately if the agent is asked to stop. */
   synchronized void pause(Duration duration) throws InterruptedException {
     long end = System.nanoTime() + duration.toNanos();
     for (long left = duration.toNanos(); left > 0 && !asked; left = end - System.nanoTime()) {

@@ -20,17 +20,17 @@ public record SyncStatus(
   public enum State {
     /** The newest commit is applied. */
     APPLIED,
-    /** A part needs a person's approval; the rest is applied. */
+    /** Part of the commit needs a person's approval; the rest is applied. */
     NEEDS_APPROVAL,
-    /** The newest commit is applied, and guests were changed manually since. */
+    /** The newest commit is applied, but guests have been changed manually since then. */
     DIFFERS,
-    /** It waits for the maintenance window. */
+    /** The commit is waiting for the maintenance window. */
     SCHEDULED,
-    /** A rail, a lock or the window delays part of it; PIVM tries again. */
+    /** A safety rail, a lock or the maintenance window is delaying part of the commit; PIVM will try again. */
     WAITS,
-    /** Part of it failed; PIVM tries again. */
+    /** Part of the commit failed; PIVM will try again. */
     FAILED,
-    /** The newest commit is not applied and needs a correction. */
+    /** The newest commit wasn't applied and has to be corrected. */
     REFUSED,
     /** The git server or the cluster is unreachable; PIVM tries again. */
     UNREACHABLE,
@@ -38,7 +38,7 @@ public record SyncStatus(
     SUSPENDED
   }
 
-  /** Stored states may lack the plain sentence and the start. */
+  /** Stored states may lack the plain sentence and the start time. */
   @SuppressWarnings("NullAway") // A component that isn't stored is read as null.
   public SyncStatus {
     plain = Objects.requireNonNullElse(plain, sentence);

@@ -10,7 +10,7 @@ import pivm.engine.run.follow.StopSignal;
 import pivm.engine.run.progress.RunEvent;
 import pivm.engine.run.progress.RunEventListener;
 
-/** Applies changes without a user: those that need no approval are done, and the others wait. */
+/** Applies changes when no user is present. Changes that need no approval are made, and the others wait. */
 record UnattendedClient(ShutdownSignal ending, RunEventListener told) implements ApplyClient {
 
   @Override

@@ -41,7 +41,7 @@ public record ManagedCluster(String name, boolean alone, Workspace settings) {
     return alone ? text : name + ": " + text;
   }
 
-  /** Opens its store. This works without a connection after the cluster was reached once. */
+  /** Opens its store. This works without a connection as long as the cluster has been reached before. */
   public Store store() {
     String identity = identity();
     return identity.isEmpty() ? reach() : ClusterConnection.remembered(settings, identity);
@@ -60,7 +60,7 @@ public record ManagedCluster(String name, boolean alone, Workspace settings) {
     }
   }
 
-  /** Returns its unique id; empty before it was reached. */
+  /** Returns the cluster's unique id; empty if the cluster has never been reached. */
   String identity() {
     try {
       List<String> lines = Files.isRegularFile(note()) ? Files.readAllLines(note()) : List.of();

@@ -21,7 +21,7 @@ import pivm.engine.workspace.StateFolder;
 import pivm.engine.workspace.Workspace;
 
 /**
- * The clusters that follow git from this machine. Their settings are in PIVM's state folder,
+ * The git-following clusters that this machine manages. Their settings are in PIVM's state folder,
  * outside every repository: {@code gitops/variables.json}, and {@code gitops/clusters/NAME/} for
  * named ones.
  */
@@ -31,7 +31,7 @@ public final class ManagedClusters {
 
   private static final Pattern NAME = Pattern.compile("[a-z0-9][a-z0-9-]{0,30}");
 
-  /** Sections that only a cluster's own settings can change. */
+  /** The sections that can only be changed in a cluster's own settings. */
   private static final Set<String> OWN = Set.of("proxmox", "gitops");
 
   private final Workspace site;
@@ -133,7 +133,7 @@ public final class ManagedClusters {
     return site.with(folder(state, name), around(file), options);
   }
 
-  /** Returns the environment without variables that may belong to another cluster. */
+  /** Returns the environment, minus any variables that may belong to another cluster. */
   private Map<String, String> around(Path file) {
     var around = new HashMap<>(site.environment());
     Set<String> said = Set.of();
@@ -178,8 +178,7 @@ public final class ManagedClusters {
   }
 
   /**
-   * Returns the cluster that the settings here name too, or the only one if they name none; null if
-   * there is none.
+   * Returns the cluster that the local settings also refer to. If they don't name a cluster, returns the only one. Returns null if there is no such cluster.
    *
    * @throws PivmException if several match
    */
@@ -227,7 +226,7 @@ public final class ManagedClusters {
             new PivmException(
                 ExitCode.WRONG_USAGE,
                 List.of(
-                    "There is no cluster " + name + " that follows git from here.",
+                    "There is no cluster " + name + " that follows git and is managed from this machine.",
                     all.isEmpty() ? "No cluster does." : "There are: " + names(all)),
                 null));
   }

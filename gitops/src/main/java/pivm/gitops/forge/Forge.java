@@ -5,7 +5,7 @@ import org.jspecify.annotations.Nullable;
 import pivm.gitops.git.GitException;
 import pivm.gitops.git.RepositoryAddress;
 
-/** A repository on a forge, with the rights of a token's owner. */
+/** A repository on a forge, accessed with the rights of a token's owner. */
 public interface Forge {
 
   /**
@@ -46,7 +46,7 @@ public interface Forge {
   RepositoryAddress address();
 
   /**
-   * Returns why this token could change a branch without a person's approval; null if it can't.
+   * Explains how this token could change a branch without a person's approval; returns null if it can't.
    *
    * @throws GitException also if it can't open pull requests at all
    */
@@ -71,13 +71,13 @@ public interface Forge {
   /**
    * Comments on a pull request.
    *
-   * @param instead the id of an own comment to replace; null for a new one
+   * @param instead the id of one of PIVM's own comments to replace; null for a new one
    */
   void say(long pull, @Nullable Long instead, String text)
       throws GitException, InterruptedException;
 
   /**
-   * Sets the status of a commit, for rules that require one before a merge.
+   * Sets the status of a commit, for branch rules that require a status before a merge.
    *
    * @param good true if it may be merged
    * @param words a short reason

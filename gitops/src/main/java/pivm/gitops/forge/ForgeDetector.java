@@ -37,7 +37,7 @@ public final class ForgeDetector {
 
   /**
    * Returns the address of a commit's page, which GitHub, GitLab, Gitea and Forgejo all understand.
-   * It is empty for a folder, and for an ssh account that doesn't look like that of a forge.
+   * It is empty for a folder, and for an ssh account that doesn't look like a forge's account.
    *
    * @param web the forge's web address; null if it is that of the git server
    */
@@ -62,7 +62,7 @@ public final class ForgeDetector {
     return protocol + repository.host() + port;
   }
 
-  /** Returns {@code OWNER/NAME}, without the path that the forge itself may have on its server. */
+  /** Returns {@code OWNER/NAME}, without any path prefix under which the forge is hosted. */
   private static String name(RepositoryAddress repository, String web) {
     String path = repository.path().replaceFirst("^/+", "").replaceFirst("(\\.git)?/*$", "");
     String below = web.replaceFirst("^[a-z]+://[^/]*/?", "");

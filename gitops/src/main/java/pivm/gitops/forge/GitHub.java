@@ -64,8 +64,7 @@ final class GitHub extends PullForge {
   }
 
   /**
-   * Returns true if a ruleset of the repository or its organization requires an approval from this
-   * login.
+   * Returns true if a ruleset of the repository or its organization requires approval for this login's changes.
    */
   private boolean ruled(String branch) throws GitException, InterruptedException {
     for (Json.Obj rule : rules(branch)) {

@@ -6,7 +6,7 @@ import java.nio.charset.StandardCharsets;
 /** Encodes names for the path of an address. */
 final class PathText {
 
-  /** Encodes a single part, including its slashes. */
+  /** Encodes a single path segment, escaping any slashes in it. */
   static String part(String name) {
     return URLEncoder.encode(name, StandardCharsets.UTF_8).replace("+", "%20");
   }

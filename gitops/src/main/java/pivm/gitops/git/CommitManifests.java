@@ -14,12 +14,12 @@ import java.util.stream.Stream;
 
 /**
  * Writes the manifests of a commit to a folder for PIVM to read. Settings are left out: a
- * repository may not choose the cluster, or the limits of changes.
+ * repository must not be able to choose the cluster or the limits on changes.
  */
 public final class CommitManifests {
   private static final String SETTINGS = "variables.json";
 
-  /** A folder that every manifest folder contains. */
+  /** A subfolder that exists in every manifest folder. */
   private static final String GUESTS = "compute/guest";
 
   private static final long LARGEST_MANIFEST = 64 << 20;
@@ -53,8 +53,7 @@ public final class CommitManifests {
   }
 
   /**
-   * Returns the folder with the manifests of a commit. They are written once and completely, even
-   * if the process is killed.
+   * Returns the folder with the manifests of a commit. The manifests are written only once, and are never left incomplete, even if the process is killed.
    *
    * @param below the folder in the repository that contains them; empty for the top
    * @throws GitException if there are no manifests, or some can't be used

@@ -20,7 +20,7 @@ public final class FileHistory {
   private static final int MOST_STEPS = 100;
   private static final int MOST_TEXTS = 6;
 
-  /** Names no commit, for a repository without any. */
+  /** A placeholder commit id for repositories that have no commits. */
   private static final String NO_COMMIT = "0".repeat(40);
 
   private static final byte[] NOTHING = new byte[0];
@@ -31,7 +31,7 @@ public final class FileHistory {
 
   private final Map<String, Origin> origins = new HashMap<>();
 
-  /** The last few versions that were read; the fields of one entry need the same ones. */
+  /** Caches the last few versions that were read, because all fields of an entry need the same versions. */
   private final Map<Version, GitCommand.Result> texts = new HashMap<>();
 
   /** A version of the file. */
@@ -225,7 +225,7 @@ public final class FileHistory {
     return commits.getOrDefault(read(git, newest).strip(), current);
   }
 
-  /** Searches the commits after an earlier one for the first that has the value. */
+  /** Finds the first commit after the given one that contains the value. */
   private String between(
       Version later, String earlier, String value, Function<String, @Nullable FieldSource> reader)
       throws GitException, InterruptedException {
@@ -277,7 +277,7 @@ public final class FileHistory {
         read(git, List.of("log", "-1", "--no-show-signature", RepositoryMirror.FORM, id, "--")));
   }
 
-  /** Finds the merge that added a commit to the branch; null if it was committed there. */
+  /** Finds the merge that added a commit to the branch; null if it was committed directly to the branch. */
   private @Nullable Commit merge(String id) throws GitException, InterruptedException {
     Set<String> later =
         new HashSet<>(

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record GitAccess(Path key, Path knownHosts, @Nullable String token) {
 
-  /** Returns the environment for git. Secrets are passed in it and never as arguments. */
+  /** Returns the environment for git. Secrets are passed in the environment, never as arguments. */
   Map<String, String> environment(RepositoryAddress address) {
     var environment = new TreeMap<String, String>();
     environment.put("GIT_ALLOW_PROTOCOL", address.protocol());

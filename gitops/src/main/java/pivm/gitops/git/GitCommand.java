@@ -73,15 +73,14 @@ final class GitCommand {
   }
 
   /**
-   * Reads the repository of a working folder. Git finds it, and refuses those of other users, whose
-   * settings could run commands.
+   * Reads the repository of a working folder. Git locates the repository, and refuses to use one that belongs to another user, because its settings could run commands.
    */
   static GitCommand in(Path folder) {
     return new GitCommand(
         folder, List.of("-C", folder.toString()), Map.of("GIT_NO_LAZY_FETCH", "1"), null);
   }
 
-  /** Variant that ends commands when a folder has grown by a number of bytes. */
+  /** Returns a copy that stops commands once a folder has grown by the given number of bytes. */
   GitCommand bounded(Path folder, long bytes) {
     return new GitCommand(repository, place, own, ObjectStoreLimit.by(folder, bytes));
   }

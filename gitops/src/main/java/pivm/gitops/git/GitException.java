@@ -3,11 +3,11 @@ package pivm.gitops.git;
 /** A failure of git or a forge. The message is a sentence without its full stop. */
 public final class GitException extends Exception {
 
-  /** The kinds of failures, by what can be done about them. */
+  /** The kinds of failure, grouped by what can be done about them. */
   public enum Kind {
     /** The server is unreachable, slow or down; PIVM tries again. */
     UNREACHABLE,
-    /** The server rejects the key or token, or has another host key. */
+    /** The server rejects the key or token, or presents a different host key. */
     REFUSED,
     /** The branch or commit doesn't exist. */
     MISSING,

@@ -24,7 +24,7 @@ record ObjectStoreLimit(Path folder, long most) {
   }
 
   /**
-   * Waits for a process while it stays within the limit.
+   * Waits for a process for as long as the folder stays within the limit.
    *
    * @return true if it exceeded the limit; its unfinished files are deleted
    */

@@ -16,8 +16,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Creates commits in a copy of a repository, and pushes them to separate branches. It uses a
- * different login than for reading.
+ * Creates commits in a copy of a repository, and pushes them to separate branches. It doesn't use the same login as reading does.
  *
  * @param address to push to
  * @param access the credentials
@@ -76,7 +75,7 @@ public record OutgoingCommits(
   }
 
   /**
-   * Merges a commit into a branch, in a local commit.
+   * Merges a commit into a branch, creating the merge commit only locally.
    *
    * @return null if there are conflicts
    */
@@ -126,8 +125,7 @@ public record OutgoingCommits(
 
   /**
    * Returns true if this login has write access to a branch. It tries an atomic push that no server
-   * can accept, since one of its two branches would be inside the other. Servers check access
-   * before that.
+   * can accept, since one of its two branches would be inside the other. Servers check access before they reject such a push.
    *
    * @param head the newest commit of the branch
    * @throws GitException also if the server rejects the login

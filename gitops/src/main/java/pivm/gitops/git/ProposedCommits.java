@@ -75,8 +75,7 @@ public record ProposedCommits(Path file) {
   }
 
   /**
-   * Adds the users who requested the changes in a commit. Forges merge proposals, or create other
-   * commits with the same patch.
+   * Adds the users who requested the changes in a commit. A forge either merges a proposal or creates a new commit with the same patch.
    *
    * @param earlier the previous commit of the branch; null for the first parent
    */

@@ -21,7 +21,7 @@ public final class RepositoryMirror {
   private static final Duration AWAY = Duration.ofMinutes(10);
   private static final Duration HERE = Duration.ofMinutes(2);
 
-  /** The limit for one fetch, in bytes. Manifests are text. */
+  /** The limit for one fetch, in bytes. Manifests are only text, so they are small. */
   private static final long MOST = 2L << 30;
 
   private static final long MOST_OF_OTHERS = 64L << 20;
@@ -158,7 +158,7 @@ public final class RepositoryMirror {
     }
   }
 
-  /** Lists the existing branches, as the default branch is often called master. */
+  /** Lists the existing branches, because the default branch is often called master. */
   private GitException missing(String reason) throws GitException, InterruptedException {
     var words = new ArrayList<>(List.of("ls-remote", "--heads"));
     words.addAll(FolderServer.toRead(address));
@@ -168,7 +168,7 @@ public final class RepositoryMirror {
         asked.text().lines().map(line -> line.replaceFirst("^.*\trefs/heads/", "")).toList();
     String instead =
         heads.isEmpty()
-            ? ", and no other: push a first commit"
+            ? ", and no other branch either: push a first commit"
             : "; there "
                 + (heads.size() == 1 ? "is " : "are ")
                 + String.join(", ", heads.subList(0, Math.min(MOST_NAMED, heads.size())));
@@ -187,7 +187,7 @@ public final class RepositoryMirror {
     }
   }
 
-  /** Returns git for this copy, with the login for reading. */
+  /** Returns a git command for this copy that uses the read-only login. */
   GitCommand git() {
     return git;
   }
@@ -210,7 +210,7 @@ public final class RepositoryMirror {
         : Instant.EPOCH;
   }
 
-  /** Returns true if a commit is another one or one of its descendants. */
+  /** Returns true if a commit is the same as another commit or descends from it. */
   public boolean descends(Commit later, String earlier) throws InterruptedException {
     try {
       return git.run(HERE, NOTHING, List.of("merge-base", "--is-ancestor", earlier, later.id()))
@@ -220,7 +220,7 @@ public final class RepositoryMirror {
     }
   }
 
-  /** Returns the commits after one up to another, the newest first, up to a maximum. */
+  /** Returns a limited number of the commits that follow one commit up to another, newest first. */
   public List<Commit> between(String earlier, Commit later, int most)
       throws GitException, InterruptedException {
     return commits(
@@ -267,7 +267,7 @@ public final class RepositoryMirror {
     return Stream.of(all.split("\0")).filter(path -> !path.isEmpty()).toList();
   }
 
-  /** Protects a commit from garbage collection after it has left the branch. */
+  /** Protects a commit from garbage collection, even if it is no longer on the branch. */
   public void keep(Commit commit) throws GitException, InterruptedException {
     local(List.of("update-ref", "refs/kept/applied", commit.id()));
   }

@@ -3,7 +3,7 @@ package pivm.gitops.git;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A branch with PIVM's prefix on the server. Anyone with push access can have created it. */
+/** A branch with PIVM's prefix on the server. Anyone with push access could have created it. */
 public record SentBranch(String name, Commit commit) {
   /** The ref prefix for these branches in a copy. */
   static final String KEPT = "refs/sent/";
@@ -11,7 +11,7 @@ public record SentBranch(String name, Commit commit) {
   private static final int PARTS = 5;
 
   /**
-   * Returns the branches that were neither merged nor deleted, the newest first, up to a maximum.
+   * Returns a limited number of the branches that were neither merged nor deleted, newest first.
    */
   public static List<SentBranch> open(RepositoryMirror mirror, Commit into, int most)
       throws GitException, InterruptedException {

@@ -53,8 +53,7 @@ public record ApprovalNeed(Needs needs, String why) {
           "options.description");
 
   /**
-   * The fields of an existing guest that an assistant may set without approval. Fields that could
-   * cut it off are excluded, as are changes that can't be undone, such as a larger disk.
+   * The fields of an existing guest that an assistant may set without approval. Fields that could cut the guest off are excluded, as are changes that can't be undone, such as a larger disk.
    */
   private static final Set<String> OF_EXISTING =
       Set.of(
@@ -67,7 +66,7 @@ public record ApprovalNeed(Needs needs, String why) {
           "options.tags",
           "options.description");
 
-  /** The tasks that only need a person if a safety rail asks. All others always need one. */
+  /** The tasks that only need a person's approval if a safety rail asks for it. All others always need approval. */
   private static final Set<String> USUAL_TASKS =
       Set.of(
           "update",
@@ -81,7 +80,7 @@ public record ApprovalNeed(Needs needs, String why) {
           "revert_network",
           "undo");
 
-  /** GiB of new disks that a plan may use without approval. */
+  /** The total size of new disks, in GiB, that a plan may create without approval. */
   private static final int MOST_DISK = 100;
 
   private static final Pattern SIZE = Pattern.compile("storage=[^:]*:(\\d{1,9}).*");
@@ -132,7 +131,7 @@ public record ApprovalNeed(Needs needs, String why) {
   }
 
   /**
-   * Returns true if the plan would now lose more than a person approved, so that a new approval is
+   * Returns true if the plan would now destroy more than a person approved, so that a new approval is
    * needed.
    */
   public static boolean outgrown(PlanDraft draft, PlanRecord kept) {
@@ -186,8 +185,7 @@ public record ApprovalNeed(Needs needs, String why) {
   }
 
   /**
-   * Returns why a person has to approve the plan though no safety rail asks; null if that isn't
-   * needed.
+   * Returns the reason why a person has to approve the plan even though no safety rail requires it; null if there is no such reason.
    */
   private static @Nullable String person(
       AssistantPolicy policy,
@@ -231,7 +229,7 @@ public record ApprovalNeed(Needs needs, String why) {
         : null;
   }
 
-  /** Returns true if it undoes a run other than one that an assistant applied without approval. */
+  /** Returns true if the plan undoes a run, unless an assistant applied that run without approval. */
   private static boolean undoesPeople(Json.Obj resolved, PlanRecords records) {
     return resolved.text("task", "").equals("undo")
         && records.all().stream()

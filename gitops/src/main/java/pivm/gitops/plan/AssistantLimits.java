@@ -24,7 +24,7 @@ import pivm.engine.store.RecordCodec;
 import pivm.proxmox.json.Json;
 
 /**
- * Limits the objects that assistants may change, independently of the approval. An empty set means
+ * Limits the objects that assistants may change, regardless of any approval. An empty set means
  * no limit. If pools or tags are given, only guests may be changed, unless kinds are given too.
  *
  * @param kinds as in the tools: {@code guest}, {@code image}, {@code network}, {@code
@@ -123,7 +123,7 @@ public record AssistantLimits(
   }
 
   /**
-   * Returns the declared object if it is a node, or all guests or nodes, and exceeds the limits.
+   * Returns the declared object if it exceeds the limits and stands for a node, all guests or all nodes.
    */
   private @Nullable String wide(String kind, String id) {
     String node = id.replaceFirst("/.*", "");
@@ -142,8 +142,7 @@ public record AssistantLimits(
   }
 
   /**
-   * Declared values of a guest count even if nothing is to be done now, since they are applied
-   * later.
+   * A guest's declared values count even if there is nothing to do now, since they will be applied later.
    */
   private @Nullable String declared(Json.Obj resolved, PlanningResult planned) {
     for (Json.Obj change : resolved.get("changes").objects()) {

@@ -25,7 +25,7 @@ public record AssistantPolicy(Mode mode, boolean stopped, boolean hasRead, Assis
               AssistantLimits::form,
               json -> AssistantLimits.of(json.asObject())));
 
-  /** From the fewest permissions to the most. */
+  /** The modes, ordered from the fewest permissions to the most. */
   public enum Mode {
     /** Reads only, without planning. */
     OBSERVE,
@@ -68,7 +68,7 @@ public record AssistantPolicy(Mode mode, boolean stopped, boolean hasRead, Assis
     change(store, "stopped", Json.of(stopped));
   }
 
-  /** Records that an assistant has read untrusted text, or that a person has reset this. */
+  /** Records that an assistant has read untrusted text, or that a person has cleared that flag. */
   public static void read(Store store, boolean hasRead) {
     change(store, "hasRead", Json.of(hasRead));
   }

@@ -26,7 +26,7 @@ import pivm.engine.workspace.Workspace;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.json.Json;
 
-/** Translates requests of assistants into those of the cluster's manager. */
+/** Translates assistants' requests into requests to the cluster's manager. */
 final class AssistantRequests {
   private static final String CONTAINERS = "all_containers";
   private static final String VMS = "all_vms";

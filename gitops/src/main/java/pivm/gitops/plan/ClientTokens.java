@@ -84,7 +84,7 @@ public record ClientTokens(Store store) {
         .orElse(null);
   }
 
-  /** Returns true if a token can't be intercepted on the way to an address. */
+  /** Returns true if a token can't be intercepted on its way to the given address. */
   public static boolean isSafe(String address) {
     return address.matches("https://.*|http://(localhost|127([.]\\d+){3}|\\[::1])(:\\d+)?(/.*)?");
   }

@@ -23,8 +23,7 @@ import pivm.proxmox.json.Json;
 import pivm.proxmox.json.JsonText;
 
 /**
- * Turns requests of assistants into proposals, on clusters that follow git. People merge them
- * there.
+ * Turns requests of assistants into proposals, on clusters that follow git. People then merge the proposals in git.
  *
  * @param settings of the git agent
  */
@@ -98,7 +97,7 @@ public record GitPlanRecords(
     return new GitProposals(settings, caller.version(), time);
   }
 
-  /** Returns how far a merged proposal is applied; null if it isn't merged. */
+  /** Returns how much of a merged proposal has been applied; null if it isn't merged. */
   public SyncStatus.@Nullable State merged(PlanRecord proposal) throws InterruptedException {
     if (!proposals().merged(proposal.run())) {
       return null;

@@ -27,12 +27,12 @@ import pivm.engine.workspace.GuestManifests;
 import pivm.engine.workspace.StateFolder;
 import pivm.engine.workspace.Workspace;
 
-/** A workspace's manifest folder, and copies of it for planning changes. */
+/** A workspace's manifest folder, and the copies of it that are used to plan changes. */
 record ManifestFolder(Workspace site, Path root) {
   private static final String SETTINGS = "variables.json";
   private static final long LARGEST = 4 << 20;
 
-  /** The copy of a plan is kept until its run has ended. */
+  /** A plan's copy of the folder is kept until the plan's run has ended. */
   private static final Duration LONGEST_RUN = Duration.ofDays(7);
 
   /**

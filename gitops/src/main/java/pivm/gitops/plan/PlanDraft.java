@@ -36,8 +36,7 @@ import pivm.proxmox.json.Json;
 import pivm.proxmox.json.JsonText;
 
 /**
- * The current effect of an assistant's request: the changed manifests, in a copy, and the plan for
- * them. Nothing is changed yet.
+ * Shows what an assistant's request would do right now. It holds a copy of the manifests with the changes applied, and the plan for that copy. Nothing is changed yet.
  */
 public final class PlanDraft implements AutoCloseable {
   private static final int DIGITS = 6;
@@ -124,7 +123,7 @@ public final class PlanDraft implements AutoCloseable {
     proposal = request == null ? null : manager.plan(request);
   }
 
-  /** Returns true if the plan is unchanged: it does the same to the same guests. */
+  /** Returns true if the plan is unchanged, meaning that it still makes the same changes to the same guests. */
   public boolean isStill(PlanRecord kept) {
     Proposal planned = proposal;
     // Earlier versions bound every plan to the whole configuration of its guests.
@@ -143,7 +142,7 @@ public final class PlanDraft implements AutoCloseable {
   }
 
   /**
-   * Returns an id that stays the same as long as the plan does the same for the same client.
+   * Returns an id that stays the same as long as the plan makes the same changes for the same client.
    *
    * @param by the assistant
    * @param user the user whose rights it has; empty for PIVM's own
@@ -203,7 +202,7 @@ public final class PlanDraft implements AutoCloseable {
   }
 
   /**
-   * Approves the plan as it was shown, by the same rules as any other.
+   * Approves the plan as it was shown, under the same rules as any other plan.
    *
    * @param kept the record that the draft was made from
    * @param answers as {@link PlanApprovals#approve} takes them
@@ -237,7 +236,7 @@ public final class PlanDraft implements AutoCloseable {
     return manager.declared().of(ResourceKinds.HOST_UPDATES);
   }
 
-  /** The same for updates of containers and VMs. */
+  /** The update settings for containers and VMs after the request. */
   public ContainerUpdates containerUpdates() {
     return manager.declared().of(ResourceKinds.CONTAINER_UPDATES);
   }

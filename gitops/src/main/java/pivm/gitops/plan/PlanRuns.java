@@ -133,7 +133,7 @@ public final class PlanRuns implements AutoCloseable {
     return one == null ? null : one.face().done();
   }
 
-  /** Returns the number of a plan's steps; 0 if this process isn't running any of them yet. */
+  /** Returns the number of steps in a plan; 0 if this process isn't running any of them yet. */
   public int total(String id) {
     Running one = running.get(id);
     return one == null ? 0 : one.face().total();
@@ -151,7 +151,7 @@ public final class PlanRuns implements AutoCloseable {
     }
   }
 
-  /** Waits for all runs, so that each started run is finished. */
+  /** Waits for all runs, so that every run that has started can finish. */
   @Override
   public void close() {
     for (Running one : List.copyOf(running.values())) {

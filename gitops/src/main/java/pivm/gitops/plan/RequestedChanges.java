@@ -13,8 +13,7 @@ import pivm.engine.model.plan.NetworkOperation;
 import pivm.proxmox.json.Json;
 
 /**
- * Compares a request with its plan. The plan can do more, because a guest is reset to its entry as
- * a whole, and manifests can change more than the plan does now.
+ * Compares a request with its plan. The plan can do more than was requested, because the whole guest is reset to its entry. Conversely, the manifests can contain changes that the plan doesn't make yet.
  */
 public final class RequestedChanges {
   private static final String GUEST = "guest";
@@ -27,7 +26,7 @@ public final class RequestedChanges {
           "ssh_keys", Set.of("sshkeys"),
           "password", Set.of("cipassword"));
 
-  /** Fields that are in the first line of a new guest's plan anyway. */
+  /** The fields that already appear in the first line of a new guest's plan. */
   private static final Set<String> OF_NEW = Set.of("type", "hostname", "node", "state", "storage");
 
   private static final String DISK = "(rootfs|(scsi|virtio|sata|ide)\\d+)";
@@ -55,7 +54,7 @@ public final class RequestedChanges {
         .toList();
   }
 
-  /** Returns the requested settings that no step of the plan shows, a line for each object. */
+  /** Returns the requested settings that no step of the plan shows, with one line per object. */
   public static List<String> silent(Json.Obj resolved, PlanningResult planned) {
     List<String> lines = new ArrayList<>();
     for (Json.Obj change : resolved.get("changes").objects()) {
@@ -106,7 +105,7 @@ public final class RequestedChanges {
                     .anyMatch(field -> is(name, field)));
   }
 
-  /** Returns true if a field of a network or of another object changes now. */
+  /** Returns true if the plan changes this field of a network or other object right away. */
   private static boolean isShown(String name, PlanningResult planned) {
     return planned.plan().changes().stream()
         .filter(one ->

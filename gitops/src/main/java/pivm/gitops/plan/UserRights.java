@@ -17,7 +17,7 @@ import pivm.proxmox.json.Json;
 
 /**
  * The rights of a Proxmox user on whose behalf an assistant works, or who approves its plans.
- * Neither allows more than the user could do directly.
+ * In both cases, nothing is allowed that the user couldn't do directly.
  *
  * @param user {@code ops@pve}
  */
@@ -29,7 +29,7 @@ public record UserRights(String user, AccessRights rights) {
   }
 
   /**
-   * Returns why the person who approved a plan lacks the rights for it now; null if they have them.
+   * Returns the reason why the person who approved a plan no longer has the rights for it; null if they still do.
    * People who approve on this machine's command line need no Proxmox account.
    */
   public static @Nullable String lost(
@@ -58,7 +58,7 @@ public record UserRights(String user, AccessRights rights) {
 
   /**
    * Returns why the user may not change what is declared; empty if they may. Declared values are
-   * also applied later, with PIVM's own rights. The page checks the same for proposals.
+   * also applied later, with PIVM's own rights. The web page performs the same check for proposals.
    *
    * @param resolved with guests by their VMIDs
    */

@@ -72,7 +72,7 @@ final class WatchedRun implements ApplyClient {
     } else if (AssistantPolicy.of(store).stopped()) {
       left = "A person has stopped all assistants.";
     } else if (nothing && !proposal.planned().plan().steps().isEmpty()) {
-      left = "All of it is blocked now.";
+      left = "The whole plan is blocked now.";
     }
     return left.isEmpty() ? new PlanDecision.Run() : new PlanDecision.Leave();
   }

@@ -174,7 +174,7 @@ public final class GitProposals implements Proposals {
     return files;
   }
 
-  /** A guest that is older than the newest commit would revert that commit. */
+  /** Using a guest's state from before the newest commit would revert that commit. */
   private static void refuseOutdated(SortedSet<Integer> guests, SortedSet<Integer> waiting) {
     for (int vmid : guests) {
       if (waiting.contains(vmid)) {
@@ -222,7 +222,7 @@ public final class GitProposals implements Proposals {
     return use(foresight -> holds(foresight.mirror(), foresight.newest(), id));
   }
 
-  /** Variant for an earlier commit of that branch. */
+  /** This variant checks an earlier commit on that branch. */
   public boolean merged(String id, String earlier) throws InterruptedException {
     return use(foresight -> {
       Commit then = foresight.mirror().find(earlier);

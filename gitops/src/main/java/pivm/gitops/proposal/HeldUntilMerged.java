@@ -9,7 +9,7 @@ import pivm.engine.rails.Actor;
 import pivm.engine.rails.Hold;
 
 /**
- * Guests that a person has changed contrary to git. The agent leaves them alone until the change is
+ * Guests that a person has changed so that they no longer match git. The agent leaves them alone until the change is
  * merged.
  *
  * @param entries empty if none of the guests is declared
@@ -17,7 +17,7 @@ import pivm.engine.rails.Hold;
  */
 public record HeldUntilMerged(List<DesiredGuest> entries, String done) {
 
-  /** Puts the declared guests among these on hold. */
+  /** Puts the given guests on hold if they are declared. */
   public static HeldUntilMerged hold(
       ClusterManager manager, Actor by, Hold.Cause cause, String done, SortedSet<Integer> guests) {
     // An empty selection would mean all guests.

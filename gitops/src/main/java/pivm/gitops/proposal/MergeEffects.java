@@ -58,7 +58,7 @@ record MergeEffects(
     return new MergeEffects(first, clusters, base, open, time, true);
   }
 
-  /** Returns null if there is nothing to comment yet. */
+  /** Returns null if there is nothing to comment on yet. */
   @Nullable Answer plan(Pull pull) throws GitException, InterruptedException {
     try {
       Commit head = first.mirror().fetchOther(pull.ref());
@@ -125,7 +125,7 @@ record MergeEffects(
     planned.plan().steps().stream().filter(Step::onGuest).forEach(step -> guests.add(step.vmid()));
     if (guests.isEmpty()) {
       return new Answer(
-          true, true, plan.status(), plan.text() + "\nNo guest changes, so nothing was tested.\n");
+          true, true, plan.status(), plan.text() + "\nNo guests would change, so nothing was tested.\n");
     }
     try {
       TrialReport report = cluster.tryOut(merged, guests);

@@ -17,7 +17,7 @@ import pivm.gitops.git.ProposedCommits;
 import pivm.gitops.git.SentBranch;
 import pivm.gitops.proposal.Proposals.Open;
 
-/** Lists the proposals that wait to be merged. */
+/** Lists the proposals that are waiting to be merged. */
 final class OpenProposals {
   private static final int MOST = 30;
 
@@ -25,7 +25,7 @@ final class OpenProposals {
   private static final Pattern ANSWER = Pattern.compile("(?m)^\\*\\*(.{1,200})\\*\\*$");
 
   /**
-   * Reads the pull requests of the forge if PIVM can log in there, otherwise PIVM's own branches.
+   * Reads the forge's pull requests if PIVM can log in to the forge; otherwise reads PIVM's own branches.
    */
   static List<Open> of(MergePreview foresight) throws GitException, InterruptedException {
     Commit newest = foresight.newest();

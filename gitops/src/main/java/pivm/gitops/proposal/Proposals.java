@@ -68,7 +68,7 @@ public interface Proposals {
   SortedSet<Integer> guests(List<String> words) throws InterruptedException;
 
   /**
-   * Applies changes to the newest manifests, checks and plans them.
+   * Applies changes to the newest manifests, then checks and plans the result.
    *
    * @param title the first line of the commit, such as {@code web-1: memory=2048}
    * @param by the user who requests it
@@ -82,10 +82,10 @@ public interface Proposals {
    */
   GuestReasons.@Nullable Origin commit(String id) throws InterruptedException;
 
-  /** Returns the address of a commit on the forge; empty if the repository seems to have none. */
+  /** Returns the address of a commit on the forge; empty if the repository doesn't seem to be on a forge. */
   String commitPage(String id);
 
-  /** Returns the proposals that wait to be merged, the newest first. */
+  /** Returns the proposals that are waiting to be merged, the newest first. */
   List<Open> open() throws InterruptedException;
 
   /**

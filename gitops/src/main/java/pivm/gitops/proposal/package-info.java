@@ -1,4 +1,4 @@
-/** Proposed changes to manifests: edited, planned, and sent as branches that people merge. */
+/** Proposes changes to manifests. The changes are made, planned, and then pushed as branches for people to merge. */
 @NullMarked
 package pivm.gitops.proposal;
 

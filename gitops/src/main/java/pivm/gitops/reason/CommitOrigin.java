@@ -14,8 +14,7 @@ public final class CommitOrigin {
   private static final int MOST_MERGED = 20;
 
   /**
-   * Describes a commit. A merge gets the authors of the commits that it adds, and the title if
-   * there is only one.
+   * Describes a commit. For a merge, it uses the authors of the commits that the merge adds. If the merge adds only one commit, it uses that commit's title too.
    *
    * @return null if this machine's copy of the repository doesn't have it
    */

@@ -8,7 +8,7 @@ import pivm.engine.store.RecordCodec;
 import pivm.proxmox.json.Json;
 
 /**
- * The reasons for the values of a guest's fields.
+ * Explains why a guest's fields have their current values.
  *
  * @param guest its name
  * @param unknown what could not be looked up, with the reason
@@ -44,7 +44,7 @@ public record GuestReasons(int vmid, String guest, List<Reason> fields, List<Str
    * @param part {@code its entry}, {@code profile web} or {@code defaults}
    * @param value as it is written there
    * @param history {@code committed}, {@code not committed}, {@code not in git} or {@code unknown}
-   * @param commit since which it is declared; null if there is none, or it is unknown
+   * @param commit the commit that introduced the value; null if there is none, or it is unknown
    */
   public record Declared(
       String file, int line, String part, String value, String history, @Nullable Origin commit) {}

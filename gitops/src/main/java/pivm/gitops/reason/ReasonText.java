@@ -14,7 +14,7 @@ import pivm.gitops.reason.GuestReasons.Reason;
 import pivm.gitops.reason.GuestReasons.SetByRun;
 
 /**
- * The reasons for a guest's values as text.
+ * Formats the reasons for a guest's values as text.
  *
  * @param foreign prepares names, values and titles that users have written
  */
@@ -23,7 +23,7 @@ public record ReasonText(DateText dates, UnaryOperator<String> foreign) {
   private static final int SHORT_RUN = 4;
   private static final int SHORT_COMMIT = 7;
 
-  /** Returns a paragraph for each field, then what is not known. */
+  /** Returns a paragraph for each field, followed by a list of what couldn't be determined. */
   public List<String> lines(GuestReasons reasons) {
     List<String> lines = new ArrayList<>();
     String guest = foreign.apply(reasons.guest());

@@ -1,4 +1,4 @@
-/** The reasons for a guest's current values: manifest, commit, run or manual change. */
+/** Explains whether a guest's current values come from a manifest, a commit, a run or a manual change. */
 @NullMarked
 package pivm.gitops.reason;
 

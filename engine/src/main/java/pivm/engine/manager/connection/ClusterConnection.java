@@ -76,7 +76,7 @@ public record ClusterConnection(
           List.of(
               "Node commands (via cli) need root on a Proxmox VE node, but this machine"
                   + " isn't one.",
-              "Run it there, or leave out --via cli."),
+              "Run the command on a node, or leave out --via cli."),
           null);
     }
     if (endpoint == null) {

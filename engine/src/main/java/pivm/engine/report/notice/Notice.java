@@ -59,7 +59,7 @@ public record Notice(Event event, String title, List<String> details, String nex
         pages.isEmpty() ? "" : pages + (event == Event.BACKUP ? "/backups" : "/plan"));
   }
 
-  /** Returns an id that only depends on the content. */
+  /** Returns an id that depends only on the notification's content. */
   String id() {
     return TextDigest.of(
         String.join("\n", event.name(), title, String.join("\n", details)), DIGITS);

@@ -33,26 +33,25 @@ import pivm.proxmox.json.Json;
 
 /**
  * Sends each notification once through every configured channel. If a channel fails, the
- * notification is kept for three days and retried with the next one and by {@link #again}. If it is
- * rejected permanently, it is retried once an hour and doesn't delay others.
+ * notification is kept for three days and retried when the next one is sent or {@link #again} is called. A notification that is rejected permanently is retried once an hour and doesn't delay the others.
  */
 public final class NoticeSender {
   private static final String DOCUMENT = "notices";
   private static final Duration KEPT = Duration.ofDays(3);
 
-  /** It may be accepted once the token or address is corrected. */
+  /** A rejected notification may be accepted once the token or address is corrected. */
   private static final Duration PAUSE_OF_REFUSED = Duration.ofHours(1);
 
-  /** Longer than any channel takes. After that, the sending process must have been killed. */
+  /** This is longer than any channel needs to send a notification. After this time, the sending process must have been killed. */
   private static final Duration LONGEST = Duration.ofMinutes(2);
 
-  /** If the cause still exists after that, the notification is sent again. */
+  /** If the cause still exists after this time, the notification is sent again. */
   private static final Duration REMEMBERED = Duration.ofDays(7);
 
   private static final RecordCodec MEMBERS =
       RecordCodec.COMMON.withNames(Map.of("Refusal.at", "refused"));
 
-  /** An entry contains the members of its notification and its refusal, if it has them. */
+  /** An entry is stored with the members of its notification and of its refusal, where these exist. */
   private static final RecordCodec CODEC =
       MEMBERS
           .withFlat(Notice.class, Refusal.class)
@@ -80,7 +79,7 @@ public final class NoticeSender {
   /**
    * Creates a sender from the settings. The record of sent notifications is kept on this machine.
    *
-   * @param cluster display name, also if it is the only one
+   * @param cluster the cluster's display name, even if there is only one cluster
    */
   public static NoticeSender of(Workspace site, String cluster) {
     Settings settings = site.settings();
@@ -152,7 +151,7 @@ public final class NoticeSender {
         site.settings().text(NotificationKeys.TEMPLATE));
   }
 
-  /** True if notifications of this type go anywhere. */
+  /** True if notifications of this type are sent through any channel. */
   public boolean sends(Notice.Event event) {
     return !channels.isEmpty() && events.contains(event.word());
   }
@@ -312,7 +311,7 @@ public final class NoticeSender {
     }
   }
 
-  /** If several processes want to send it, only one does. */
+  /** If several processes try to send the same notification, only one of them sends it. */
   private boolean take(Entry entry, Instant now) {
     return !entry.isSent(now) && replace(entry, entry.taken(now));
   }

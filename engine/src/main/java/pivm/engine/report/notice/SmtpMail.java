@@ -35,7 +35,7 @@ record SmtpMail(URI server, @Nullable String password, String from, List<String>
   private static final int MOST_LINES = 100;
   private static final String END = "\r\n";
 
-  /** The default text of a record would contain the password. */
+  /** A record's default {@code toString} would reveal the password. */
   @Override
   public String toString() {
     return name();
@@ -203,7 +203,7 @@ record SmtpMail(URI server, @Nullable String password, String from, List<String>
           return said.toString();
         }
       }
-      throw new IOException("the mail server's reply doesn't end");
+      throw new IOException("the mail server's reply is too long");
     }
 
     @Override

@@ -102,7 +102,7 @@ record Webhook(URI address, @Nullable String token, @Nullable String template)
         .replace("{text}", within(notice.text(), json));
   }
 
-  /** In JSON, the placeholder is already between quotes. */
+  /** In a JSON template, the placeholder is already enclosed in quotes. */
   private static String within(String text, boolean json) {
     String quoted = JsonText.write(Json.of(text));
     return json ? quoted.substring(1, quoted.length() - 1) : text;

@@ -8,7 +8,7 @@ import pivm.engine.report.PastChanges;
 import pivm.engine.run.history.JournalRecord;
 import pivm.engine.run.history.Run;
 
-/** Summarizes the results of a past run. It may have skipped guests or failed. */
+/** Summarizes the results of a past run. The run may have skipped guests or failed. */
 public final class CompletedWork {
 
   /**

@@ -49,7 +49,7 @@ final class ResultText {
     };
   }
 
-  /** True if the result is worth a line of its own, even though it was requested. */
+  /** True if the result deserves its own line, even though it is what the user requested. */
   static boolean isNotable(List<Operation> done) {
     return any(done, Operation::destroysGuest)
         || any(done, RequestedBackup::is)
@@ -96,7 +96,7 @@ final class ResultText {
     return "; to restore it: pivm guest restore " + vmid;
   }
 
-  /** A VM moves while it runs; a container restarts. */
+  /** A VM keeps running while it is moved, whereas a container is restarted. */
   static boolean keepsRunning(Operation.Migrate move) {
     return move.running() && move.type() == GuestType.QEMU;
   }

@@ -95,7 +95,7 @@ public final class RunProgress {
     }
   }
 
-  /** The plan has already listed blocked steps. */
+  /** Blocked steps were already listed in the plan. */
   private void skipped(RunEvent.StepSkipped skipped) {
     TrackedObject known = ofStep.get(skipped.result().step());
     if (known != null && !later.contains(skipped.result().step())) {

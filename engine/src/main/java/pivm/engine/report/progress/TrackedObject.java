@@ -24,7 +24,7 @@ import pivm.engine.run.progress.KeptBackup;
 import pivm.engine.run.progress.RunEvent;
 import pivm.engine.run.progress.StepResult;
 
-/** An object that a run works on, from the first step to the last. */
+/** An object that a run works on, tracked from its first step to its last. */
 final class TrackedObject {
   private final PlanItem item;
   private final @Nullable Duration lastDown;
@@ -125,7 +125,7 @@ final class TrackedObject {
     return List.copyOf(running.values());
   }
 
-  /** True if nothing was started and nothing will be. */
+  /** True if no step for this object was started and none will be. */
   boolean leftOut() {
     return !begun && open.isEmpty();
   }

@@ -18,8 +18,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ApiLog {
   /**
-   * Prints the log lines of changes, including those in rotated, compressed logs. Any client that
-   * can reach the port can write bytes to the log that make grep treat it as binary.
+   * Prints the log lines of changes, including those in rotated, compressed logs. Any client that can reach the port can insert bytes that make grep treat the log as binary.
    */
   static final String SCRIPT =
       """
@@ -41,8 +40,7 @@ final class ApiLog {
   private static final Pattern VM = Pattern.compile("/nodes/[^/]+/qemu/(\\d+)/(firewall/.*)");
 
   /**
-   * Requests that other sources describe better, or that change nothing: tasks, logins, consoles
-   * and everything else that is sent to a guest.
+   * Matches requests that are better described by other sources or that change nothing: tasks, logins, consoles and everything else that is sent to a guest.
    */
   private static final Pattern ELSEWHERE =
       Pattern.compile(
@@ -52,7 +50,7 @@ final class ApiLog {
               + "|startall|stopall|suspendall|migrateall|services/.*|storage/.*|execute)"
               + "|/cluster/(?:nextid|ha/resources/[^/]+/(?:migrate|relocate))");
 
-  /** The cluster lock of a manager, which is not a change to the cluster. */
+  /** Identifies a manager's cluster lock, which doesn't count as a change to the cluster. */
   private static final String LOCK = "?poolid=pivm-lock-";
 
   private ApiLog() {}

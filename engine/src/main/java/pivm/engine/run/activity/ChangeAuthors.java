@@ -23,7 +23,7 @@ import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.command.NodeShell;
 
 /**
- * Finds the users who changed settings that differ from git, as far as Proxmox's records show it.
+ * Finds the users who changed settings that differ from git, where Proxmox's records show this.
  */
 public final class ChangeAuthors {
   private static final Duration BACK = Duration.ofDays(1);
@@ -52,10 +52,10 @@ public final class ChangeAuthors {
   }
 
   /**
-   * Searches for the users behind all fields that have not been searched for yet.
+   * Looks up who changed each field that hasn't been looked up yet.
    *
    * @param inventory provides the names of guests
-   * @return the known users by field; for a missing field, the user is unknown
+   * @return the known users by field; a field is omitted if its user is unknown
    */
   public SortedMap<Field, String> of(Inventory inventory, Instant now) throws InterruptedException {
     var log = new DriftLog(store);

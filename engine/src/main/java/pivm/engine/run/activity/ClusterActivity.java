@@ -19,7 +19,7 @@ import pivm.proxmox.command.NodeShell;
 import pivm.proxmox.json.Json;
 
 /**
- * The changes to a cluster in a period.
+ * The changes that were made to a cluster during a period.
  *
  * @param deeds newest first
  * @param unread sources that could not be read
@@ -28,7 +28,7 @@ public record ClusterActivity(List<ActivityEntry> deeds, List<Gap> unread) {
   private static final int MOST = 10_000;
   private static final Duration PATIENCE = Duration.ofSeconds(30);
 
-  /** The maximum time between the entries for one edit in two logs. */
+  /** The maximum time between two log entries that describe the same edit in different logs. */
   private static final Duration CLOSE = Duration.ofSeconds(5);
 
   /**
@@ -66,7 +66,7 @@ public record ClusterActivity(List<ActivityEntry> deeds, List<Gap> unread) {
   }
 
   /**
-   * Adds PIVM's own edits of containers and its updates, which are only in its journals.
+   * Adds the container edits and updates that PIVM made itself, which are only recorded in its journals.
    *
    * @param inventory provides the names of guests
    */
@@ -79,7 +79,7 @@ public record ClusterActivity(List<ActivityEntry> deeds, List<Gap> unread) {
     return new ClusterActivity(all, unread);
   }
 
-  /** Returns the sources that could not be read and may contain changes of a type of guest. */
+  /** Returns the sources that could not be read and may contain changes to guests of the given type. */
   public List<String> gapsFor(GuestType type) {
     return unread.stream()
         .filter(gap -> gap.only() == null || gap.only() == type)

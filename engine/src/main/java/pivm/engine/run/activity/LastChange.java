@@ -16,7 +16,7 @@ import pivm.engine.run.history.JournalRecord;
 import pivm.proxmox.config.RedactedValue;
 
 /**
- * The last change to a guest's field, as far as PIVM's history and Proxmox's records show it.
+ * The last change to a guest's field, as far as PIVM's history and Proxmox's records show.
  *
  * @param run the last run that set the field, or all fields of the guest; null if there is none
  * @param manual a later change without PIVM; null if none is known
@@ -126,7 +126,7 @@ public record LastChange(@Nullable OwnChange run, @Nullable Manual manual) {
           run, run == null || set == null || isNow(set) ? null : unnamed(run, others));
     }
 
-    /** A change whose record doesn't name the field. */
+    /** Returns a change whose record doesn't say which field was changed. */
     private Manual unnamed(OwnChange run, List<ActivityEntry> others) {
       List<ActivityEntry> possible =
           others.stream()
@@ -141,7 +141,7 @@ public record LastChange(@Nullable OwnChange run, @Nullable Manual manual) {
       return start == null ? null : start.user();
     }
 
-    /** Returns the edits of the field without those that PIVM sent, oldest first. */
+    /** Returns the edits to the field, oldest first, excluding those that PIVM sent. */
     private List<Edit> manual(List<ActivityEntry> others) {
       List<Edit> edits = new ArrayList<>();
       others.forEach(deed -> add(deed, edits));
@@ -175,7 +175,7 @@ public record LastChange(@Nullable OwnChange run, @Nullable Manual manual) {
       }
     }
 
-    /** True if the field still has the value that a run set, or this can't be compared. */
+    /** True if the field still has the value that a run set, or if the values can't be compared. */
     private boolean isNow(FieldChange change) {
       return !change.path().equals(field) || same(change.to(), now);
     }

@@ -11,14 +11,12 @@ import pivm.proxmox.config.RedactedValue;
 import pivm.proxmox.json.Json;
 
 /**
- * Reads edits of VM settings from the cluster log. They create no task if sent by {@code PUT}, but
- * the log contains each with its parameters (qemu-server, src/PVE/API2/Qemu.pm {@code
+ * Reads edits of VM settings from the cluster log. Edits sent with {@code PUT} create no task, but the log records each one with its parameters (qemu-server, src/PVE/API2/Qemu.pm {@code
  * update_vm_api}).
  */
 final class LoggedEdits {
   /**
-   * Requires the dash, because entries for disk resizes have the same start but no dash, and a task
-   * as well.
+   * The dash is required because entries for disk resizes start the same way but have no dash. Resizes also have their own task.
    */
   private static final Pattern EDIT = Pattern.compile("update VM (\\d+): (-.+)", Pattern.DOTALL);
 
@@ -29,7 +27,7 @@ final class LoggedEdits {
   /** Parameters of the call that are not settings. */
   private static final Pattern NO_SETTING = Pattern.compile("digest|skiplock|background_delay");
 
-  /** The log has control characters as decimal codes (pve-cluster, {@code utf8_to_ascii}). */
+  /** The log writes control characters as decimal codes (pve-cluster, {@code utf8_to_ascii}). */
   private static final String LINE_BREAK = "#010";
 
   private LoggedEdits() {}

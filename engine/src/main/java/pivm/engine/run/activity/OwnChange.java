@@ -21,7 +21,7 @@ import pivm.engine.run.history.Run;
  *
  * @param whole {@code created} or {@code rolled back} if it affected all fields; otherwise empty
  * @param fields the known new values by field, as in the journal
- * @param done false if the result is unknown, or it failed and may have had a part of its effect
+ * @param done false if the result is unknown, or it failed and may have partly taken effect
  */
 public record OwnChange(
     Run run, Instant at, String whole, Map<String, FieldChange> fields, boolean done) {
@@ -96,7 +96,7 @@ public record OwnChange(
             .orElse(null);
   }
 
-  /** Returns the Proxmox tasks of runs. */
+  /** Returns the Proxmox tasks that the runs started. */
   static Set<String> tasks(List<OwnChange> changes) {
     var tasks = new HashSet<String>();
     changes.forEach(one -> one.run().steps().forEach(step -> tasks.addAll(step.upids())));

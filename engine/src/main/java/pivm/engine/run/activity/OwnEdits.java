@@ -20,8 +20,7 @@ import pivm.engine.run.history.Run;
 import pivm.proxmox.GuestType;
 
 /**
- * PIVM's own edits of containers, its updates and its maintenance of nodes, from the journals of
- * its runs. Proxmox records them neither as a task nor in the cluster log (pve-container,
+ * Reads the container edits, updates and node maintenance that PIVM performed, from the journals of its runs. Proxmox records them neither as a task nor in the cluster log (pve-container,
  * src/PVE/API2/LXC/Config.pm).
  */
 final class OwnEdits {

@@ -20,7 +20,7 @@ public final class TaskRuns {
   private final Map<String, Run> byTask = new HashMap<>();
   private final Map<String, List<LocalCall>> byGuest = new HashMap<>();
 
-  /** A step that ran a node's command, which waits for its task and doesn't print the UPID. */
+  /** A step that ran a command on a node. Such a command waits for its task and doesn't print the UPID. */
   private record LocalCall(Run run, String node, Instant from, Instant to) {}
 
   /** Reads the runs that ended after a point in time. */
@@ -46,7 +46,7 @@ public final class TaskRuns {
     }
   }
 
-  /** Returns null if none of the runs made it. */
+  /** Returns null if none of the runs made the change. */
   public @Nullable Run of(ActivityEntry deed) {
     Run known = byTask.get(deed.task());
     Upid task = Upid.parse(deed.task());

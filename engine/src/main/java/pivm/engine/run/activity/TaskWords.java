@@ -19,7 +19,7 @@ final class TaskWords {
           "vzmtunnel",
           "vzdump");
 
-  /** Task types without their prefix, {@code qm} for VMs and {@code vz} for containers. */
+  /** Task types without their prefix, which is {@code qm} for VMs and {@code vz} for containers. */
   private static final Map<String, String> GUESTS =
       Map.ofEntries(
           Map.entry("create", "created"),
@@ -72,7 +72,7 @@ final class TaskWords {
     return NO_CHANGE.contains(type);
   }
 
-  /** Returns a description; the type itself if it is unknown. */
+  /** Returns a description of the task type, or the type itself if it is unknown. */
   static String of(String type) {
     String known = OTHERS.get(type);
     if (known == null && (type.startsWith("qm") || type.startsWith("vz"))) {

@@ -1,5 +1,5 @@
 /**
- * Changes to the cluster, made with or without PIVM: read from the tasks of its nodes, the cluster
+ * Changes to the cluster, whether or not PIVM made them. They are read from the tasks of its nodes, the cluster
  * log and the API log of each node.
  */
 @NullMarked

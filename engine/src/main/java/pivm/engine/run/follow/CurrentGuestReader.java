@@ -26,7 +26,7 @@ public final class CurrentGuestReader {
   }
 
   /**
-   * Returns the node of a guest, even if it is offline.
+   * Returns the node that a guest is on, even if that node is offline.
    *
    * @return null if the guest doesn't exist
    * @throws ProxmoxException if the cluster can't be reached
@@ -36,7 +36,7 @@ public final class CurrentGuestReader {
   }
 
   /**
-   * Reads a guest from the node where it is expected, or from another if it has moved.
+   * Reads a guest from the node where it is expected, or from another node if it has moved.
    *
    * @return null if the guest doesn't exist
    * @throws ProxmoxException if it can't be read

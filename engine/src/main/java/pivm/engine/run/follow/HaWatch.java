@@ -51,7 +51,7 @@ public final class HaWatch {
    * Waits for the result.
    *
    * @param waiting receives descriptions of the state that is being waited for
-   * @return the reason of a failure; null on success
+   * @return the reason for a failure; null on success
    * @throws ProxmoxException if the cluster can't be reached
    */
   public @Nullable String await(SentCall flight, Consumer<String> log, Consumer<String> waiting) {

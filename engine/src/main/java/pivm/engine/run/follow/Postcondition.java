@@ -22,7 +22,7 @@ public final class Postcondition {
   public enum Judgement {
     DONE,
     NOT_DONE,
-    /** The state is consistent with both. */
+    /** The guest's state doesn't show whether the operation took effect. */
     UNCLEAR
   }
 

@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.time.Instant;
 import pivm.proxmox.TimeSource;
 
-/** Waits during a run, which end early if the user stops the run. */
+/** Implements the waits during a run. They end early if the user stops the run. */
 public final class RunWaits {
 
   /** Thrown if the user abandons running tasks. */
@@ -33,7 +33,7 @@ public final class RunWaits {
     return time.now();
   }
 
-  /** Waits for something that is already running. Continues after a first stop request. */
+  /** Waits for something that is already running. The first stop request doesn't end this wait. */
   public void whileRunning(Duration pause) {
     if (stop.leaving()) {
       throw new Left();
@@ -41,7 +41,7 @@ public final class RunWaits {
     sleep(pause);
   }
 
-  /** Waits before a call is sent. Ends with the first stop request. */
+  /** Waits before a call is sent. The first stop request ends this wait. */
   public void beforeSending(Duration pause) {
     checkNotStopping();
     sleep(pause);

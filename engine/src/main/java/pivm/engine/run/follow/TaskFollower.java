@@ -113,8 +113,7 @@ public final class TaskFollower {
   }
 
   /**
-   * Returns the offset of a node's clock from the local one, positive if it is ahead. If it can't
-   * be read, assumes that it is behind by the largest expected difference.
+   * Returns the offset of a node's clock from the local one, positive if it is ahead. If the node's clock can't be read, it is assumed to be behind by the largest expected difference.
    */
   public Duration clockOffset(String node) {
     try {
@@ -160,8 +159,7 @@ public final class TaskFollower {
   }
 
   /**
-   * Returns true if a task with this ID may affect the guest. The ID of a backup of several guests
-   * names none of them (pve-manager, PVE/API2/VZDump.pm); that of a disk reassignment contains both
+   * Returns true if a task with this ID may affect the guest. The ID of a task that backs up several guests doesn't name any of them (pve-manager, PVE/API2/VZDump.pm); the ID of a disk reassignment contains both
    * guests.
    */
   private static boolean mayConcern(Upid upid, int vmid) {
@@ -234,8 +232,7 @@ public final class TaskFollower {
   }
 
   /**
-   * Returns true if the task is the backup with these notes; a scheduled job may be backing up the
-   * same guest. The task's log contains the command as soon as no other backup runs on the node
+   * Returns true if the task is the backup that has these notes. The check is needed because a scheduled job may be backing up the same guest. The task's log contains the command as soon as no other backup runs on the node
    * (pve-manager, PVE/VZDump.pm {@code exec_backup}).
    */
   public boolean isBackupWith(Upid upid, String notes) {

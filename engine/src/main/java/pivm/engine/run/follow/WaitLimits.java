@@ -12,8 +12,7 @@ import java.time.Duration;
  * @param retryPause delay before the second attempt
  * @param lockPoll interval between checks of a guest that is locked or handled by HA
  * @param haWait time limit for HA to carry out a request
- * @param quiet after a lost answer, the time for which Proxmox may still be processing the request,
- *     so that a missing effect proves nothing
+ * @param quiet how long Proxmox may still be processing a request whose answer was lost; during this time, the absence of an effect proves nothing
  * @param settleWait time limit for a required node to become reachable
  */
 public record WaitLimits(
@@ -30,7 +29,7 @@ public record WaitLimits(
 
   public WaitLimits {
     if (perNode < 1 || total < 1 || tries < 1) {
-      throw new IllegalArgumentException("at least one step at a time, and one try");
+      throw new IllegalArgumentException("the limits must allow at least one concurrent step and one attempt");
     }
   }
 

@@ -135,8 +135,7 @@ public final class DriftLog {
   }
 
   /**
-   * Records that guests were compared. Fields without a recorded difference were as declared at
-   * that time.
+   * Records that guests were compared. Fields without a recorded difference matched their declarations at that time.
    */
   public void looked(SortedSet<Integer> compared, Instant now) {
     if (compared.isEmpty()) {
@@ -156,7 +155,7 @@ public final class DriftLog {
         });
   }
 
-  /** Most guests are compared together, so their common time is stored once. */
+  /** Most guests are compared at the same time, so that time is only stored once. */
   private static SortedMap<Integer, Instant> looks(Json document) {
     var looks = new TreeMap<Integer, Instant>();
     document
@@ -194,7 +193,7 @@ public final class DriftLog {
     }
   }
 
-  /** Returns the period of the change for each field that differs. */
+  /** Returns, for each field that differs, the period in which it was changed. */
   public SortedMap<Field, Changed> changed() {
     var changed = new TreeMap<Field, Changed>();
     read(store.read(DOCUMENT))
@@ -248,7 +247,7 @@ public final class DriftLog {
     });
   }
 
-  /** True if the field was reset within the last day, which means that it is changed repeatedly. */
+  /** True if the field was reset within the last day, which means that something keeps changing it. */
   public boolean wasCorrected(Field field, Instant now) {
     Known known = read(store.read(DOCUMENT)).get(field);
     Instant corrected = known == null ? null : known.corrected();

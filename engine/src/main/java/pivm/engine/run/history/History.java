@@ -94,15 +94,14 @@ public final class History {
     return matches.size() == 1 ? Optional.of(read(matches.getFirst())) : Optional.empty();
   }
 
-  /** Returns the runs without an end, oldest first. They were killed, or are still running. */
+  /** Returns the runs that have no recorded end, oldest first. They were killed, or are still running. */
   public List<Run> unfinished() {
     return store.journals().stream().map(this::read).filter(run -> run.ended() == null).toList();
   }
 
   /**
    * Returns a sentence for each container that a run has shut down for a restart and not started
-   * again, including those of the current run. Only the latest runs are checked, because each run
-   * completes earlier ones.
+   * again, including those of the current run. Only the latest runs are checked, because each run finishes what earlier runs left open.
    */
   public List<String> openRestarts() {
     return newestFirst().stream()
@@ -119,7 +118,7 @@ public final class History {
   }
 
   /**
-   * Names contain the start time in seconds. For runs of the same second, the journals determine
+   * Names contain the start time to the second. For runs that started in the same second, the journals determine
    * the order.
    */
   private List<String> newestFirst() {
@@ -141,7 +140,7 @@ public final class History {
     return parse(name, store.journal(name));
   }
 
-  /** Parses a journal. Incomplete lines, and those of later versions, are skipped. */
+  /** Parses a journal. Incomplete lines, and lines written by later versions, are skipped. */
   static Run parse(String name, String text) {
     List<JournalRecord> records = new ArrayList<>();
     int damaged = 0;

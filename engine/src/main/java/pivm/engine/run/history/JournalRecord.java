@@ -40,7 +40,7 @@ public sealed interface JournalRecord {
       verdicts = List.copyOf(verdicts);
     }
 
-    /** The start of a run that applies no commit. */
+    /** Records the start of a run that doesn't apply a commit. */
     public RunStarted(
         Instant at,
         String run,
@@ -74,7 +74,7 @@ public sealed interface JournalRecord {
       implements JournalRecord {}
 
   /**
-   * The fields changed by the next call, which the undo needs. Written before the call's intent,
+   * The fields that the next call will change, recorded so that the change can be undone. Written before the call's intent,
    * and flushed to disk together with it.
    *
    * @param fields from {@link pivm.engine.model.plan.CallFields}
@@ -126,8 +126,7 @@ public sealed interface JournalRecord {
   record Remark(Instant at, @Nullable String step, String text) implements JournalRecord {}
 
   /**
-   * An incomplete guest of this run is about to be removed. Its lock is removed first, so if the
-   * run is killed in between, only this record distinguishes it from other guests.
+   * An incomplete guest of this run is about to be removed. Its lock is removed first, so if the run is killed before the guest is removed, only this record distinguishes it from other guests.
    *
    * @param fingerprint of its config, from {@link pivm.engine.model.inventory.ConfigFingerprint}
    */

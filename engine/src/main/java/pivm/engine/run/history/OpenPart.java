@@ -16,7 +16,7 @@ import pivm.engine.store.Store;
  */
 public final class OpenPart {
   /**
-   * Number of recent tasks to keep, more than can start at the same time. They show if a task
+   * The number of recent tasks to keep, which is more than can start at the same time. They show whether a task
    * belongs to another call.
    */
   private static final int LAST_TASKS = 40;
@@ -31,7 +31,7 @@ public final class OpenPart {
     return new NodeStore(local, pmxcfs, OpenPart::of);
   }
 
-  /** Returns an empty text after the end of the run. */
+  /** Returns an empty text once the run has ended. */
   static String of(String journal) {
     Run run = History.parse("", journal);
     if (run.ended() != null) {

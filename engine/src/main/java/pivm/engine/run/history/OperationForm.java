@@ -78,7 +78,7 @@ final class OperationForm {
     if (json instanceof Json.Obj form) {
       SecretReference secret = SecretReference.parse(form.text("secret", ""));
       if (secret == null) {
-        throw new IllegalArgumentException("no known place of a secret: " + form.text("secret"));
+        throw new IllegalArgumentException("unknown location for a secret: " + form.text("secret"));
       }
       return new Setting.Secret(secret);
     }

@@ -63,7 +63,7 @@ final class RecordForm {
    */
   static @Nullable JournalRecord read(Json.Obj form) {
     if (!form.has("at")) {
-      throw new IllegalArgumentException("a journal record without its time");
+      throw new IllegalArgumentException("a journal record has no timestamp");
     }
     return RECORDS.read(form);
   }
@@ -91,7 +91,7 @@ final class RecordForm {
         stored.rail(), stored.step(), stored.result(), stored.message(), "", null, approver);
   }
 
-  /** The format of a verdict in journals, which contain its complete message. */
+  /** The format in which journals store a verdict, including its complete message. */
   private record StoredVerdict(
       Rail rail,
       @Nullable String step,

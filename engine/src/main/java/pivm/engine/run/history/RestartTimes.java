@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.model.plan.Downtime;
 import pivm.engine.model.plan.Operation;
 
-/** Determines the downtime of each guest's last restart. */
+/** Determines how long each guest was down during its last restart. */
 public final class RestartTimes {
   /** Older runs are slow to read and less relevant. */
   private static final int MOST_RUNS = 50;

@@ -116,7 +116,7 @@ public record Run(String id, List<JournalRecord> records, int damaged) {
   }
 
   /**
-   * Returns shutdowns of containers that the run wanted to restart but didn't start again. Failed
+   * Returns the shutdowns of containers that the run meant to restart but never started again. Failed
    * and refused starts are not included, because they were reported.
    */
   public List<JournalRecord.Intent> openRestarts() {

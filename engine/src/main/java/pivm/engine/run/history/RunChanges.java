@@ -27,12 +27,12 @@ import pivm.proxmox.GuestType;
  * out.
  *
  * @param guests by VMID
- * @param objects the changes of storages, pools and the like whose old values are on record
+ * @param objects the changes of storages, pools and the like whose old values were recorded
  * @param works on nodes and images, and inside containers
  */
 public record RunChanges(
     SortedMap<Integer, DoneToGuest> guests, List<DoneToObject> objects, List<Work> works) {
-  /** Results after which a step may have had an effect. */
+  /** The results that mean a step may have had an effect. */
   private static final Set<String> MAYBE = Set.of("done", "failed", "unsettled");
 
   public RunChanges {

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 @FunctionalInterface
 public interface ClusterLock {
 
-  /** Longer than the expiry time of the lock of a manager that crashed. */
+  /** This is longer than it takes for a crashed manager's lock to expire. */
   Duration OTHER_MANAGER = Duration.ofMinutes(3);
 
   /** A lock that is held until it is closed. */
@@ -38,7 +38,7 @@ public interface ClusterLock {
      */
     boolean goOn(String reason);
 
-    /** Waits silently and without a limit of its own. */
+    /** Waits silently and sets no time limit of its own. */
     static Waiting patiently() {
       return _ -> true;
     }
@@ -63,8 +63,7 @@ public interface ClusterLock {
   Held take(Duration wait, Waiting waiting) throws InterruptedException;
 
   /**
-   * Acquires the lock, with a time limit that is sufficient for the lock of a crashed manager to
-   * expire.
+   * Acquires the lock, waiting long enough for a crashed manager's lock to expire.
    *
    * @throws Busy as {@link #take}
    */
@@ -84,7 +83,7 @@ public interface ClusterLock {
   }
 
   /**
-   * Acquires the lock at once, also from another manager, which then writes nothing more. If that
+   * Acquires the lock immediately, even if another manager holds it; that manager then stops writing. If that
    * fails, as it does without quorum, the caller goes on without the lock.
    *
    * @param storeLocked false if another run with the same store may be alive
@@ -95,7 +94,7 @@ public interface ClusterLock {
     return NONE;
   }
 
-  /** A lock without any effect, for connections that can't have one. */
+  /** Returns a lock that has no effect, for connections that don't support locking. */
   static ClusterLock none() {
     return (_, _) -> NONE;
   }

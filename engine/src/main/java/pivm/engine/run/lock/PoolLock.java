@@ -21,9 +21,7 @@ import pivm.proxmox.TimeSource;
  * over HTTPS.
  *
  * <ul>
- *   <li>To acquire the lock, a manager creates the pool {@code pivm-lock-N}, which Proxmox refuses
- *       if it exists, and inside it a pool with a unique name, its mark. It holds the lock if it
- *       then finds only its own mark in N, no higher number, and no change in the lower ones.
+ *   <li>To acquire the lock, a manager creates the pool {@code pivm-lock-N}; Proxmox refuses this if the pool exists. Inside that pool, the manager creates a uniquely named pool, which is its mark. The manager holds the lock if it then finds only its own mark in N, no pool with a higher number, and no change in the pools with lower numbers.
  *   <li>The holder regularly updates the comment of its mark. Before each write it checks that its
  *       mark exists and that N is still the highest number; otherwise it writes nothing more.
  *   <li>A lock expires if its pools don't change for {@link #LIFETIME}. The waiting manager
@@ -44,8 +42,7 @@ public final class PoolLock implements ClusterLock {
   private static final Duration RENEW_EVERY = Duration.ofSeconds(20);
 
   /**
-   * A call sent after a successful check ends before the lock can expire, unless the process was
-   * paused.
+   * A call that is sent within this time after a successful check ends before the lock can expire, unless the process was paused.
    */
   private static final Duration RENEWED_WITHIN = Duration.ofSeconds(45);
 
@@ -96,7 +93,7 @@ public final class PoolLock implements ClusterLock {
    * Creates a lock that is read over the API.
    *
    * @param holder a description of this manager, shown to others that wait
-   * @param store the store whose own lock is held whenever this one is acquired
+   * @param store the store, whose own lock is always held when the cluster lock is acquired
    */
   public static PoolLock over(Proxmox proxmox, TimeSource time, String holder, Store store) {
     return over(proxmox, LockPools.over(proxmox), time, holder, store);
@@ -236,7 +233,7 @@ public final class PoolLock implements ClusterLock {
         + " minutes.";
   }
 
-  /** An attempt to acquire the lock, and the held lock if it succeeds. */
+  /** Represents an attempt to acquire the lock and, if the attempt succeeds, the lock itself. */
   private final class HeldPools implements Held {
     private final LockPools.View expired;
     private final long number;
@@ -288,8 +285,7 @@ public final class PoolLock implements ClusterLock {
     }
 
     /**
-     * Returns true if the numbered pool exists and is ours, although the answer to its creation was
-     * lost.
+     * Returns true if the numbered pool exists and is ours, even though the response to the request that created it was lost.
      */
     private boolean comesToLight() throws InterruptedException {
       LockPools.View now = untilSeen(LockPools.name(number));

@@ -3,7 +3,7 @@ package pivm.engine.run.lock;
 import org.jspecify.annotations.Nullable;
 import pivm.proxmox.ProxmoxException;
 
-/** A lock that keeps other managers out, but whose loss doesn't stop its holder. */
+/** A lock that keeps other managers out. Its holder carries on even if the lock is lost. */
 record SeizedLock(ClusterLock.Held held) implements ClusterLock.Held {
   private static final int TRIES = 3;
 

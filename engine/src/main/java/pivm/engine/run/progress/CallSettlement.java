@@ -2,7 +2,7 @@ package pivm.engine.run.progress;
 
 import java.util.List;
 
-/** The determined result of a call whose answer was lost. */
+/** The result that PIVM determined for a call whose answer was lost. */
 public sealed interface CallSettlement {
 
   /** The evidence, as a sentence. */

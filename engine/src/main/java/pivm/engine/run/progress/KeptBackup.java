@@ -7,7 +7,7 @@ import pivm.engine.model.plan.Operation;
 import pivm.engine.rails.backup.LastBackup;
 import pivm.engine.rails.backup.RequestedBackup;
 
-/** The backup that a step creates, found in its task's log. */
+/** Finds the backup that a step creates by reading the log of the step's task. */
 public final class KeptBackup {
   /**
    * Matches vzdump's log line with the archive: a file path in any folder of the storage, or the
@@ -32,8 +32,7 @@ public final class KeptBackup {
   }
 
   /**
-   * Returns a note for a backup that only an administrator removes: its volume and how to restore
-   * it.
+   * Returns a note about a backup that is kept until an administrator removes it. The note names the volume and explains how to restore it.
    *
    * @return null for a backup that PIVM replaces automatically, or if the line doesn't name one
    */

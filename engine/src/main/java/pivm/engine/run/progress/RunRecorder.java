@@ -15,8 +15,7 @@ import pivm.engine.run.history.JournalRecord;
 import pivm.proxmox.TimeSource;
 
 /**
- * Writes the journal and notifies the listener, in this order, so that every event received is
- * already on record.
+ * Writes the journal and notifies the listener, in this order, so that every event is recorded before the listener receives it.
  */
 public final class RunRecorder {
 
@@ -95,7 +94,7 @@ public final class RunRecorder {
     waiting(step.id(), reason);
   }
 
-  /** Reports the reason why a step waits, once until it changes. */
+  /** Reports why a step is waiting. The reason is only reported again if it changes. */
   public void waiting(String step, String reason) {
     if (!reason.equals(waits.put(step, reason))) {
       tell(new RunEvent.Waiting(now(), step, reason));

@@ -29,7 +29,7 @@ public record StepResult(
     this(step, status, message, took, log, StepOmission.NONE);
   }
 
-  /** Returns the result with the cause of its omission. */
+  /** Returns a copy of the result that says why the step was left out. */
   public StepResult because(StepOmission cause) {
     return new StepResult(step, status, message, took, log, cause);
   }

@@ -30,7 +30,7 @@ import pivm.proxmox.json.Json;
 
 /**
  * Removes what a failed task of this run left behind. Proxmox does this itself unless the task was
- * interrupted. It only touches objects that this run provably created: the task is known and has
+ * interrupted. This class only touches objects that this run provably created: the task is known and has
  * ended, no other task is working on the guest, and the lock is of the type that this task sets. An
  * incomplete guest is removed only while it still has the lock from its creation, since its VMID
  * was unused before.
@@ -74,7 +74,7 @@ public final class TaskLeftovers {
     static final Cleared NOTHING = new Cleared(List.of(), true);
   }
 
-  /** Thrown if an object still exists that another attempt may remove. */
+  /** Thrown if an object still exists, but another attempt might be able to remove it. */
   private static final class StillThere extends RuntimeException {
     StillThere(String message) {
       super(message, null, false, false);
@@ -136,7 +136,7 @@ public final class TaskLeftovers {
       };
     }
 
-    /** The guest may still have its own disks, or half of the backup's, so it stays locked. */
+    /** The guest may still have its own disks or only half-restored ones, so it stays locked. */
     private List<String> halfOverwritten(int vmid) {
       ObservedGuest guest = guests.find(vmid);
       return guest == null || !guest.beingMade()
@@ -215,8 +215,7 @@ public final class TaskLeftovers {
   }
 
   /**
-   * Returns the lock that a guest has while the task works on it (for a clone, its source), from
-   * pve-guest-common {@code src/PVE/AbstractConfig.pm} and {@code AbstractMigrate.pm}, qemu-server
+   * Returns the lock that a guest (for a clone, the source guest) has while the task works on it. The values come from pve-guest-common {@code src/PVE/AbstractConfig.pm} and {@code AbstractMigrate.pm}, qemu-server
    * and pve-container; null for none.
    */
   private static @Nullable String lockOf(Operation.Call operation) {
@@ -233,7 +232,7 @@ public final class TaskLeftovers {
 
   /**
    * Removes a lock that the interrupted task left. If another task that sets this lock is running,
-   * the lock belongs to it. If one ran at the same time as ours, the owner is unclear, and an
+   * the lock belongs to that task. If such a task ran at the same time as ours, the owner is unclear, and an
    * administrator has to decide.
    */
   private List<String> staleLock(int vmid, Operation.Call operation, Upid own) {
@@ -311,7 +310,7 @@ public final class TaskLeftovers {
 
   /**
    * Removes volumes with a VMID that no guest uses. Proxmox writes a new guest's config before it
-   * creates the volumes. So if no config exists after listing the volumes, they belong to no guest.
+   * creates the volumes. So if there is still no config after the volumes have been listed, they don't belong to any guest.
    */
   private List<String> removeVolumes(SentCall flight, Upid upid) {
     int vmid = flight.operation().vmid();

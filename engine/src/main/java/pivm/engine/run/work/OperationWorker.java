@@ -12,14 +12,13 @@ public interface OperationWorker {
   /**
    * Executes the work. Its start has already been recorded, and the safety rails have approved it.
    *
-   * @throws pivm.proxmox.ProxmoxException if Proxmox refuses a call, so that the step fails, or is
-   *     unreachable, so that the result must be determined later
+   * @throws pivm.proxmox.ProxmoxException if Proxmox refuses a call (the step then fails) or is unreachable (the result must then be determined later)
    */
   WorkEnd work(Step step, WorkContext context);
 
   /**
    * Determines the result of interrupted work from its tasks, its checkpoints and the object
-   * itself. Repeats nothing; may undo work that was only partly done.
+   * itself. This method repeats nothing, but it may undo work that was only partly done.
    */
   CallSettlement settle(CutOff cutOff, WorkContext context);
 }

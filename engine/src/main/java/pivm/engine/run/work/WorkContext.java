@@ -55,7 +55,7 @@ public final class WorkContext {
   }
 
   /**
-   * Converts a local time to a node's clock, which its task times use.
+   * Converts a local time to the node's clock, which is the clock used for that node's task times.
    *
    * @throws pivm.proxmox.ProxmoxException if the node can't be reached
    */
@@ -72,7 +72,7 @@ public final class WorkContext {
     patience.whileRunning(pause);
   }
 
-  /** Returns the clock of the run, whose waits are those of {@link #pause}. */
+  /** Returns the run's clock, which waits in the same way as {@link #pause}. */
   public TimeSource time() {
     return new TimeSource() {
       @Override

@@ -3,7 +3,7 @@ package pivm.engine.text.calendar;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A component of a calendar expression, such as the hour, with its matching numbers. */
+/** A component of a calendar expression, such as the hour, and the numbers that it matches. */
 final class CalendarComponent {
 
   /**

@@ -170,8 +170,7 @@ public final class CalendarExpression {
   }
 
   /**
-   * Parses {@code YEAR-MONTH-DAY}, {@code MONTH-DAY}, or with {@code ~} days from the end of the
-   * month.
+   * Parses {@code YEAR-MONTH-DAY} or {@code MONTH-DAY}. With {@code ~}, days are counted from the end of the month.
    */
   private static CalendarComponent[] date(String text) {
     int tilde = text.indexOf('~');
@@ -254,7 +253,7 @@ public final class CalendarExpression {
     return time.equals(LocalTime.of(23, 59, 59)) ? null : first(time.plusSeconds(1));
   }
 
-  /** Returns the first matching time of day from the given one on. */
+  /** Returns the first matching time of day at or after the given time. */
   private @Nullable LocalTime first(LocalTime from) {
     for (int hour = from.getHour(); hour < 24; hour++) {
       if (!hours.matches(hour)) {

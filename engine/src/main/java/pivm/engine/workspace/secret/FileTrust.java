@@ -14,11 +14,10 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks if other users could have modified a file that was found by searching, not named by the
- * user. The file is trusted if it, every parent folder and every symbolic link on its path belong
+ * Checks if other users could have modified a file that PIVM found by searching, as opposed to one that the user named. The file is trusted if it, every parent folder and every symbolic link on its path belong
  * to this user or root, and are not writable by others. Folders with the sticky bit, such as {@code
  * /tmp}, may be writable by everyone, because their files can be replaced only by their owners.
- * Write permission of the group is accepted if it is the {@linkplain OwnGroups user's private
+ * Group write permission is accepted if the group is the {@linkplain OwnGroups user's private
  * group}.
  *
  * <p>Java can't read access control lists. If a file has one, its group permissions include those
@@ -26,8 +25,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class FileTrust {
   /**
-   * Environment variable with paths that are always trusted, including everything below them,
-   * separated by colons.
+   * The environment variable that lists paths, separated by colons, that are always trusted along with everything below them.
    */
   public static final String VARIABLE = "PIVM_TRUST";
 
@@ -35,7 +33,7 @@ public final class FileTrust {
   private static final int GROUP_WRITES = 020;
   private static final int OTHERS_WRITE = 02;
 
-  /** The limit that Linux has (path_resolution(7)). */
+  /** This is the same limit as in Linux (path_resolution(7)). */
   private static final int MOST_LINKS = 40;
 
   private final List<Path> allowed;
@@ -73,8 +71,7 @@ public final class FileTrust {
   }
 
   /**
-   * Returns a sentence with the user or group that could have modified the file; null if the file
-   * is trusted.
+   * Returns a sentence that names the user or group that could have modified the file; null if the file is trusted.
    */
   public @Nullable String flaw(Path file) {
     Path path = file.toAbsolutePath();

@@ -11,7 +11,7 @@ import pivm.proxmox.json.Json;
 import pivm.proxmox.json.JsonText;
 
 /**
- * A secret that is stored encrypted in a manifest, with the guests and the key that it is for.
+ * A secret that is stored encrypted in a manifest, together with the guests and the config key that it is meant for.
  *
  * @param vmids guests that may use it
  * @param key the configuration key
@@ -50,7 +50,7 @@ public record SealedSecret(SortedSet<Integer> vmids, String key, String value) {
     try {
       form = JsonText.read(new String(content, StandardCharsets.UTF_8)).asObject();
     } catch (JsonText.Malformed other) {
-      throw new IllegalArgumentException("it doesn't specify its guests and field");
+      throw new IllegalArgumentException("it doesn't specify which guests and field it is for");
     }
     var vmids = new TreeSet<Integer>();
     for (Json vmid : form.get("vmids").elements()) {

@@ -17,7 +17,7 @@ import pivm.engine.model.manifest.SecretReference;
 
 /** Reads secrets from the environment, files, systemd credentials and encrypted values. */
 public final class SecretSource implements SecretReader {
-  /** Larger than any password or key list that Proxmox accepts. */
+  /** This is larger than any password or key list that Proxmox accepts. */
   private static final long MOST_BYTES = 64 * 1024;
 
   private final Map<String, String> environment;
@@ -133,7 +133,7 @@ public final class SecretSource implements SecretReader {
       throw new SecretUnavailable(
           reference,
           "there is no environment variable " + reference.locator(),
-          "set it for this command, or for the unit with EnvironmentFile=");
+          "set it for this command, or add it to the unit with EnvironmentFile=");
     }
     return value;
   }

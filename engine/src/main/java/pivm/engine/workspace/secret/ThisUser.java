@@ -10,7 +10,7 @@ public final class ThisUser {
 
   /**
    * Returns the user ID that determines file access; -1 if unknown. The owner of {@code /proc/self}
-   * may be a different one: the link belongs to root, and so does its target if the program has
+   * may be a different user: the link belongs to root, and so does its target if the program has
    * capabilities (proc(5)).
    */
   static int number() {
