@@ -216,7 +216,7 @@ public final class TaskLeftovers {
 
   /**
    * Returns the lock that a guest (for a clone, the source guest) has while the task works on it. The values come from pve-guest-common {@code src/PVE/AbstractConfig.pm} and {@code AbstractMigrate.pm}, qemu-server
-   * and pve-container; null for none.
+   * and pve-container. Returns null for none.
    */
   private static @Nullable String lockOf(Operation.Call operation) {
     return switch (operation) {
@@ -310,7 +310,7 @@ public final class TaskLeftovers {
 
   /**
    * Removes volumes with a VMID that no guest uses. Proxmox writes a new guest's config before it
-   * creates the volumes. So if there is still no config after the volumes have been listed, they don't belong to any guest.
+   * creates the volumes. So if no config exists after listing the volumes, they belong to no guest.
    */
   private List<String> removeVolumes(SentCall flight, Upid upid) {
     int vmid = flight.operation().vmid();
