@@ -69,24 +69,23 @@ final class Commands {
         CommandEntry.of(
             "assistant allow",
             "what assistants may do: observe, propose, operate",
-            "If an assistant has read untrusted text, all its plans need approval; setting"
-                + " a mode resets this.",
+            "If an assistant has read untrusted text, all its plans need approval until you set a mode again.",
             () -> new AssistantPolicyCommand(Verb.ALLOW),
             "pivm assistant allow operate",
-            "they can apply changes that need no approval",
+            "let assistants apply changes that need no approval",
             "pivm assistant allow --pool test --per-hour 5",
-            "and only for guests in this pool"),
+            "limit them to the guests in this pool and to five plans an hour"),
         CommandEntry.of(
             "assistant log",
             "requests from assistants, with PIVM's responses",
-            "For their changes, see pivm history --by assistant.",
+            "To see the changes that assistants made, run pivm history --by assistant.",
             AssistantLogCommand::new,
             "pivm assistant log --client gemini",
             "the last requests by Gemini CLI"),
         CommandEntry.of(
             "assistant stop",
             "emergency stop for assistants",
-            "Stays in effect until a person lifts it, even after a restart.",
+            "The stop survives restarts and stays in effect until a person lifts it.",
             () -> new AssistantPolicyCommand(Verb.STOP),
             "pivm assistant stop",
             "assistants can't start any plan"),
@@ -111,7 +110,7 @@ final class Commands {
         CommandEntry.of(
             "config",
             "show settings, and where each value comes from",
-            "Values come from options, then the environment, then variables.json, then defaults."
+            "Options take precedence, followed by the environment, variables.json and the defaults."
                 + " Secrets are hidden.",
             ConfigCommand::new,
             "pivm config",
@@ -138,8 +137,7 @@ final class Commands {
         CommandEntry.of(
             "setup",
             "install timers, user and token on this machine",
-            "Creates the manifests folder and timers, and on a node also a user, role and token"
-                + " for PIVM. You can run it again at any time; it doesn't overwrite your"
+            "Creates the manifests folder and the timers. On a node, it also creates a user, role and token for PIVM. You can run it again at any time; it doesn't overwrite your"
                 + " changes.",
             SetupCommand::new,
             "pivm setup --dry-run",
@@ -174,7 +172,7 @@ final class Commands {
             "pivm sim",
             "three nodes and 40 guests on port 8006 of this machine",
             "pivm sim --listen 127.0.0.1:0 --nodes 8 --guests 1000 --json",
-            "for tests: a free port, and one line of JSON when it is ready"),
+            "for tests: use a free port and print one line of JSON when ready"),
         CommandEntry.of(
             "sim fault",
             "inject faults into a simulated cluster",

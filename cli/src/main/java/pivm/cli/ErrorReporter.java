@@ -67,7 +67,7 @@ final class ErrorReporter {
               ExitCode.FAILED,
               List.of(
                   "This is a bug in PIVM: " + thrown,
-                  "Please report it, with the output of the same command with --debug."),
+                  "Please report it, and include the output of this command run with --debug."),
               thrown);
     };
   }

@@ -72,10 +72,10 @@ public final class AssistantConnectCommand implements Command {
         .value(
             "--extension",
             "FOLDER",
-            "for gemini: create an extension in this folder, for use in all folders")
+            "for gemini: create an extension here that can be used from any folder")
         .value("--server", "URL", "connect to a running pivm serve, with a separate token")
         .value(
-            "--user", "USER@REALM", "Proxmox user whose permissions the token has (default: you)")
+            "--user", "USER@REALM", "give the token this Proxmox user's permissions (default: yours)")
         .value("--days", "N", "how many days the token is valid (default 30)")
         .connection();
   }

@@ -44,18 +44,17 @@ public final class AssistantPolicyCommand implements Command {
           "MODE",
           0,
           1,
-          "observe: read-only; propose: a person approves each plan (default); operate:"
-              + " apply what needs no approval. If omitted, shows the current mode");
+          "observe: read-only; propose: a person approves each plan (default); operate: assistants apply changes that need no approval. Omit it to show the current mode");
       options
-          .values("--pool", "NAME", "limit them to guests in this pool")
-          .values("--tag", "NAME", "limit them to guests with this tag")
-          .values("--node", "NAME", "limit them to this node")
+          .values("--pool", "NAME", "limit assistants to guests in this pool")
+          .values("--tag", "NAME", "limit assistants to guests with this tag")
+          .values("--node", "NAME", "limit assistants to this node")
           .values(
               "--kind", "KIND", "they are limited to: " + String.join(", ", AssistantLimits.KINDS))
           .value(
               "--per-hour",
               "N",
-              "how many plans they may apply per hour without approval (default 20)")
+              "how many plans assistants may apply per hour without approval (default 20)")
           .flag("--everywhere", "remove all these limits");
     }
     options.connection();

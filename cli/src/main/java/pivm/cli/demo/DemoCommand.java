@@ -22,7 +22,7 @@ public final class DemoCommand implements Command {
   public void declare(CommandOptions options) {
     options
         .flag("--end", "exit at the end, even in a terminal")
-        .flag("--serve", "show the web page, and a cluster that follows git");
+        .flag("--serve", "show the web page for a cluster that follows git");
   }
 
   @Override

@@ -85,7 +85,7 @@ final class ServedDemo {
     git("Anna", "commit", "-q", "-m", "Import what runs today");
     stage.silently(ExitCode.DONE, "gitops", "enable", stage.folder().toString(), "--yes");
 
-    stage.show("  Anna gives the monitoring more cores\n");
+    stage.show("  Anna gives the monitoring server more cores\n");
     commit("Anna", "More cores for monitoring", set(DemoCluster.MONITORING, "cores", Json.of(4)));
     stage.silently(ExitCode.DONE, "gitops", "run", "--once");
 

@@ -32,7 +32,7 @@ public final class SimCommand implements Command {
         .value("--guests", "N", "number of guests (default 40)")
         .value("--seed", "N", "the same seed gives the same cluster (default 7)")
         .value("--speed", "N", "simulated seconds per real second (default 1)")
-        .value("--files", "DIR", "write the cluster's files to DIR, as in /etc/pve")
+        .value("--files", "DIR", "write the cluster's files to DIR, in the layout of /etc/pve")
         .flag("--paced", "respond no faster than a real node (1,400 calls a second)");
   }
 

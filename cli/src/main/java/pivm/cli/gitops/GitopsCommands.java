@@ -12,7 +12,7 @@ public final class GitopsCommands {
         CommandEntry.of(
             "gitops enable",
             "apply commits from a repository",
-            "Shows what the newest commit would change, and asks. From then on, PIVM applies"
+            "Shows what the newest commit would change and asks for confirmation. From then on, PIVM applies"
                 + " each new commit within the safety rails. Changes that need approval wait for"
                 + " pivm approve. For ssh, PIVM creates a key and shows it.",
             GitopsEnableCommand::new,
@@ -34,7 +34,7 @@ public final class GitopsCommands {
             "on this machine: http://127.0.0.1:8007",
             "pivm serve --listen 0.0.0.0:8007 --cert /etc/pve/local/pve-ssl.pem --key"
                 + " /etc/pve/local/pve-ssl.key",
-            "on a node, for everybody who can reach it"),
+            "serve the page on a node, to anyone who can reach that node"),
         CommandEntry.of(
             "gitops status",
             "show applied and waiting commits",
@@ -63,11 +63,11 @@ public final class GitopsCommands {
                 + " branch. The cluster changes when the branch is merged.",
             GitopsProposeCommand::new,
             "pivm gitops propose web-1 memory=2048",
-            "as a branch, or as a pull request after pivm gitops connect"),
+            "push a branch, or open a pull request if you ran pivm gitops connect"),
         CommandEntry.of(
             "gitops connect",
             "give PIVM an account for proposals",
-            "The account must be able to push branches, but not to the one that PIVM applies.",
+            "The account must be able to push new branches, but must not be able to push to the branch that PIVM applies.",
             GitopsConnectCommand::new,
             "pivm gitops connect --forge-token file:/root/forge-token",
             "a token for Gitea, Forgejo, GitHub or GitLab",
@@ -79,18 +79,17 @@ public final class GitopsCommands {
             "Writes the actual state into the manifests; an undeclared guest gets an entry.",
             () -> new GitopsDriftAnswerCommand(true),
             "pivm gitops update web-1",
-            "once merged, git matches the cluster"),
+            "once the proposal is merged, git matches the cluster"),
         CommandEntry.of(
             "gitops ignore",
             "propose to stop comparing a field of a guest",
             "",
             () -> new GitopsDriftAnswerCommand(false),
             "pivm gitops ignore web-1 memory",
-            "its memory can then be changed freely; the declared value is only used to"
-                + " create it"),
+            "allow any memory size; the declared value is only used at creation"),
         CommandEntry.of(
             "gitops suspend",
-            "pause applying commits, to work manually",
+            "pause applying commits so you can work by hand",
             "",
             () -> new GitopsPauseCommand(true),
             "pivm gitops suspend --for 2h",

@@ -45,15 +45,15 @@ public final class GitopsEnableCommand implements Command {
             "--folder",
             "DIR",
             "manifest folder in the repository (default: its root, or clusters/NAME)")
-        .value("--git-token", "WHERE", "token to read it over https: file:PATH or env:NAME")
+        .value("--git-token", "WHERE", "token for reading the repository over https: file:PATH or env:NAME")
         .value(
             "--look-token",
             "WHERE",
             "read-only token; the main token is then only used for changes")
         .value("--signers", "FILE", "only apply commits signed with an ssh key in this file")
         .value("--keyring", "DIR", "only apply commits signed with a GPG key in this folder")
-        .value("--after", "NAMES", "only apply commits that succeeded on these clusters; or none")
-        .value("--rest", "TIME", "with --after: how long to wait after that (default: 1h)")
+        .value("--after", "NAMES", "only apply commits that succeeded on these clusters; none turns this off")
+        .value("--rest", "TIME", "with --after: how long to wait once a commit has succeeded there (default: 1h)")
         .flag("-y --yes", "don't ask; required without a terminal")
         .connection();
   }
@@ -157,7 +157,7 @@ public final class GitopsEnableCommand implements Command {
           ExitCode.WRONG_USAGE,
           List.of(
               "This cluster already follows git as " + known + ".",
-              "Another one: --endpoint https://NODE:8006 --token file:PATH --fingerprint SHA256"),
+              "To add another cluster: --endpoint https://NODE:8006 --token file:PATH --fingerprint SHA256"),
           null);
     }
   }
@@ -254,7 +254,7 @@ public final class GitopsEnableCommand implements Command {
     List<String> off = AgentService.of(call).begin(own);
     call.output().line(follows + ".");
     if (!off.isEmpty()) {
-      call.say("Disabled, because the agent now does this: " + String.join(", ", off));
+      call.say("Disabled these timers, because the agent replaces them: " + String.join(", ", off));
     }
     call.say("Next: pivm gitops status");
   }

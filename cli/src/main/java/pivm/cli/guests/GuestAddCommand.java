@@ -34,7 +34,7 @@ import pivm.gitops.proposal.Proposals;
 public final class GuestAddCommand implements Command {
   public static final String FIELDS =
       "fields as in the manifest: memory=2048 storage=local-lvm:12 options.onboot=1;"
-          + " memory=+256 adds to the declared value; FIELD= removes one";
+          + " memory=+256 adds to the declared value; FIELD= removes a field";
 
   private final boolean add;
   private final FollowedCluster followed;
@@ -56,7 +56,7 @@ public final class GuestAddCommand implements Command {
         .value(
             "--like",
             "GUEST",
-            "create the guest now, with the sizes, networks, setup and keys of a declared one")
+            "create the guest now, copying the sizes, networks, setup and keys of a declared guest")
         .flag("--vm", "with --image: create a VM instead of a container");
     ApplyFlow.declare(options).manifest();
   }

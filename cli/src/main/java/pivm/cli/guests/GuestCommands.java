@@ -22,7 +22,7 @@ public final class GuestCommands {
             "pivm guest list",
             "all of them",
             "pivm guest list 10.0.20.7",
-            "the guest with this address; also works with a MAC address or vlan:20",
+            "find the guest with this IP address; a MAC address or vlan:20 also works",
             "pivm guest list --show start",
             "the order in which each node starts its guests",
             "pivm guest list nextcloud --all-clusters",
@@ -41,13 +41,12 @@ public final class GuestCommands {
         CommandEntry.of(
             "guest add",
             "add a guest to the manifest",
-            "Only writes the manifest; pivm apply creates the guest. With a name and --image,"
-                + " it also creates the guest.",
+            "Normally only writes the manifest, and pivm apply creates the guest. If you give a name and --image, the guest is created right away.",
             () -> new GuestAddCommand(true, followed),
             "pivm guest add web-1 --image debian-13",
             "create and start a container with the next free VMID",
             "pivm guest add web-2 --like web-1",
-            "with the sizes, networks, setup and keys of another guest",
+            "copy the sizes, networks, setup and keys of another guest",
             "pivm guest add 210 type=lxc hostname=proxy-01 memory=1024 storage=local-lvm:8"
                 + " template=local:vztmpl/debian-13-standard_13.1-2_amd64.tar.zst state=running",
             "a container"),
@@ -80,19 +79,18 @@ public final class GuestCommands {
             "The backup is protected from retention, so it stays until you delete it.",
             () -> new GuestBackupCommand(followed),
             "pivm guest backup 210",
-            "to the storage of its last backup",
+            "back up to the same storage as last time",
             "pivm guest backup tag:web --storage nas",
             "several guests"),
         CommandEntry.of(
             "guest restore",
             "restore a guest from a backup",
-            "An existing guest is backed up and destroyed first, after your approval. With"
-                + " --as, it is left unchanged, and a disconnected copy is created.",
+            "An existing guest is backed up and destroyed first, after your approval. With --as, the existing guest is left unchanged, and a disconnected copy is created.",
             () -> new GuestRestoreCommand(followed),
             "pivm guest restore 210",
             "from its latest backup",
             "pivm guest restore 210 --from yesterday --as next",
-            "a separate copy, to recover a file",
+            "restore a separate copy, for example to recover a file",
             "pivm guest restore 310 --to pve-2 --live",
             "on another node, with live restore",
             "pivm guest restore 210 --backup nas:backup/vzdump-lxc-210-2026_11_24-12_00_00.tar.zst",
@@ -107,23 +105,22 @@ public final class GuestCommands {
             "pivm rehearse web-1",
             "web-1, with the guests it depends on",
             "pivm rehearse --share 15",
-            "the guests that were tested longest ago, as the timer does",
+            "test the 15 % of guests tested least recently, as the timer does",
             "pivm rehearse --last",
-            "the last results, with the output of failed guests"),
+            "show the last results, including the output of guests that failed"),
         CommandEntry.of(
             "guest recreate",
             "re-create a guest from its manifest, keeping its data disks",
             "Use it for changes that aren't possible on an existing guest, or for a guest that"
                 + " was destroyed. An existing guest is backed up and destroyed first, after"
-                + " your approval. Mount points, and a VM's disks except the boot disk, are"
-                + " kept.",
+                + " your approval. A container keeps its mount points, and a VM keeps all disks except the boot disk.",
             () -> new GuestRecreateCommand(followed),
             "pivm guest recreate 210",
             "shows what will be lost and kept, and asks for the guest's name"),
         CommandEntry.of(
             "guest setup",
             "run the first-start setup of a guest's entry again",
-            "New guests run it once automatically. Use this command if it failed, was"
+            "New guests run their setup once automatically. Use this command if the setup failed, was"
                 + " interrupted, or has changed since.",
             () -> new GuestSetupCommand(followed),
             "pivm guest setup 210",
@@ -151,14 +148,14 @@ public final class GuestCommands {
             "guest migrate",
             "move guests to another node",
             "Migrates live if possible. Running containers restart, after your approval."
-                + " Updates the node in the manifest, if declared.",
+                + " If the manifest declares the guest's node, it is updated too.",
             () -> new GuestMigrateCommand(followed),
             "pivm guest migrate build-06 pve-2",
-            "stays running if its disks allow it"),
+            "the guest keeps running if its disks allow live migration"),
         CommandEntry.of(
             "guest console",
             "open a guest's console",
-            "Works on the guest's node. Elsewhere, it prints the address of the console in"
+            "Opens the console when run on the guest's node. Elsewhere, it prints the address of the console in"
                 + " Proxmox's web interface.",
             ConsoleCommand::new,
             "pivm guest console 210",
@@ -178,14 +175,14 @@ public final class GuestCommands {
             "",
             () -> new HoldCommand(false, followed),
             "pivm guest release 210",
-            "the next plan includes it again"),
+            "include the guest in plans again"),
         CommandEntry.of(
             "guest approve",
             "approve removing values that a guest's entry leaves out",
             "",
             () -> new GuestApproveCommand(followed),
             "pivm guest approve 210",
-            "such as a tag that was never in its entry"),
+            "for example, allow removing a tag that was never in the guest's entry"),
         CommandEntry.of(
             "preflight",
             "show what destroying a guest would delete",
@@ -205,11 +202,10 @@ public final class GuestCommands {
         CommandEntry.of(
             "rollback",
             "roll back a guest to a snapshot",
-            "Needs approval, because changes since the snapshot are lost. The guest is then on"
-                + " hold.",
+            "Needs approval, because changes since the snapshot are lost. Afterwards, the guest is put on hold.",
             () -> new RollbackCommand(followed),
             "pivm rollback 210",
-            "to the snapshot from before the last change",
+            "roll back to the snapshot taken before the last change",
             "pivm rollback 210 --to before-upgrade",
             "to another snapshot"),
         CommandEntry.of(
@@ -225,8 +221,7 @@ public final class GuestCommands {
     return CommandEntry.of(
         "guest " + word,
         summary,
-        "Uses the same safety rails as any plan. Updates the guest's state in the manifest, if"
-            + " declared.",
+        "Uses the same safety rails as any plan. If the manifest declares the guest's state, it is updated too.",
         () -> command,
         "pivm guest " + word + " 210",
         summary);

@@ -84,8 +84,7 @@ record ObjectsImport(CommandCall call, List<ClusterCollection> named, List<Strin
         .flatMap(entry -> entry.members().values().stream())
         .anyMatch(Json.Obj.class::isInstance)) {
       call.say(
-          "note: secrets are written as references. They are only read to re-create an"
-              + " object or to change its user.");
+          "note: secrets are written as references. PIVM only reads them when it re-creates an object or changes its user.");
     }
     return found.unread().isEmpty() ? ExitCode.DONE : ExitCode.PARTLY_DONE;
   }

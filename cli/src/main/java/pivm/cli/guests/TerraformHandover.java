@@ -161,8 +161,7 @@ final class TerraformHandover {
       }
     }
     call.say(
-        "\nOnly then delete their resource blocks from the configuration. In the opposite"
-            + " order, "
+        "\nOnly then delete their resource blocks from the configuration. If you delete the blocks first, "
             + state.program()
             + " apply would destroy the guests; if the blocks remain, it would create new ones.");
     if (!state.others().isEmpty()) {

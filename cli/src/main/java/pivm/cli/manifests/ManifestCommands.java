@@ -54,8 +54,7 @@ public final class ManifestCommands {
         CommandEntry.of(
             "secret encrypt",
             "store a guest's password in its entry, encrypted",
-            "Only PIVM's key and your offline key can decrypt it. PIVM only accepts it for this"
-                + " guest, not in another entry.",
+            "Only PIVM's key and your offline key can decrypt it. PIVM only accepts it for this guest, so it can't be copied to another entry.",
             SecretEncryptCommand::new,
             "pivm secret encrypt db-01",
             "asks for the password",

@@ -16,14 +16,13 @@ final class ClusterShutdownCommand implements Command {
   @Override
   public void declare(CommandOptions options) {
     options
-        .flag("--dry-run", "only show the order and how long it takes")
+        .flag("--dry-run", "only show the order and the expected duration")
         .flag(
-            "--unattended", "for UPS software: asks nothing, ends other runs, and needs no quorum")
+            "--unattended", "for UPS software: asks no questions, stops other runs and needs no quorum")
         .value(
             "--timeout",
             "SECONDS",
-            "time after which a guest is powered off (default: down in its startup option,"
-                + " or 180)");
+            "seconds to wait before a guest is powered off (default: the down value of its startup option, or 180)");
     ApplyFlow.declare(options).manifest();
   }
 

@@ -25,7 +25,7 @@ final class ClusterStartCommand implements Command {
   @Override
   public void declare(CommandOptions options) {
     options
-        .flag("--dry-run", "only show the order and how long it takes")
+        .flag("--dry-run", "only show the order and the expected duration")
         .value("--wait", "SECONDS", "how long to wait for all nodes (default " + WAIT_SECONDS + ")")
         .flag("--forget", "don't start any guests; only arm HA and unset Ceph's noout");
     ApplyFlow.declare(options).manifest();

@@ -38,7 +38,7 @@ public final class HealthCommand implements Command {
   @Override
   public void declare(CommandOptions options) {
     options
-        .value("--if-down", "NODE", "predict where each guest starts if this node fails now")
+        .value("--if-down", "NODE", "predict where each guest would start if this node failed now")
         .flag("--power-cut", "predict which guests start after a power cut")
         .flag("--no-outages", "skip the predictions, which read every guest's configuration")
         .allClusters()

@@ -16,7 +16,7 @@ public final class InspectionCommands {
         CommandEntry.of(
             "status",
             "summary of the cluster, and what to run next",
-            "Same as pivm without a command. In JSON, ages and upcoming times are in"
+            "This is the same as running pivm without a command. In JSON, ages and upcoming times are in"
                 + " seconds. The key timers is null if PIVM is not set up; otherwise timers.next"
                 + " lists every enabled timer.",
             () -> new StatusCommand(new FollowedRepository()),
@@ -36,13 +36,12 @@ public final class InspectionCommands {
         CommandEntry.of(
             "changes",
             "recent changes on the cluster, made by anyone",
-            "Reads the task lists of all nodes and the cluster log. As root on a node,"
-                + " also reads the nodes' API logs, which include changes without a task.",
+            "Reads the task lists of all nodes and the cluster log. When run as root on a node, it also reads the nodes' API logs, which include changes that start no task.",
             ChangesCommand::new,
             "pivm changes --since 24h",
             "changes since yesterday",
             "pivm changes db-01 --since 7d --others",
-            "one guest's changes in a week, except PIVM's"),
+            "changes to one guest in the last week, except those made by PIVM"),
         CommandEntry.of(
             "why",
             "who set a guest's value, and which commit declares it",
@@ -50,9 +49,9 @@ public final class InspectionCommands {
                 + " if something could not be looked up.",
             () -> new WhyCommand(new FollowedRepository()),
             "pivm why web-1 memory",
-            "manifest line, commit, run or manual change",
+            "show the manifest line, commit, run or manual change behind the value",
             "pivm why web-1",
-            "the fields that were changed last"),
+            "show the most recently changed fields"),
         CommandEntry.of(
             "nodes",
             "free memory and CPU on each node",
@@ -94,7 +93,7 @@ public final class InspectionCommands {
         CommandEntry.of(
             "metrics",
             "metrics for Prometheus: differences, approvals, runs",
-            "For the textfile collector of node_exporter; see docs/notifications.md for"
+            "The output is meant for node_exporter's textfile collector; see docs/notifications.md for"
                 + " alert rules.",
             MetricsCommand::new,
             "pivm metrics",
@@ -105,18 +104,17 @@ public final class InspectionCommands {
             "health",
             "problems with nodes and storages, and what an outage would do",
             "A node is at risk if it is offline, uses more than 80 % of its CPU or at"
-                + " least 90 % of its memory, has more than 80 % of it allocated, has failed"
+                + " least 90 % of its memory, has more than 80 % of its memory allocated, has failed"
                 + " services or needs a reboot. Other risks are a storage that is 90 % full, a"
                 + " task running for over 12 hours, and loss of quorum. The limits are set under"
                 + " health in variables.json. Exits with 2 if anything is at risk, or with 5 if"
                 + " something could not be checked. Predicted outages only affect the exit code"
-                + " with --if-down or --power-cut: 2 if a guest stays down or doesn't fit, or"
-                + " quorum is lost.",
+                + " with --if-down or --power-cut. The code is then 2 if a guest would stay down or not fit, or if quorum would be lost.",
             HealthCommand::new,
             "pivm health",
             "everything that needs attention",
             "pivm health --if-down pve-2",
-            "where its guests start if it fails now",
+            "show where the node's guests would start if it failed now",
             "pivm health --power-cut",
             "the guests that would not come back",
             "pivm health --json",

@@ -17,14 +17,14 @@ public final class NetworkCommands {
             "pivm network plan",
             "compare the nodes with " + ResourceKinds.NETWORK.path(),
             "pivm network plan --diff",
-            "with the changed lines in /etc/network/interfaces"),
+            "also show the changed lines in /etc/network/interfaces"),
         CommandEntry.of(
             "network apply",
             "change node networks; reverts automatically unless confirmed",
-            "The node reverts even if PIVM or the connection fails. Needs root on the node.",
+            "The node reverts an unconfirmed change even if PIVM or the connection fails. Needs root on the node.",
             NetworkApplyCommand::new,
             "pivm network apply",
-            "then, on any node: pivm network confirm NODE",
+            "afterwards, run pivm network confirm NODE on any node",
             "pivm network apply --confirm-when-reachable",
             "confirm automatically once the node is reachable over a new connection"),
         CommandEntry.of(
@@ -37,8 +37,7 @@ public final class NetworkCommands {
         CommandEntry.of(
             "network rollback",
             "revert the last network change of a node",
-            "An unconfirmed change reverts at once. Reverting a confirmed change needs"
-                + " approval, and has to be confirmed too.",
+            "An unconfirmed change reverts at once. Reverting a confirmed change needs approval, and the revert itself must then be confirmed.",
             () -> new NetworkSettleCommand(false),
             "pivm network rollback pve-01",
             "without waiting for the timeout"));

@@ -32,7 +32,7 @@ final class NetworkPlanCommand implements Command {
             "exit with 2 if there are differences, 3 if a safety rail blocks, 5 if something"
                 + " can't be read")
         .flag("--commands", "also print the equivalent commands for a node")
-        .value("--seconds", "N", "time to confirm it (default 90)")
+        .value("--seconds", "N", "seconds allowed for confirming the change (default 90)")
         .connection()
         .manifest();
   }

@@ -37,8 +37,8 @@ final class NetworkSettleCommand implements Command {
     options
         .flag(
             "--confirm-when-reachable",
-            "after a confirmed change: confirm automatically once the node is reachable")
-        .value("--seconds", "N", "after a confirmed change: time to confirm the revert");
+            "when reverting a confirmed change: confirm the revert automatically once the node is reachable")
+        .value("--seconds", "N", "when reverting a confirmed change: seconds allowed for confirming the revert");
     ApplyFlow.declare(options);
   }
 

@@ -33,10 +33,10 @@ public final class NodeMaintenanceCommand implements Command {
   public void declare(CommandOptions options) {
     options
         .parameters("NODE", 1, 1, "the node")
-        .flag("--end", "bring the node back, with its guests")
+        .flag("--end", "return the node to service and move its guests back")
         .value("--reason", "TEXT", "the reason, shown by pivm status and the web page")
         .flag("--window", "ask for approval now, then wait for the maintenance window")
-        .flag("--cancel", "cancel a maintenance that waits for its window")
+        .flag("--cancel", "cancel maintenance that is waiting for its window")
         .flag("--dry-run", "only show where each guest goes, and how long it takes");
     ApplyFlow.declare(StayingOptions.declare(options)).manifest();
   }
@@ -195,7 +195,7 @@ public final class NodeMaintenanceCommand implements Command {
     if (stands.getAsBoolean()) {
       return null;
     }
-    call.sayWhyNot("The maintenance has been cancelled, or replaced by another one.");
+    call.sayWhyNot("The scheduled maintenance has been cancelled or replaced.");
     return ExitCode.UNCONFIRMED;
   }
 

@@ -11,21 +11,21 @@ public final class PowerCommands {
             "cluster shutdown",
             "shut down all guests in order, then the nodes",
             "Disarms HA and sets Ceph's noout. Guests shut down before the guests they"
-                + " depend on, and the node that PIVM uses goes last. To undo it all, run pivm"
+                + " depend on, and the node that PIVM uses shuts down last. To undo it all, run pivm"
                 + " cluster start.",
             ClusterShutdownCommand::new,
             "pivm cluster shutdown --dry-run",
-            "the order, and how long it takes",
+            "show the order and the expected duration",
             "pivm cluster shutdown --unattended --timeout 60",
             "from UPS software, such as NUT"),
         CommandEntry.of(
             "cluster start",
             "start the guests after a shutdown, and arm HA",
-            "Run it after switching the nodes on. Waits for them and for Ceph, and starts"
+            "Run it after switching the nodes on. It waits for the nodes and for Ceph, then starts"
                 + " the guests that were running before. Does nothing if there was no shutdown.",
             ClusterStartCommand::new,
             "pivm cluster start --yes",
-            "can also run at every boot of a node"));
+            "this can also be run every time a node boots"));
   }
 
   private PowerCommands() {}

@@ -21,7 +21,7 @@ public final class UpdateCommands {
             "pivm update all --continue",
             "continue after an interruption",
             "pivm update all --last",
-            "the report of the last one"),
+            "show the report of the last run"),
         CommandEntry.of(
             "update containers",
             "update the packages in containers, each after a snapshot",
@@ -53,8 +53,7 @@ public final class UpdateCommands {
             "update hosts",
             "update the nodes, one at a time",
             "Run as root on a node. Continues with the next node when the previous one is"
-                + " healthy again. Archives each node's configuration first. Only moves guests"
-                + " and restarts the node if the upgrade needs it.",
+                + " healthy again. Archives each node's configuration first. Moves guests and restarts the node only if the upgrade requires it.",
             UpdateHostsCommand::new,
             "pivm update hosts --dry-run",
             "available updates for every node, with security fixes marked",
@@ -65,7 +64,7 @@ public final class UpdateCommands {
         CommandEntry.of(
             "node maintenance",
             "empty a node and take it out of service; --end brings it back",
-            "Moves its running guests to nodes with room; containers restart. Until"
+            "Moves the node's running guests to nodes that have room for them; containers are restarted. Until"
                 + " maintenance ends, no guest is placed or started there. After an interruption,"
                 + " run it again.",
             NodeMaintenanceCommand::new,

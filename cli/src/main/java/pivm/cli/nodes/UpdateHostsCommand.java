@@ -35,9 +35,9 @@ public final class UpdateHostsCommand implements Command {
   public void declare(CommandOptions options) {
     options
         .parameters("NODE", 0, Integer.MAX_VALUE, "the nodes to update (default: all)")
-        .flag("--dry-run", "only show packages, plan and the results of the safety rails")
+        .flag("--dry-run", "only show the packages, the plan and the results of the safety rails")
         .value("--updates", "FILE", "another manifest for node updates")
-        .flag("--continue", "continue an update that a restart of this node interrupted")
+        .flag("--continue", "continue an update that was interrupted by a restart of this node")
         .flag("--last", "only show each node's last result");
     ApplyFlow.declare(StayingOptions.declare(options)).manifest();
   }

@@ -35,9 +35,9 @@ public final class ApproveCommand implements Command {
   public void declare(CommandOptions options) {
     options
         .parameters(
-            "ID", 0, 1, "the plan's id, or its first characters; if omitted, lists approvals")
+            "ID", 0, 1, "the plan's id, or its first characters; omit it to list approvals")
         .value("--decline", "ID", "decline a plan; PIVM asks again only if the plan changes")
-        .value("--withdraw", "ID", "withdraw a decline or an unused approval")
+        .value("--withdraw", "ID", "withdraw a decision to decline, or an approval that hasn't been used")
         .flag(
             Prompt.BACKUP_FIRST,
             "back up guests and disks before they are destroyed, without asking")
@@ -198,8 +198,7 @@ public final class ApproveCommand implements Command {
     manager.approvals().approve(proposal, answers);
     call.output()
         .line(
-            "Approved for the next apply within 7 days, as long as it doesn't change or"
-                + " lose anything else.");
+            "Approved for the next apply within 7 days, as long as that apply makes no other changes and loses no other data.");
     return ExitCode.DONE;
   }
 

@@ -41,8 +41,7 @@ public final class PlanCommand implements Command {
         .flag("--commands", "also print the equivalent commands for a node")
         .flag(
             "--try",
-            "also test the changes on copies of the latest backups; exits with 1 if one"
-                + " breaks")
+            "also test the changes on copies of the latest backups; exits with 1 if a copy breaks")
         .flag("--upgrades", "with --try: also upgrade the packages of containers")
         .flag("--markdown", "same as --output markdown, for a pull request")
         .value("--html", "FILE", "also write the plan as an HTML page")
@@ -109,7 +108,7 @@ public final class PlanCommand implements Command {
         call.say(
             "      pivm approve "
                 + planned.plan().id()
-                + "     answer now, applied "
+                + "     approve now; it is applied "
                 + call.output().dates().next(applied));
       }
     }

@@ -20,9 +20,9 @@ public final class PlanCommands {
                 + " can try more commands.",
             DemoCommand::new,
             "pivm demo",
-            "import, create, drift, a node failure, destroy",
+            "shows importing, creating, drift, a node failure and destroying",
             "pivm demo --serve",
-            "the web page, with changes to approve and a run to watch"),
+            "serve the web page, with changes to approve and a run to watch"),
         CommandEntry.of(
             "init",
             "create a folder for manifests",
@@ -42,13 +42,13 @@ public final class PlanCommands {
             "pivm plan --detailed-exitcode --json",
             "for scripts: exit code 2 means differences",
             "pivm plan --commands --save plan.json",
-            "with the equivalent commands; pivm apply plan.json applies exactly this plan",
+            "show the equivalent commands and save the plan for pivm apply plan.json",
             "pivm plan --html plan.html",
             "a page to read or share"),
         CommandEntry.of(
             "apply",
             "apply the manifests, within the safety rails",
-            "Shows the plan and asks first. Changes nothing if a safety rail blocks. To destroy"
+            "Shows the plan and asks first. Changes nothing if a safety rail blocks the plan. To destroy"
                 + " a guest, you have to type its name.",
             ApplyCommand::new,
             "pivm apply",
@@ -66,7 +66,7 @@ public final class PlanCommands {
             "show the plan and ask"),
         CommandEntry.of(
             "undo",
-            "undo a run, in the manifest too",
+            "undo a run, including its manifest changes",
             "Uses the same safety rails as any plan. Keeps later changes by other people, and"
                 + " lists what can't be undone.",
             () -> new UndoCommand(followed),

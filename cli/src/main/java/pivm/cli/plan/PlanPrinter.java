@@ -183,7 +183,7 @@ public final class PlanPrinter {
           Optional.of(
               reviewed.notPermitted()
                   ? "Next: grant the privileges above, then pivm plan"
-                  : "Next: one of the commands above, then pivm plan");
+                  : "Next: run one of the commands above, then pivm plan");
     };
   }
 

@@ -27,7 +27,7 @@ public final class WhyCommand implements Command {
             "GUEST [FIELD]",
             1,
             2,
-            "the guest, and a field such as memory; without one, the fields that were changed last")
+            "the guest, and a field such as memory; omit the field to see the most recently changed ones")
         .connection()
         .manifest();
   }

@@ -53,7 +53,7 @@ public final class SecretEncryptCommand implements Command {
     Field field = field(entry(desired, vmids.first()));
     if (!vmids.stream().allMatch(vmid -> field(entry(desired, vmid)).equals(field))) {
       throw call.parsed()
-          .usage("containers and VMs use different fields for it; select only one type");
+          .usage("containers and VMs use different fields for the password; select only one type");
     }
     SecretReference sealed = sealed(call, vmids, field, recipients);
     Json value = Json.object().put("secret", sealed.toString()).build();
@@ -135,7 +135,7 @@ public final class SecretEncryptCommand implements Command {
           ExitCode.FAILED,
           List.of(
               typed == null
-                  ? "There is no terminal to ask for it; provide it with --from env:NAME"
+                  ? "There is no terminal to ask for the secret; provide it with --from env:NAME"
                   : "Nothing was written: " + (typed.isEmpty() ? "it is empty." : "they differ.")),
           null);
     }

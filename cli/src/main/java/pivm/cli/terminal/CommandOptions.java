@@ -115,7 +115,7 @@ public final class CommandOptions {
   public CommandOptions connection() {
     common(
         valueSpec(
-            Workspace.CLUSTER, "NAME", "one of several clusters; pivm gitops status lists them"));
+            Workspace.CLUSTER, "NAME", "the cluster to use if there are several; pivm gitops status lists them"));
     common(
         valueSpec(
             "--endpoint",
@@ -142,7 +142,7 @@ public final class CommandOptions {
 
   /** Lets a read-only command run on all clusters at once. */
   public CommandOptions allClusters() {
-    flag(ALL_CLUSTERS, "on every cluster that follows git from this machine");
+    flag(ALL_CLUSTERS, "run on every cluster that follows git from this machine");
     common(
         valueSpec(
             CLUSTER_TIMEOUT, "TIME", "with --all-clusters, the time limit for each (default: 1m)"));
@@ -153,7 +153,7 @@ public final class CommandOptions {
   public CommandOptions manifest() {
     common(
         valueSpec(
-            "--manifest", "PATH", "a manifest or a folder of manifests (default: this folder's)"));
+            "--manifest", "PATH", "a manifest or a folder of manifests (default: the manifests in this folder)"));
     return this;
   }
 
