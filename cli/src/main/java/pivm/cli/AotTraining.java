@@ -48,7 +48,7 @@ final class AotTraining {
     } finally {
       TemporaryFolders.delete(folder);
     }
-    // Threads that commands have left must not delay the build.
+    // Threads that commands leave running must not delay the build.
     System.exit(0);
   }
 
@@ -89,8 +89,8 @@ final class AotTraining {
   }
 
   /**
-   * Runs commands against a simulated cluster. It has a process of its own, because everything in a
-   * cache is loaded at each start.
+   * Runs commands against a simulated cluster. The cluster runs in a separate process to keep its
+   * classes out of the cache, which is loaded in full at each start.
    */
   private static void withCluster(Path folder, Consumer<Map<String, String>> commands)
       throws IOException {
@@ -157,7 +157,7 @@ final class AotTraining {
           List.of("history"),
           List.of("preflight", "100"));
 
-  /** The commands of the timers on a node. */
+  /** The commands that the timers on a node run. */
   private static List<List<String>> onNode(String files) {
     return List.of(
         List.of("drift", "--detailed-exitcode", "--quiet", "--pmxcfs", files),

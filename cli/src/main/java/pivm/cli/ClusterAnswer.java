@@ -11,7 +11,7 @@ import pivm.engine.report.TextTable;
  *
  * @param text its standard output, without the tables
  * @param remarks its standard error
- * @param error null if the command ran to its end
+ * @param error null if the command ran to completion
  */
 record ClusterAnswer(
     String cluster,

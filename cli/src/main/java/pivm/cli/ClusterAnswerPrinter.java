@@ -76,7 +76,9 @@ final class ClusterAnswerPrinter {
     output.text(new ClusterHints(answer.cluster()).in(answer.text()));
   }
 
-  /** Tables of the same kind begin with the same column; later columns may be missing in some. */
+  /**
+   * Tables of the same kind begin with the same column; some of them may lack the later columns.
+   */
   private void join(List<ClusterAnswer> answers) {
     List<String> sentences = new ArrayList<>();
     Map<String, Map<String, TextTable>> kinds = new LinkedHashMap<>();

@@ -46,7 +46,7 @@ public final class CommandCatalogue {
     return sections;
   }
 
-  /** Returns the command for the first one or two words; null if there is none. */
+  /** Returns the command that the first one or two words name; null if there is none. */
   @Nullable
   public CommandEntry find(List<String> words) {
     CommandEntry entry =
@@ -91,7 +91,10 @@ public final class CommandCatalogue {
         null);
   }
 
-  /** Returns commands with a similar name, or those whose second word matches, such as list. */
+  /**
+   * Returns commands with a similar name, or commands whose second word matches, such as "guest
+   * list" for "list".
+   */
   private List<String> meant(String first, String both) {
     for (String typed : List.of(both, first)) {
       String near = NearestName.find(typed, byName.keySet());

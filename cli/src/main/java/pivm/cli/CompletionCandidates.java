@@ -48,7 +48,10 @@ final class CompletionCandidates {
     return fitting;
   }
 
-  /** Offers only {@code options.} first, and its fields after the dot. */
+  /**
+   * At first, offers only the prefix {@code options.}; its fields are offered once the dot has been
+   * typed.
+   */
   private static String upToDot(String candidate, int typed) {
     int dot = candidate.endsWith("=") ? candidate.indexOf('.') : -1;
     return dot < typed ? candidate : candidate.substring(0, dot + 1);

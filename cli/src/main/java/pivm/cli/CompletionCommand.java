@@ -17,7 +17,8 @@ final class CompletionCommand implements Command {
   private static final String WORDS = "words";
 
   /**
-   * PIVM itself is called only if no command or option matches, because it takes a moment to start.
+   * The script calls PIVM only if no command or option matches, because PIVM takes a moment to
+   * start.
    */
   private static final String NAMES =
       """

@@ -75,7 +75,7 @@ final class HelpText {
     }
   }
 
-  /** Refers to the help with the common options, which are omitted here. */
+  /** Refers the user to the help for the common options, which a command's own help omits. */
   private static String common(CommandSpec spec) {
     String some =
         Stream.of("--json", "--manifest", "--endpoint", "--token")

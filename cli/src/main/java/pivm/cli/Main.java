@@ -39,9 +39,9 @@ public final class Main {
   }
 
   /**
-   * Initialises decimal numbers in the background. They are needed to read JSON, and take a tenth
-   * of a short command's run time. This is not a lambda, because the start-up cache can't contain
-   * its class.
+   * Initialises the classes for decimal numbers in the background. They are needed to read JSON,
+   * and initialising them takes a tenth of a short command's run time. This is not a lambda,
+   * because the start-up cache can't contain its class.
    */
   private static final class Json extends Thread {
     @Override

@@ -71,7 +71,10 @@ public record ApiCall(Method method, String path, SequencedMap<String, String> p
     return name.equals("exclude-path");
   }
 
-  /** Splits the value of a parameter into those that are sent, each under its name. */
+  /**
+   * Splits a parameter's value into the individual values to send. Each is sent under the
+   * parameter's name.
+   */
   public static List<String> elements(String name, String value) {
     return isRepeated(name) ? value.lines().toList() : List.of(value);
   }

@@ -6,15 +6,19 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the reason why a backup failed. Its task always ends with the same two words; the reason is
- * in its log (pve-manager, PVE/VZDump.pm, exec_backup and exec_backup_task).
+ * Finds the reason why a backup failed. The task of a failed backup always ends with the same two
+ * words, so the reason has to be taken from its log (pve-manager, PVE/VZDump.pm, exec_backup and
+ * exec_backup_task).
  */
 public final class BackupErrors {
   private static final String END = "job errors";
   private static final Pattern FAILED =
       Pattern.compile("ERROR: Backup of VM \\d+ failed - (.+)", Pattern.DOTALL);
 
-  /** The error of the archiver adds only its exit code; the log lines before it give the reason. */
+  /**
+   * The archiver's error message only gives its exit code; the reason is in the log lines before
+   * it.
+   */
   private static final Pattern ARCHIVER_FAILED =
       Pattern.compile("command '.*\\b(?:tar|proxmox-backup-client) .+' failed: .+", Pattern.DOTALL);
 

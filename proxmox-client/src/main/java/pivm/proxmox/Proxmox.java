@@ -10,7 +10,7 @@ import pivm.proxmox.json.Json;
  *
  * <p>A call that starts a task returns the task's {@link Upid} as text; {@code ProxmoxTasks}
  * follows it. Some implementations (the commands of a node) return only when the task has ended.
- * They return {@link Json.Null} if they don't know the task's name, and throw {@link
+ * They return {@link Json.Null} if they don't know the task's ID, and throw {@link
  * ProxmoxException.TaskFailed} if the task failed.
  */
 public interface Proxmox extends AutoCloseable {

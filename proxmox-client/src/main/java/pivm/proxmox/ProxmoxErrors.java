@@ -8,7 +8,8 @@ import pivm.proxmox.ProxmoxException.Remedy;
 
 /**
  * Maps error answers to exceptions. The HTTP status alone isn't enough: Proxmox answers most errors
- * with 500, even for missing objects. The message decides, and is kept unchanged.
+ * with 500, even for missing objects. The exception is therefore chosen by the message, which is
+ * kept unchanged.
  */
 public final class ProxmoxErrors {
 

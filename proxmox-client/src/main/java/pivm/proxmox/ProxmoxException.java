@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * Thrown if Proxmox refused a call, failed or could not be reached. The message contains Proxmox's
  * own error text.
  *
- * <p>The subclass is the kind of failure; {@link #remedy} is the way to resolve it.
+ * <p>The subclass identifies the kind of failure, and {@link #remedy} says how to resolve it.
  */
 public abstract sealed class ProxmoxException extends RuntimeException {
 
@@ -126,7 +126,7 @@ public abstract sealed class ProxmoxException extends RuntimeException {
     }
   }
 
-  /** 403, or a setting that only {@code root@pam} may change. */
+  /** Thrown for HTTP status 403, or for a setting that only {@code root@pam} may change. */
   public static final class Forbidden extends ProxmoxException {
     private final boolean rootOnly;
 
@@ -156,7 +156,7 @@ public abstract sealed class ProxmoxException extends RuntimeException {
     }
   }
 
-  /** The object doesn't exist, or not on that node (Proxmox uses the same message for both). */
+  /** The object doesn't exist, or isn't on that node (Proxmox uses the same message for both). */
   public static final class NotFound extends ProxmoxException {
     public NotFound(ApiCall call, String message) {
       super(call, message, Remedy.PERSON, null);
@@ -191,7 +191,7 @@ public abstract sealed class ProxmoxException extends RuntimeException {
     }
   }
 
-  /** 595, 596, 599: the node that received the call could not reach the node that it is for. */
+  /** 595, 596, 599: the node that received the call could not reach the target node. */
   public static final class NodeUnreachable extends ProxmoxException {
     private final boolean mayHaveTakenEffect;
 

@@ -52,7 +52,10 @@ public enum ProxmoxMessages {
     return OTHER;
   }
 
-  /** Returns the message from the first matching text on; the whole message if nothing matches. */
+  /**
+   * Returns the part of the message that starts at the first match, or the whole message if nothing
+   * matches.
+   */
   public String reason(String message) {
     var found = pattern.matcher(message);
     return found.find() ? message.substring(found.start()).strip() : message;

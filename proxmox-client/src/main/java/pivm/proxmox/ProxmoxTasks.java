@@ -15,7 +15,7 @@ public final class ProxmoxTasks {
   private static final Duration LONGEST_WAIT = Duration.ofMillis(1500);
   private static final int LOG_LINES = 500;
 
-  /** Time after which following is given up if the task's node can't be reached. */
+  /** How long to keep trying to follow a task while its node can't be reached. */
   private static final Duration LOST_AT_MOST = Duration.ofMinutes(5);
 
   /** The result of a finished task. */
@@ -100,8 +100,8 @@ public final class ProxmoxTasks {
   }
 
   /**
-   * Increases the polling interval with the task's duration: the end is noticed late by at most
-   * about a sixth of it, without too many calls.
+   * Lengthens the polling interval as the task runs longer. This limits the number of calls, and
+   * delays noticing the end by at most about a sixth of the task's duration.
    */
   private static Duration longer(Duration wait) {
     Duration longer = wait.multipliedBy(6).dividedBy(5);
@@ -159,7 +159,10 @@ public final class ProxmoxTasks {
     return lines;
   }
 
-  /** Asks a task to stop. It may still finish normally first; wait for it to find out. */
+  /**
+   * Asks a task to stop. The task may still finish normally before it stops, so wait for it to end
+   * to learn the outcome.
+   */
   public void abort(Upid upid) {
     proxmox.call(ApiCall.delete(path(upid)));
   }

@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.time.Instant;
 
 /**
- * Provides the current time and waits, so that tests can use simulated time.
+ * Provides the current time and a way to wait, so that tests can use simulated time.
  *
  * <p>A simulated implementation advances its clock in {@link #sleep} and returns at once.
  */

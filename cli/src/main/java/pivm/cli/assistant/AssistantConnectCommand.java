@@ -28,9 +28,9 @@ import pivm.proxmox.json.Json;
 import pivm.proxmox.json.JsonText;
 
 /**
- * {@code pivm assistant connect}: adds PIVM to the settings of an AI client in this folder, and
- * preserves the rest. Credentials stay in the environment; the files contain only the names of the
- * variables.
+ * {@code pivm assistant connect}: adds PIVM to the settings of an AI client in this folder, leaving
+ * the other settings unchanged. Credentials stay in the environment; the files contain only the
+ * names of the variables.
  */
 public final class AssistantConnectCommand implements Command {
   /**
@@ -143,7 +143,7 @@ public final class AssistantConnectCommand implements Command {
     int days = call.parsed().number("--days", USUAL_DAYS, 1, 366);
     try (ClusterManager manager = call.manager()) {
       String own = manager.connection().user();
-      // In a token's ID, the token's name follows that of its user.
+      // A token's ID consists of the user's name followed by the token's name.
       String usual = own == null ? "root@pam" : own.replaceFirst("!.*", "");
       String user = call.parsed().text("--user", usual);
       Instant until = manager.around().time().now().plus(Duration.ofDays(days));
@@ -172,8 +172,8 @@ public final class AssistantConnectCommand implements Command {
   }
 
   /**
-   * Returns true if the user can see the whole cluster, or if PIVM can't check this; the client
-   * then receives the error.
+   * Returns true if the user can see the whole cluster, or if PIVM can't check this. In the latter
+   * case, any error is reported to the client later.
    */
   private static boolean seesAll(ClusterManager manager, String user) {
     try {
@@ -187,15 +187,15 @@ public final class AssistantConnectCommand implements Command {
   }
 
   /**
-   * If there are several clusters, the client has a separate connection for each, with the
-   * cluster's name.
+   * If there are several clusters, the client has a separate connection for each one, named after
+   * the cluster.
    */
   private static String named(CommandCall call, String word, String between) {
     String cluster = call.workspace().option(Workspace.CLUSTER);
     return cluster == null ? word : word + between + cluster;
   }
 
-  /** Returns the environment variable with the client's token. */
+  /** Returns the name of the environment variable that holds the client's token. */
   private static String token(CommandCall call) {
     if (call.parsed().parameters().getFirst().equalsIgnoreCase(PASSING)) {
       return TOKEN;
@@ -209,8 +209,8 @@ public final class AssistantConnectCommand implements Command {
     String name = named(call, SERVER, "-");
     switch (client) {
       case "gemini" -> {
-        // With "trust", Gemini doesn't ask before each call. Otherwise it would offer no tools
-        // without an interactive prompt, and changes need a person's approval in any case.
+        // With "trust", Gemini doesn't ask before each call. Without that setting, it would offer
+        // no tools in non-interactive mode. Changes still need a person's approval.
         Json.Obj server =
             server(call, "$%s", "httpUrl")
                 .with("timeout", Json.of(60_000))
@@ -219,7 +219,7 @@ public final class AssistantConnectCommand implements Command {
         parts.put(
             ".gemini/settings.json", one("mcpServers", one(name, server)).with("tools", shell));
       }
-      // This client has one settings file for all folders. It is unclear if that supports
+      // This client has one settings file for all folders. It is unclear whether the file supports
       // variables, so the process takes them from the environment in which the client is started.
       case PASSING ->
           parts.put(
@@ -230,7 +230,7 @@ public final class AssistantConnectCommand implements Command {
         parts.put(".mcp.json", one("mcpServers", one(name, typed(call, "${%s}"))));
         Json.Obj permissions =
             one("deny", words("Bash(%s:*)"))
-                // As for Gemini, to avoid a question before each call.
+                // As with Gemini, this stops the client from asking before each call.
                 .with("allow", Json.array(List.of(Json.of("mcp__" + name))));
         parts.put(".claude/settings.json", one("permissions", permissions));
       }

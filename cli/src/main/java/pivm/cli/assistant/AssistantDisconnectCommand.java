@@ -8,7 +8,10 @@ import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.gitops.plan.ClientTokens;
 
-/** {@code pivm assistant disconnect}: revokes a client's token. Doesn't require a person. */
+/**
+ * {@code pivm assistant disconnect}: revokes a client's token. The caller doesn't have to be a
+ * person.
+ */
 public final class AssistantDisconnectCommand implements Command {
 
   @Override

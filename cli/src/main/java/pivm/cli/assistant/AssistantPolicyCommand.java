@@ -17,7 +17,7 @@ import pivm.gitops.plan.AssistantPolicy.Mode;
 
 /**
  * {@code pivm assistant allow}, {@code stop} and {@code resume}: control the permissions of AI
- * assistants. Stopping them doesn't require a person, but extending their permissions does.
+ * assistants. Any caller may stop them, but only a person may extend their permissions.
  */
 public final class AssistantPolicyCommand implements Command {
 
@@ -98,7 +98,7 @@ public final class AssistantPolicyCommand implements Command {
     }
   }
 
-  /** Returns the limits from the command line; the others stay unchanged. */
+  /** Returns the limits given on the command line; limits that aren't given keep their values. */
   private static AssistantLimits limits(CommandCall call, AssistantLimits known) {
     AssistantLimits before = call.parsed().has("--everywhere") ? AssistantLimits.none() : known;
     List<String> kinds = call.parsed().texts("--kind");

@@ -10,14 +10,15 @@ import pivm.engine.workspace.SafeFile;
 /**
  * The policy file that prevents Gemini CLI's own shell from running commands that bypass the safety
  * rails. The older setting {@code tools.exclude} no longer matches individual commands, and
- * policies in a workspace folder have no effect, so the file belongs to the user or an extension.
+ * policies in a workspace folder have no effect, so the file is stored in the user's settings or in
+ * an extension.
  */
 final class GeminiPolicy {
   private static final String FILE = "policies/pivm.toml";
 
   private GeminiPolicy() {}
 
-  /** Returns the file of the user who connects Gemini CLI. */
+  /** Returns the path of the policy file for the user who is connecting Gemini CLI. */
   static Path ofUser(CommandCall call) {
     return Path.of(call.shell().environment().getOrDefault("HOME", "."), ".gemini").resolve(FILE);
   }
@@ -30,7 +31,7 @@ final class GeminiPolicy {
    * Writes or shows the file.
    *
    * @param commands forbidden commands, by their first words
-   * @param dry true to show the file only
+   * @param dry true to show the file without writing it
    */
   static void write(CommandCall call, Path file, List<String> commands, boolean dry)
       throws IOException {

@@ -10,7 +10,10 @@ import pivm.simulator.state.Guest;
 import pivm.simulator.state.HaResource;
 import pivm.simulator.state.Strain;
 
-/** The simulated cluster of the demos: three nodes, half full with the services of a small team. */
+/**
+ * The simulated cluster used in the demos. Its three nodes are half full, and run the services of a
+ * small team.
+ */
 final class DemoCluster {
   static final int POSTGRES = 100;
   static final int OLD_WIKI = 107;
@@ -19,7 +22,7 @@ final class DemoCluster {
   static final List<Integer> WEB = List.of(104, 114, 124);
   static final List<Integer> MONITORING = List.of(113, 115);
 
-  /** The ways in which a guest starts without a person. */
+  /** The ways in which a guest can be started automatically. */
   private enum Start {
     /** By HA, from shared storage. */
     HA,
@@ -88,7 +91,7 @@ final class DemoCluster {
     return simulation;
   }
 
-  /** Lets the guests run for some weeks already. */
+  /** Makes the guests look as if they had been running for several weeks. */
   private static void age(Cluster cluster) {
     for (Guest guest : cluster.guests()) {
       if (guest.isRunning()) {
@@ -100,7 +103,7 @@ final class DemoCluster {
     cluster.statistics().tell();
   }
 
-  /** Lets one guest wait for its disk, and fills the disk of another. */
+  /** Slows down one guest's disk and fills up another guest's disk. */
   static void trouble(Cluster cluster) {
     long since = cluster.time().millis() - Duration.ofMinutes(25).toMillis();
     cluster.guest(Kind.QEMU, "pve-1", POSTGRES).strain(new Strain(Strain.Resource.DISK, since));

@@ -71,7 +71,7 @@ final class DemoStage {
     return folder.resolve(GuestManifests.FOLDER).resolve(GuestManifests.FILE);
   }
 
-  /** Sets how long Proxmox's tasks take, as a factor of their usual time. */
+  /** Sets how long Proxmox's tasks take, as a multiple of their usual time. */
   void pace(double factor) {
     simulation.cluster().change(state -> state.tasks().pace(factor));
   }

@@ -30,7 +30,9 @@ final class ServedDemo {
        "net0": "name=eth0,bridge=vmbr0,ip=10.0.0.117/24,gw=10.0.0.1", "options": {"onboot": 1}}
       """;
 
-  /** Tasks take this much longer during the colleague's run, so that it can be watched. */
+  /**
+   * Tasks are slowed down by this factor during the colleague's run, so that the user can watch it.
+   */
   private static final int SLOW = 12;
 
   private static final Duration SLOW_FOR = Duration.ofSeconds(20);
@@ -71,8 +73,8 @@ final class ServedDemo {
   }
 
   /**
-   * Leaves a finished run, a change that needs approval, drift, a proposal and two guests in
-   * trouble.
+   * Sets up a finished run, a change that needs approval, some drift, a proposal and two guests
+   * with problems.
    */
   void prepare() throws IOException, InterruptedException {
     stage.pace(0.05);
@@ -123,7 +125,7 @@ final class ServedDemo {
         Thread.sleep(SLOW_FOR);
       }
     } catch (IOException | InterruptedException | RuntimeException changed) {
-      // The user has changed the repository or ended the demo, which goes on without this commit.
+      // The user has changed the repository or ended the demo, so this commit is skipped.
     } finally {
       stage.pace(1);
     }

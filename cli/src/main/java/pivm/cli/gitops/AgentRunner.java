@@ -7,7 +7,7 @@ import pivm.engine.run.progress.RunEventListener;
 import pivm.gitops.agent.GitAgents;
 import pivm.gitops.cluster.ManagedCluster;
 
-/** Runs the git agents in the background of another command. */
+/** Runs the git agents in the background while another command runs. */
 public final class AgentRunner {
   private final GitAgents agents;
   private final Thread thread;

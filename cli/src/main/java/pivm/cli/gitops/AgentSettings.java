@@ -42,7 +42,7 @@ final class AgentSettings {
           SettingKeys.REPO_URL,
           SettingKeys.STATE_DIR);
 
-  /** Settings that also apply to other clusters of the same repository. */
+  /** Settings that also apply to other clusters that follow the same repository. */
   private static final Set<SettingKey> OF_REPOSITORY =
       Set.of(
           GitKeys.BRANCH,
@@ -61,9 +61,7 @@ final class AgentSettings {
   private final String name;
   private final Path file;
 
-  /**
-   * @param name of the cluster, which need not exist yet
-   */
+  /** @param name the name of the cluster, which doesn't have to exist yet */
   AgentSettings(CommandCall call, ManagedClusters clusters, String name) {
     this.call = call;
     this.clusters = clusters;
@@ -81,7 +79,7 @@ final class AgentSettings {
     return file;
   }
 
-  /** Returns the cluster with the settings of a draft. */
+  /** Returns the cluster as it would be with the settings in a draft. */
   ManagedCluster as(Path draft) {
     return clusters.draft(name, draft);
   }
@@ -116,8 +114,9 @@ final class AgentSettings {
   }
 
   /**
-   * Returns settings to keep: all git settings if the repository is the same (even from another
-   * cluster that uses it), and all settings that are independent of the repository.
+   * Returns the settings to keep. Settings that don't depend on the repository are always kept. The
+   * git settings are kept if the repository is the same, and may come from another cluster that
+   * follows it.
    */
   private Map<SettingKey, String> before(@Nullable String url) throws IOException {
     var before = new HashMap<SettingKey, String>();

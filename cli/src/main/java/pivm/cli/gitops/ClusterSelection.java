@@ -6,7 +6,9 @@ import pivm.gitops.agent.SyncStatus;
 import pivm.gitops.cluster.ManagedCluster;
 import pivm.gitops.cluster.ManagedClusters;
 
-/** Selects the clusters of a command, and determines the exit code of read-only commands. */
+/**
+ * Selects the clusters that a command acts on, and determines the exit code of read-only commands.
+ */
 final class ClusterSelection {
 
   /**

@@ -89,7 +89,9 @@ public final class FollowedRepository implements pivm.cli.plan.FollowedCluster {
         : new GitProposals(own.settings(), CommandCall.version(), TimeSource.system());
   }
 
-  /** Local settings may name another node of the cluster, or a different cluster. */
+  /**
+   * The local settings may point to another node of the same cluster, or to a different cluster.
+   */
   private static @Nullable ManagedCluster own(CommandCall call) {
     var clusters = new ManagedClusters(call.workspace());
     String here = call.settings().text(SettingKeys.ENDPOINT);

@@ -39,7 +39,7 @@ public final class GitopsStatusCommand implements Command {
         : overview(call, clusters.stream().map(Standing::of).toList());
   }
 
-  /** A cluster and the state of its agent; null if the state can't be read. */
+  /** A cluster and the state of its agent. The state is null if it can't be read. */
   private record Standing(ManagedCluster cluster, @Nullable AgentState state) {
     static Standing of(ManagedCluster cluster) {
       try {
@@ -119,7 +119,7 @@ public final class GitopsStatusCommand implements Command {
         .build();
   }
 
-  /** Returns the JSON format of a status. */
+  /** Converts a status to JSON. */
   static Json.Obj form(ManagedCluster cluster, SyncStatus status) {
     Json.Builder form = Json.object();
     if (!cluster.alone()) {

@@ -28,7 +28,7 @@ final class InstalledManifests {
    * Copies the manifests of the applied commit to the installation, and backs up the replaced
    * files.
    *
-   * @param now the time for the name of the backup folder
+   * @param now the time used to name the backup folder
    * @return a message for the user; null if PIVM is not installed
    */
   static @Nullable String refresh(CommandCall call, ManagedCluster cluster, LocalDateTime now)

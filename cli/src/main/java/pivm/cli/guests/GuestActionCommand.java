@@ -19,8 +19,8 @@ import pivm.engine.rails.Hold;
 import pivm.gitops.proposal.GitProposals;
 
 /**
- * Runs an action on guests, with the same safety rails as for every plan. If a manifest declares
- * the guest's power state, it is updated, so that the next plan doesn't revert the action.
+ * Runs an action on guests, with the same safety rails as any plan. If a manifest declares the
+ * guest's power state, the manifest is updated so that the next plan doesn't revert the action.
  */
 public final class GuestActionCommand implements Command {
 
@@ -61,8 +61,8 @@ public final class GuestActionCommand implements Command {
       var flow =
           new ApplyFlow(call, manager, new Request.Act(vmids, action).in(MannerOptions.of(call)));
       ExitCode exit = flow.apply();
-      // Updates the manifest for successful guests even if others failed, because the next apply
-      // would otherwise revert the action.
+      // Updates the manifest for the guests where the action succeeded, even if it failed for
+      // others. Otherwise the next apply would revert the action.
       SortedSet<Integer> done = exit == ExitCode.DONE ? vmids : flow.outcome().wellDone(vmids);
       if (!done.isEmpty() && power != null) {
         new DoneByHand(call, manager)

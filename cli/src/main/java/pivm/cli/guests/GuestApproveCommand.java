@@ -25,8 +25,8 @@ import pivm.engine.rails.Actor;
 import pivm.engine.report.PrintableText;
 
 /**
- * {@code pivm guest approve GUEST}: approves removing the parts that a guest's entry omits from its
- * declared keys, now and in future.
+ * {@code pivm guest approve GUEST}: allows PIVM, now and in future, to remove any part of a
+ * declared key's value that the guest's entry leaves out.
  */
 public final class GuestApproveCommand implements Command {
   private final FollowedCluster followed;

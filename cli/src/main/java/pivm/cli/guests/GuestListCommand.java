@@ -143,7 +143,10 @@ public final class GuestListCommand implements Command {
         && (declared || !call.parsed().has("--declared"));
   }
 
-  /** Returns null if the manifests have errors, because the guests can be listed without them. */
+  /**
+   * Returns null rather than failing if the manifests have errors, because the guests can still be
+   * listed.
+   */
   public static @Nullable PlanningResult planned(CommandCall call, ClusterManager manager)
       throws InterruptedException {
     try {

@@ -18,8 +18,8 @@ import pivm.engine.manager.Request;
 import pivm.engine.rails.Hold;
 
 /**
- * {@code pivm guest migrate}: moves guests to another node, and updates their entries if these name
- * a node.
+ * {@code pivm guest migrate}: moves guests to another node, and updates their entries if the
+ * entries specify a node.
  */
 public final class GuestMigrateCommand implements Command {
   private final FollowedCluster followed;

@@ -49,7 +49,7 @@ public final class GuestRemoveCommand implements Command {
         takeOut(call, vmid);
         return ExitCode.DONE;
       }
-      // Nothing is destroyed if the entry can't be removed afterwards.
+      // The guest is not destroyed unless its entry can be removed afterwards.
       new ManifestTexts(call.workspace()).apply(List.of(new ManifestChange.RemoveGuests(vmid)));
       ExitCode exit =
           new ApplyFlow(call, manager, new Request.Act(vmid, new GuestActionPlanner.Destroy()))

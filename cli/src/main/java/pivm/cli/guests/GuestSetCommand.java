@@ -23,7 +23,7 @@ import pivm.proxmox.GuestType;
 
 /**
  * {@code pivm guest set}: edits the entry of a declared guest, sends one of its secrets again, or
- * makes a single change to a guest that isn't in a manifest.
+ * makes a one-time change to a guest that isn't in a manifest.
  */
 public final class GuestSetCommand implements Command {
   private final FollowedCluster followed;
@@ -36,7 +36,7 @@ public final class GuestSetCommand implements Command {
   private static final String REFRESH = "--secret-refresh";
   private static final String DIRECT = "--direct";
 
-  /** Names of secrets in manifests, with their config keys. */
+  /** Maps the names of secrets in manifests to their config keys. */
   private static final Map<String, String> SECRETS =
       Map.of(
           "cloud_init.password", "cipassword",

@@ -13,7 +13,7 @@ import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.Request;
 import pivm.engine.model.manifest.DesiredGuest;
 
-/** {@code pivm guest setup}: runs the first-boot set-up in a guest's entry. */
+/** {@code pivm guest setup}: runs the first-boot set-up defined in a guest's entry. */
 public final class GuestSetupCommand implements Command {
   private final FollowedCluster followed;
 

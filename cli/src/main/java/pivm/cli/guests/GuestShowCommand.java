@@ -149,7 +149,7 @@ public final class GuestShowCommand implements Command {
         .flatMap(change -> change.compared().stream());
   }
 
-  /** Shows all settings, with the value in git if that differs. */
+  /** Shows all settings, along with the value declared in git wherever it differs. */
   private static void fields(
       CommandOutput output, ObservedGuest guest, @Nullable PlanningResult planned) {
     var rows = new TreeMap<String, String[]>();
@@ -193,7 +193,7 @@ public final class GuestShowCommand implements Command {
     return rows.computeIfAbsent(key, _ -> new String[] {"", "", ""});
   }
 
-  /** Shows the cause if the guest is slow, its load, and full file systems. */
+  /** Shows the guest's load, any full file systems and, if the guest is slow, the cause. */
   private static void load(
       CommandOutput output, ObservedGuest guest, boolean declared, GuestLoad load) {
     if (guest.running()) {

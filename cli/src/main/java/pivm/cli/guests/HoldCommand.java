@@ -88,8 +88,8 @@ public final class HoldCommand implements Command {
   }
 
   /**
-   * @param among true if it is one of several guests; then an existing hold that lasts longer is
-   *     kept
+   * @param among true if several guests are being put on hold, in which case a longer existing hold
+   *     is kept
    * @return the result as a sentence
    */
   private static String hold(

@@ -17,8 +17,8 @@ import pivm.engine.rails.backup.LastBackup;
 import pivm.proxmox.ProxmoxException;
 
 /**
- * Lists the backups from before a guest was replaced. PIVM doesn't delete them: the newest contains
- * the last attempt, but an older one may contain the user's data.
+ * Lists the backups that were made before a guest was replaced. PIVM doesn't delete them, because
+ * the newest holds the last attempt while an older one may hold the user's data.
  */
 final class KeptBackups {
 

@@ -49,9 +49,9 @@ import pivm.proxmox.TimeSource;
 import pivm.proxmox.json.Json;
 
 /**
- * {@code pivm guest add web-1 --image debian-13}: creates a guest with a login from just a name and
- * an image. It is first added to the manifest and then created like any other; if the user
- * declines, the manifest is restored.
+ * {@code pivm guest add web-1 --image debian-13}: creates a guest that the user can log in to,
+ * given only a name and an image. The guest is first added to the manifest and then created like
+ * any other; if the user declines, the manifest is restored.
  */
 final class NewGuest {
   private static final Duration PATIENCE = Duration.ofSeconds(90);
@@ -142,7 +142,7 @@ final class NewGuest {
     return copied.remove("template");
   }
 
-  /** Returns the copied fields, then those that were typed. */
+  /** Returns the copied fields, followed by the fields given on the command line. */
   private List<String> fields() {
     List<String> fields = new ArrayList<>();
     copied.forEach((field, value) -> fields.add(field + "=" + value));
@@ -236,8 +236,8 @@ final class NewGuest {
     if (container && key != null && !defaults.contains("ssh_keys")) {
       entry.put("ssh_keys", key);
     }
-    // The default in Proxmox's web interface: without nesting, systemd delays each login by 25
-    // seconds. In a privileged container, only root may enable it.
+    // Nesting is also the default in Proxmox's web interface. Without it, systemd delays each login
+    // by 25 seconds. In a privileged container, only root may enable it.
     if (container
         && !defaults.contains("options.features")
         && !defaults.contains("options.unprivileged")) {
@@ -330,7 +330,10 @@ final class NewGuest {
     }
   }
 
-  /** Returns true if the guest exists or this can't be checked; its entry is then kept. */
+  /**
+   * Returns true if the guest exists or its existence can't be checked. In both cases, its entry is
+   * kept.
+   */
   private boolean isThere(int vmid) {
     try (ClusterManager manager = call.manager()) {
       Inventory seen = seen(manager);

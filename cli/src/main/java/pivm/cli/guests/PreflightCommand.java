@@ -17,7 +17,7 @@ import pivm.engine.rails.Preflight;
 import pivm.engine.rails.review.PreflightText;
 import pivm.proxmox.json.Json;
 
-/** {@code pivm preflight}: shows the information that precedes a destructive change. */
+/** {@code pivm preflight}: shows the information that PIVM displays before a destructive change. */
 public final class PreflightCommand implements Command {
   private final FollowedCluster followed;
 

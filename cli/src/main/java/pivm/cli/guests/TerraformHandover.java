@@ -26,7 +26,7 @@ import pivm.proxmox.json.Json;
 
 /**
  * Imports guests that Terraform or OpenTofu manages: takes the VMIDs from its state, and the
- * settings from the guests. A guest should be removed from Terraform only after a plan without
+ * settings from the guests. A guest should be removed from Terraform only after a plan has shown no
  * differences.
  */
 final class TerraformHandover {
@@ -105,8 +105,8 @@ final class TerraformHandover {
   }
 
   /**
-   * Plans the guests, and shows the commands that remove those without differences from Terraform's
-   * state.
+   * Makes a plan for the guests. For each guest without differences, shows the command that removes
+   * it from Terraform's state.
    */
   ExitCode prove(SortedSet<Integer> vmids) throws InterruptedException {
     open.addAll(differing(vmids));

@@ -25,7 +25,8 @@ import pivm.proxmox.https.CertificateFingerprint;
 import pivm.proxmox.json.Json;
 
 /**
- * Checks the permissions of the connected user, and whether clock and certificate match the node's.
+ * Checks the connected user's permissions, and whether the local clock and the recorded certificate
+ * match the node's.
  */
 final class DoctorAccess {
   private static final String TAG = "pivm-auto";
@@ -219,8 +220,8 @@ final class DoctorAccess {
   }
 
   /**
-   * Detects an outdated fingerprint. On a node this has no immediate effect, but connections over
-   * HTTPS would fail.
+   * Detects an outdated fingerprint. An outdated fingerprint does no immediate harm on a node, but
+   * connections over HTTPS would fail.
    */
   private void fingerprint() {
     String pinned = call.settings().text(SettingKeys.FINGERPRINT);

@@ -23,7 +23,7 @@ import pivm.engine.model.settings.SettingKeys;
 import pivm.engine.model.settings.Settings;
 import pivm.engine.model.settings.UnitKeys;
 
-/** The scheduled jobs, with their schedules from settings and manifests. */
+/** The scheduled jobs. Their schedules come from the settings and the manifests. */
 public final class Jobs {
   private final Settings settings;
   private final Path tree;
@@ -92,7 +92,7 @@ public final class Jobs {
         jobs,
         UnitKeys.LXC_UP,
         "patches containers",
-        // If one container can't be backed up first, the others are updated anyway.
+        // If one container can't be backed up before its update, the others are still updated.
         "update containers --skip-blocked",
         in("compute/guest/proxmox_lxc_autoupdate.json", "Sun 01:00"),
         Confinement.PACKAGES);
@@ -109,7 +109,7 @@ public final class Jobs {
         "rehearses backups",
         "rehearse --share " + settings.whole(RehearsalKeys.SHARE),
         set(RehearsalKeys.SCHEDULE),
-        // It makes bridges, which a sandbox forbids.
+        // This job creates bridges, which the sandbox would forbid.
         Confinement.PACKAGES);
     return jobs;
   }

@@ -50,7 +50,7 @@ public record Machine(
     return unchecked(call);
   }
 
-  /** Variant for users with read-only access. */
+  /** A variant that can be called by users with read-only access. */
   public static Machine unchecked(CommandCall call) throws IOException {
     String root = call.parsed().given("--root");
     Settings settings = call.settings();

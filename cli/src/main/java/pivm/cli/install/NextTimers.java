@@ -22,7 +22,7 @@ import pivm.proxmox.json.Json;
  *
  * @param now the time of the calculation
  * @param next sorted by time
- * @param wrong the reason if the schedules can't be read, else null
+ * @param wrong the reason why the schedules can't be read; null if they can
  */
 public record NextTimers(Instant now, List<Next> next, @Nullable String wrong) {
 
@@ -65,7 +65,7 @@ public record NextTimers(Instant now, List<Next> next, @Nullable String wrong) {
     return Duration.between(now, one.at());
   }
 
-  /** Returns one line, sorted by time. */
+  /** Lists the next runs on one line, sorted by time. */
   public String text(DateText dates) {
     if (wrong != null) {
       return wrong;

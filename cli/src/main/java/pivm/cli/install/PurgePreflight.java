@@ -20,7 +20,9 @@ import pivm.engine.store.FileStores;
 import pivm.engine.store.Store;
 import pivm.proxmox.command.CommandRunner;
 
-/** Shows what {@code --purge} deletes permanently, and requires a confirmation for exactly that. */
+/**
+ * Lists what {@code --purge} will permanently delete and requires confirmation of that exact list.
+ */
 final class PurgePreflight {
   private final Machine machine;
   private final InstallLayout layout;
@@ -92,8 +94,8 @@ final class PurgePreflight {
   }
 
   /**
-   * Lists files with size and time, except the lock and the set-up record, which change with every
-   * call.
+   * Lists the files with their sizes and times. Omits the lock and the set-up record, which change
+   * with every call.
    */
   private List<String> files(Path folder) throws IOException {
     if (!Files.isDirectory(folder)) {

@@ -27,7 +27,7 @@ import pivm.engine.report.TextTable;
 import pivm.engine.store.FileStore;
 import pivm.engine.store.Store;
 
-/** {@code pivm setup}: installs PIVM on this machine. Can be repeated. */
+/** {@code pivm setup}: installs PIVM on this machine. It is safe to run more than once. */
 public final class SetupCommand implements Command {
 
   @Override
@@ -222,7 +222,7 @@ public final class SetupCommand implements Command {
     }
   }
 
-  /** Asks only after showing the changes. */
+  /** Shows the plan first, then asks whether to enable the timers. */
   private static @Nullable String question(
       CommandCall call, Machine machine, String names, Prompt prompt) {
     if (!prompt.present()) {

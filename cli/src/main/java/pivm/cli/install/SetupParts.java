@@ -39,7 +39,7 @@ import pivm.proxmox.Proxmox;
 import pivm.proxmox.command.CommandRunner;
 import pivm.proxmox.json.Json;
 
-/** The parts of an installation, in the order of their creation. */
+/** The parts of an installation, in the order in which they are created. */
 final class SetupParts {
   private static final String OF_ROOT = "rw-r--r--";
   private static final String PROGRAM = "rwxr-xr-x";
@@ -125,8 +125,8 @@ final class SetupParts {
   }
 
   /**
-   * Returns the web page's address, from this call or the previous set-up; null if the page is
-   * disabled.
+   * Returns the web page's address, as given in this call or in the previous set-up; null if the
+   * page is disabled.
    */
   private @Nullable String address() throws IOException {
     String asked = call.parsed().given("--serve");
@@ -249,8 +249,8 @@ final class SetupParts {
   }
 
   /**
-   * Returns the fingerprint of the certificate that the node's API uses: the custom one if it
-   * exists (pve-manager, PVE/Service/pveproxy.pm).
+   * Returns the fingerprint of the certificate that the node's API uses, which is the custom
+   * certificate if there is one (pve-manager, PVE/Service/pveproxy.pm).
    */
   static @Nullable String fingerprint(Proxmox root, NodeAccess node) {
     String cluster = null;
@@ -268,7 +268,7 @@ final class SetupParts {
     return cluster;
   }
 
-  /** Returns the files of an earlier version that differ in this one. */
+  /** Returns the files that an earlier version installed and that have changed in this version. */
   List<InstallPart> outdated() throws IOException {
     List<InstallPart> parts = new ArrayList<>(written());
     for (ManifestTree.Item item : ManifestTree.items(call.shell(), null)) {
@@ -280,7 +280,7 @@ final class SetupParts {
     return parts;
   }
 
-  /** Returns the systemd units and the log rotation in their current version. */
+  /** Returns the current versions of the systemd units and the log rotation settings. */
   List<InstallPart> written() throws IOException {
     var texts = new UnitFiles(layout, lock());
     List<InstallPart> parts = new ArrayList<>();

@@ -31,7 +31,10 @@ import pivm.proxmox.json.Json;
 final class TokenSetup {
   private static final String AUDITOR = "PVEAuditor";
 
-  /** A role to read the cluster log, which shows who edited a VM. PVEAuditor doesn't include it. */
+  /**
+   * A role for reading the cluster log, which shows who edited a VM. PVEAuditor lacks that
+   * privilege.
+   */
   private static final String LOG = PivmRole.NAME + "Log";
 
   /** Options of a full set-up, which have no effect here. */
@@ -99,8 +102,8 @@ final class TokenSetup {
   }
 
   /**
-   * A token can do no more than its user. Therefore the user gets both roles, and each token one of
-   * them.
+   * A token can do no more than its user. Therefore the user gets both roles, and each token gets
+   * one of them.
    */
   private List<InstallPart> parts(Proxmox proxmox, SetupRecord made, List<ShownTokenPart> tokens) {
     String user = user();
@@ -132,7 +135,10 @@ final class TokenSetup {
     return call.parsed().text("--role", PivmRole.NAME);
   }
 
-  /** Secrets can be shown only once, so those of tokens created before an error are included. */
+  /**
+   * Secrets can be shown only once, so after an error this still prints the secrets of any tokens
+   * already created.
+   */
   private void print(List<ShownTokenPart> tokens) {
     if (tokens.isEmpty()) {
       return;

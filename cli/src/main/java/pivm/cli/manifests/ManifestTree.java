@@ -50,7 +50,7 @@ public final class ManifestTree {
       if (Files.isRegularFile(path)) {
         items.add(shipped(shell, path));
         if (file.equals(CHARTER)) {
-          // Other assistants look for it under that name.
+          // Other assistants look for the same instructions in AGENTS.md.
           items.add(
               text("AGENTS.md", Files.readString(path).replace("# " + CHARTER, "# AGENTS.md")));
         }

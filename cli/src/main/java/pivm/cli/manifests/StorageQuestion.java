@@ -16,8 +16,8 @@ import pivm.engine.observe.ObservationRequest;
 import pivm.proxmox.ProxmoxException;
 
 /**
- * Chooses the storage for disks of new guests: from the command line, otherwise by asking with a
- * suggestion.
+ * Chooses the storage for the disks of new guests. If the command line doesn't name one, suggests a
+ * storage and asks the user.
  */
 public final class StorageQuestion {
   private static final String NONE = "none";

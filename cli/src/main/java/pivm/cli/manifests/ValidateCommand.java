@@ -47,7 +47,10 @@ public final class ValidateCommand implements Command {
     return wrong ? ExitCode.BAD_MANIFEST : ExitCode.DONE;
   }
 
-  /** {@code 3 guests and 1 image declared in FILE, FILE; networks in FILE}. */
+  /**
+   * Describes what is declared, for example {@code 3 guests and 1 image declared in FILE, FILE;
+   * networks in FILE}.
+   */
   private static String declared(CommandCall call, List<AllManifests.Manifest<?>> manifests) {
     List<String> counts = new ArrayList<>();
     List<String> files = new ArrayList<>();

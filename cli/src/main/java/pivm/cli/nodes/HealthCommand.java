@@ -91,7 +91,7 @@ public final class HealthCommand implements Command {
     return health.unknown().isEmpty() ? ExitCode.DONE : ExitCode.PARTLY_DONE;
   }
 
-  /** Evaluates the health with the configured limits. */
+  /** Evaluates the cluster's health against the configured limits. */
   public static ClusterHealth of(CommandCall call, Inventory seen, NodeConditions conditions) {
     return ClusterHealth.of(seen, call.settings().healthLimits(), conditions, Instant.now());
   }

@@ -16,7 +16,7 @@ import pivm.engine.workspace.ManifestFile;
 import pivm.proxmox.json.Json;
 
 /**
- * A summary of the declared images from local data.
+ * Summarises the declared images, using only local data.
  *
  * @param wrong true if the manifest has errors
  * @param look the last check of the download sources; null if there was none

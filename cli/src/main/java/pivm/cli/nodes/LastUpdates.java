@@ -12,7 +12,7 @@ import pivm.proxmox.GuestType;
 import pivm.proxmox.command.NodeShell;
 import pivm.proxmox.json.Json;
 
-/** The results of the last container and host updates, from local data. */
+/** The results of the last container and host updates, as recorded on this machine. */
 final class LastUpdates {
 
   /**
@@ -20,10 +20,10 @@ final class LastUpdates {
    *
    * @param things number of containers or nodes with a result
    * @param bad the first unsuccessful one, with its summary; empty if all succeeded
-   * @param age of the latest result
+   * @param age the age of the latest result
    */
   record Line(String word, int things, String bad, Duration age) {
-    /** The label in the status, which has to fit into its column. */
+    /** The label shown by {@code pivm status}. It has to fit into its column. */
     String label() {
       return switch (word) {
         case "containers" -> "patching";

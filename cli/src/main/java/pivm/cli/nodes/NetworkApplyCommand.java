@@ -61,7 +61,7 @@ final class NetworkApplyCommand implements Command {
     }
   }
 
-  /** Returns true if a missing root shell is the only reason why the plan is blocked. */
+  /** Returns true if the lack of a root shell is the only reason why the plan is blocked. */
   private static boolean onlyShellMissing(PlanningResult planned) {
     var blocked = planned.reviewed().verdicts().stream().filter(one -> one.isBlocked()).toList();
     return !blocked.isEmpty()

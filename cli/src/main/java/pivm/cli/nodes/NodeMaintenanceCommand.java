@@ -131,7 +131,7 @@ public final class NodeMaintenanceCommand implements Command {
   /**
    * Gets the approval, and sleeps until the window opens. The cluster isn't locked meanwhile.
    *
-   * @return the exit code if there is nothing to wait for; else null
+   * @return the exit code if there is nothing to wait for, otherwise null
    */
   private static @Nullable ExitCode awaitWindow(
       CommandCall call, ClusterManager manager, ApplyFlow flow, Request.Maintenance request)
@@ -168,7 +168,7 @@ public final class NodeMaintenanceCommand implements Command {
             + call.output().dates().next(opens)
             + ". Keep this running; Ctrl-C cancels.");
     MaintenanceSchedule schedule = manager.maintenance().schedule();
-    // The web page takes over after a kill, in the name of the person.
+    // If this process is killed, the web page carries out the maintenance on the person's behalf.
     ScheduledMaintenance own =
         actor instanceof Actor.Human person
             ? new ScheduledMaintenance(request, person.user(), opens, "")

@@ -30,8 +30,8 @@ import pivm.engine.report.TextTable;
 import pivm.proxmox.json.Json;
 
 /**
- * {@code pivm nodes}: shows the memory available for guests on each node, calculated as in the
- * memory rail.
+ * {@code pivm nodes}: shows the memory available for guests on each node, calculated in the same
+ * way as the memory safety rail does.
  */
 public final class NodesCommand implements Command {
   /** The width of the bar; each cell represents 4 % of a node's memory. */
@@ -105,7 +105,7 @@ public final class NodesCommand implements Command {
     return plain && named == 1 ? guest.name() : Integer.toString(guest.vmid());
   }
 
-  /** Returns the problems; if there are none, the node with the most free memory. */
+  /** Describes the problems or, if there are none, names the node with the most free memory. */
   private static String answer(
       List<Room> nodes, Inventory seen, Map<String, NodeLoad> loads, LoadText text) {
     List<String> said = new ArrayList<>();
@@ -187,7 +187,7 @@ public final class NodesCommand implements Command {
     return node.online() ? counts[0] + " of " + counts[1] : CountedNouns.of(counts[1], "guest");
   }
 
-  /** Returns the number of running guests and of all guests on a node. */
+  /** Returns the number of running guests and the total number of guests on a node. */
   private static long[] counts(Node node, Inventory seen) {
     var there =
         seen.guests().values().stream()

@@ -198,7 +198,8 @@ public final class StatusCommand implements Command {
   }
 
   /**
-   * Evaluates only the cluster's list, which is fast; {@code pivm health} also queries the nodes.
+   * Evaluates only the cluster's resource list, which is fast; {@code pivm health} also queries the
+   * nodes.
    */
   private static ClusterHealth health(CommandCall call, Inventory seen) {
     return HealthCommand.of(call, seen, NodeConditions.none());
@@ -238,7 +239,7 @@ public final class StatusCommand implements Command {
         : "";
   }
 
-  /** Returns the command that grows the first full disk; empty if it isn't known. */
+  /** Returns the command that grows the first full disk; empty if no such command is known. */
   private static String growth(PlanningResult planned) {
     for (ObservedGuest guest : planned.inventory().guests().values()) {
       FileSystemUse root = guest.root();

@@ -50,7 +50,7 @@ final class StatusRows {
     return report.standing() + (well ? " No node or storage is near its limit." : "");
   }
 
-  /** Adds the offline nodes and the guests affected. */
+  /** Adds the offline nodes and the affected guests. */
   void offline(Inventory seen) {
     for (Node node : seen.nodes().values()) {
       if (node.online()) {

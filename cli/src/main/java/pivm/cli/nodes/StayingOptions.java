@@ -48,7 +48,10 @@ final class StayingOptions {
         && !call.parsed().has("--dry-run");
   }
 
-  /** Asks about each guest. After a refusal, the rest stay undecided, which blocks the plan. */
+  /**
+   * Asks about each guest. Once the user refuses, the remaining guests stay undecided, which blocks
+   * the plan.
+   */
   static StayingGuests ask(CommandCall call, StayingGuests given, List<Evacuation.Fate> undecided) {
     var prompt = new Prompt(call);
     StayingGuests all = given;

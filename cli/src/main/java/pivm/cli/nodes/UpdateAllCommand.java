@@ -83,7 +83,7 @@ final class UpdateAllCommand implements Command {
         .toList();
   }
 
-  /** Reports all parts of the update, including those before an interruption. */
+  /** Reports all parts of the update, including those that ran before an interruption. */
   private static void report(CommandCall call, WholeUpdate whole, SortedMap<Integer, String> left) {
     Instant now = TimeSource.system().now();
     Json.Arr containers = whole.patching().last(GuestType.LXC, whole.began(), now);

@@ -61,7 +61,7 @@ public final class ApplyCommand implements Command {
    */
   private record Saved(String id, SortedSet<ResourceKind<?>> resources) {}
 
-  /** Returns the saved plan on the command line; null if kinds are named instead. */
+  /** Returns the saved plan named on the command line; null if resource kinds are named instead. */
   private static @Nullable Saved saved(CommandCall call) throws IOException {
     List<String> words = call.parsed().parameters();
     if (words.size() == 1) {

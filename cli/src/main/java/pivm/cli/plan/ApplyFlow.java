@@ -83,7 +83,7 @@ public final class ApplyFlow implements ApplyClient {
     }
   }
 
-  /** Limits the apply to a plan with this id. */
+  /** Restricts the apply so that it only runs the plan with this id. */
   public ApplyFlow of(@Nullable String plan) {
     awaited = plan;
     return this;
@@ -95,7 +95,7 @@ public final class ApplyFlow implements ApplyClient {
     return this;
   }
 
-  /** Omits the question about a plan that needs no approval, as {@code --yes} does. */
+  /** Skips the confirmation question for a plan that needs no approval, as {@code --yes} does. */
   public ApplyFlow unasked() {
     asks = false;
     return this;
@@ -131,7 +131,7 @@ public final class ApplyFlow implements ApplyClient {
     return ended == null ? List.of() : ended.proposal().edits();
   }
 
-  /** Returns the result, with the plan that was decided on. */
+  /** Returns the result, along with the plan that the decision was based on. */
   public ApplyOutcome outcome() {
     return Objects.requireNonNull(ended, "ended before it is asked for");
   }
@@ -269,7 +269,7 @@ public final class ApplyFlow implements ApplyClient {
     }
   }
 
-  /** No single change needs approval, so one question covers the whole plan. */
+  /** None of the changes needs its own approval, so one question covers the whole plan. */
   private PlanDecision start(PlanningResult planned) {
     var prompt = new Prompt(call);
     if (planned.answered() || !asks) {

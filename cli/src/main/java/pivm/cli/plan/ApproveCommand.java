@@ -79,7 +79,7 @@ public final class ApproveCommand implements Command {
       return assistants;
     }
     PlanRecord kept = kept(call, id);
-    // Plans again, so that the user sees what would be done now.
+    // Computes the plan again so that the user sees what would be done now.
     try (ClusterManager manager =
         ClusterManager.open(call.workspace().at(kept.directory(), kept.options()), call.caller())) {
       Proposal proposal = manager.plan(kept.request());
@@ -203,7 +203,7 @@ public final class ApproveCommand implements Command {
   }
 
   /**
-   * Approves a plan of an assistant: the changes to manifests and their effects.
+   * Approves an assistant's plan, including its manifest changes and their effects.
    *
    * @return null if no assistant has a plan with this id
    */

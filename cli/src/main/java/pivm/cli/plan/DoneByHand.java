@@ -20,8 +20,8 @@ import pivm.gitops.proposal.GitProposals;
 import pivm.gitops.proposal.HeldUntilMerged;
 
 /**
- * A manual change to guests that git declares differently. It is proposed in git, and the agent
- * doesn't revert it until the proposal is merged.
+ * A manual change that makes guests differ from their declaration in git. The change is proposed in
+ * git, and the agent leaves it in place while the proposal waits to be merged.
  */
 public record DoneByHand(CommandCall call, ClusterManager manager) {
 
@@ -29,9 +29,9 @@ public record DoneByHand(CommandCall call, ClusterManager manager) {
    * Adds the change to the manifests, or proposes it in git.
    *
    * @param git null if the manifests can be edited directly
-   * @param cause for which the guests are held meanwhile
-   * @param done {@code shut down}, {@code moved to pve-2}
-   * @param fields as typed, by guest: {@code state=stopped}
+   * @param cause the reason why the guests are held in the meantime
+   * @param done what was done, such as {@code shut down} or {@code moved to pve-2}
+   * @param fields each guest's fields as typed, such as {@code state=stopped}
    */
   public void declare(
       @Nullable GitProposals git,
@@ -58,7 +58,10 @@ public record DoneByHand(CommandCall call, ClusterManager manager) {
     }
   }
 
-  /** {@code "ha": {"state": "started"}} for {@code ha.state=started}. */
+  /**
+   * Converts a field to its form in an entry: {@code ha.state=started} becomes {@code "ha":
+   * {"state": "started"}}.
+   */
   private static String inEntry(String field) {
     int equals = field.indexOf('=');
     String[] path = field.substring(0, equals).split("\\.", 2);
@@ -70,10 +73,10 @@ public record DoneByHand(CommandCall call, ClusterManager manager) {
   }
 
   /**
-   * Proposes the guests' current state in git, and holds them until that is merged.
+   * Proposes the guests' current state in git, and holds them until the proposal is merged.
    *
-   * @param cause for which the guests are held
-   * @param done {@code shut down}, {@code moved to pve-2}
+   * @param cause the reason why the guests are held
+   * @param done what was done, such as {@code shut down} or {@code moved to pve-2}
    */
   public void propose(
       GitProposals git,

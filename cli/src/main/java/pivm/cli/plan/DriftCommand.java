@@ -43,7 +43,8 @@ public final class DriftCommand implements Command {
   }
 
   /**
-   * Fields with the same value format in manifests and in Proxmox, with their names in manifests.
+   * The fields whose values have the same format in manifests and in Proxmox, mapped to their names
+   * in manifests.
    */
   private static final Map<String, String> SETTABLE =
       Map.of("memory", "memory", "swap", "swap", "cores", "cores", "power", "state");

@@ -20,7 +20,10 @@ public record EventLines(PrintStream to) implements RunEventListener {
     }
   }
 
-  /** Returns the text of an event; null if it is only shown while it lasts or at the end. */
+  /**
+   * Returns the text of an event; null for events that are only shown while in progress or at the
+   * end of the run.
+   */
   private static @Nullable String line(RunEvent event) {
     return switch (event) {
       case RunEvent.RunStarted start ->

@@ -20,18 +20,18 @@ public interface FollowedCluster {
    */
   @Nullable Workspace site(CommandCall call) throws InterruptedException;
 
-  /** Variant that returns empty manifests before the first commit is applied. */
+  /** A variant that returns empty manifests if no commit has been applied yet. */
   @Nullable Workspace sofar(CommandCall call) throws InterruptedException;
 
   /** Returns the repository for proposals; null if the cluster follows none. */
   @Nullable GitProposals repository(CommandCall call);
 
   /**
-   * Returns the settings of a call, with the manifests of the applied commit: for actions reserved
-   * to this machine, such as updates. Prints the commit.
+   * Returns the call's settings together with the manifests of the applied commit, and prints the
+   * commit. Used for actions that only this machine may perform, such as updates.
    *
-   * @param asRoot the commands that manifests run as root. A repository may only use those that are
-   *     also in this machine's own manifests
+   * @param asRoot the commands that manifests run as root. A repository may only use commands that
+   *     also appear in this machine's own manifests
    * @throws pivm.engine.PivmException if that commit can't be read, or contains other commands
    */
   Workspace working(CommandCall call, AsRoot asRoot) throws IOException, InterruptedException;
@@ -42,9 +42,9 @@ public interface FollowedCluster {
   }
 
   /**
-   * True if a call uses the followed manifests: in a folder with manifests its own are used,
-   * elsewhere those that the cluster follows. Manifests installed by set-up on this machine count
-   * only until the cluster follows a repository.
+   * True if a call uses the manifests that the cluster follows. It does so unless it runs in a
+   * folder that has its own manifests. Manifests installed by set-up on this machine count only
+   * until the cluster follows a repository.
    */
   static boolean meant(CommandCall call) {
     Workspace site = call.workspace();
@@ -59,7 +59,7 @@ public interface FollowedCluster {
     return meant(call) ? repository(call) : null;
   }
 
-  /** Returns the workspace with the manifests of a call. */
+  /** Returns the workspace that holds the manifests for this call. */
   default Workspace workspace(CommandCall call) throws InterruptedException {
     Workspace site = meant(call) ? site(call) : null;
     return site == null ? call.workspace() : site;
@@ -70,7 +70,7 @@ public interface FollowedCluster {
     return ClusterManager.open(workspace(call), call.caller());
   }
 
-  /** Variant for actions on single guests, which need not be declared. */
+  /** A variant for actions on individual guests, which don't have to be declared. */
   default ClusterManager acting(CommandCall call) throws InterruptedException {
     Workspace site = meant(call) ? sofar(call) : null;
     return ClusterManager.open(site == null ? call.workspace() : site, call.caller());

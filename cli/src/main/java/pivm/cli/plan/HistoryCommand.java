@@ -101,7 +101,7 @@ public final class HistoryCommand implements Command {
         .toList();
   }
 
-  /** Describes the changes of a run, or those to one guest. */
+  /** Describes all changes that a run made, or only its changes to one guest. */
   private static List<String> changes(Run run, @Nullable String guest) {
     JournalRecord.RunStarted start = run.started();
     return start == null
@@ -139,7 +139,10 @@ public final class HistoryCommand implements Command {
     return id;
   }
 
-  /** {@code mara}, {@code timer pivm-iac}, {@code commit:3f2a91c for mara}. */
+  /**
+   * Names who started a run, such as {@code mara}, {@code timer pivm-iac} or {@code commit:3f2a91c
+   * for mara}.
+   */
   private static String by(JournalRecord.RunStarted start) {
     return switch (Actor.parse(start.actor())) {
       case Actor.Commit(String id, var requested) ->
@@ -154,7 +157,7 @@ public final class HistoryCommand implements Command {
     };
   }
 
-  /** {@code 17 Dec 09:05 by mara}. */
+  /** Says when and by whom a run was started, such as {@code 17 Dec 09:05 by mara}. */
   public static String begun(CommandCall call, Run run) {
     JournalRecord.RunStarted start = run.started();
     return start == null ? run.id() : call.output().dates().moment(start.at()) + " by " + by(start);

@@ -7,9 +7,9 @@ import pivm.cli.terminal.CtrlC;
 import pivm.engine.run.follow.StopSignal;
 
 /**
- * While open, Ctrl-C and stopping the service end a run gracefully: no new steps start, running
- * tasks are followed to their end, and only then does the process exit. A second Ctrl-C stops
- * following them.
+ * Ends a run gracefully on Ctrl-C or when the service is stopped. While this handler is open, an
+ * interrupt prevents new steps from starting, and the process exits only after the running tasks
+ * have finished. A second Ctrl-C stops waiting for them.
  */
 final class InterruptHandler implements AutoCloseable {
   private static final Duration LONGEST = Duration.ofMinutes(30);
@@ -31,7 +31,8 @@ final class InterruptHandler implements AutoCloseable {
   }
 
   /**
-   * @param told prints that the run ends, and that a second Ctrl-C stops following it
+   * @param told tells the user that the run is ending, and that a second Ctrl-C stops waiting for
+   *     it
    */
   static InterruptHandler asking(StopSignal stop, Runnable told) {
     var interruption = new InterruptHandler(stop, told);

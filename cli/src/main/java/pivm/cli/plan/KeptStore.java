@@ -16,14 +16,15 @@ import pivm.proxmox.ProxmoxException;
  * The stored data of a cluster, for commands that only read it.
  *
  * @param end the exit code of a command that shows it: {@link ExitCode#UNREACHABLE} if the cluster
- *     didn't answer, since the data may be that of another one
+ *     didn't answer, since the data may belong to another cluster
  */
 public record KeptStore(Store store, ExitCode end) {
 
   /**
-   * If the cluster is unreachable, the only one with stored data is used, and a message is printed.
+   * If the cluster is unreachable, falls back to the only cluster that has stored data and prints a
+   * message.
    *
-   * @throws PivmException if there are several
+   * @throws PivmException if several clusters have stored data
    */
   public static KeptStore of(CommandCall call) {
     try (ClusterConnection connection = ClusterConnection.open(call.workspace())) {
@@ -42,8 +43,8 @@ public record KeptStore(Store store, ExitCode end) {
   }
 
   /**
-   * Variant for commands that can read several clusters: if the cluster is unreachable, the data of
-   * all is used, and a message is printed.
+   * A variant for commands that can read several clusters. If the cluster is unreachable, it uses
+   * the stored data of all clusters and prints a message.
    */
   public static List<KeptStore> orAll(CommandCall call) {
     try {

@@ -14,8 +14,8 @@ import pivm.engine.report.progress.RunProgress.Running;
 import pivm.engine.run.progress.RunEvent;
 
 /**
- * Progress on a terminal: one block of at most six lines, redrawn in place and finally replaced by
- * the result.
+ * Shows progress on a terminal as a block of at most six lines, which is redrawn in place and
+ * finally replaced by the result.
  */
 final class LiveBlock implements RunProgressView {
   private static final Duration REDRAW = Duration.ofMillis(250);

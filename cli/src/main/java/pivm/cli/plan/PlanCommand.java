@@ -128,7 +128,10 @@ public final class PlanCommand implements Command {
         : "Next: commit and push it, because the cluster follows git";
   }
 
-  /** Returns the time when this machine's timer applies the manifests; null if there is none. */
+  /**
+   * Returns the time when this machine's timer will next apply the manifests; null if there is no
+   * such timer.
+   */
   private static @Nullable Instant applied(CommandCall call) throws IOException {
     NextTimers timers = NextTimers.of(call);
     return timers == null

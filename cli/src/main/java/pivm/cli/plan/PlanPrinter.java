@@ -35,8 +35,8 @@ public final class PlanPrinter {
   static final String APPLY = "Next: pivm apply";
 
   /**
-   * Matches commands in the messages of safety rails. To grant privileges, several may be needed,
-   * separated by semicolons.
+   * Matches commands in the messages of safety rails. Granting privileges may take several
+   * commands, separated by semicolons.
    */
   private static final Pattern COMMAND =
       Pattern.compile(
@@ -47,7 +47,7 @@ public final class PlanPrinter {
         planned.reviewed(), planned.inventory(), planned.preflights(), planned.took());
   }
 
-  /** Prints a plan that is about to be applied or was requested. */
+  /** Prints a plan that the user asked for or that is about to be applied. */
   public static void show(CommandCall call, PlanningResult planned) {
     show(call, planned, null);
   }
@@ -72,7 +72,7 @@ public final class PlanPrinter {
     }
   }
 
-  /** Prints the effect of a merge, which can't be approved yet. */
+  /** Prints the plan that a merge would produce. This plan can't be approved yet. */
   public static void ofMerge(CommandCall call, PlanningResult planned) {
     if (call.format() == CommandCall.Format.TABLE) {
       call.output().text(PlanText.ofMerge(report(planned), call.output().screen()));
@@ -102,7 +102,9 @@ public final class PlanPrinter {
     return String.join("\n", lines) + "\n";
   }
 
-  /** Returns the exit code of a read-only command that reports its findings this way. */
+  /**
+   * Returns the exit code for a read-only command that reports its findings through the exit code.
+   */
   public static ExitCode found(PlanningResult planned) {
     PlanReport report = report(planned);
     List<ExitCode> ends = new ArrayList<>();

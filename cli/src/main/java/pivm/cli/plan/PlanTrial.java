@@ -22,7 +22,10 @@ import pivm.engine.run.follow.StopSignal;
 import pivm.engine.run.progress.RunEvent;
 import pivm.proxmox.json.Json;
 
-/** {@code pivm plan --try}. The option is the user's consent, since only copies are changed. */
+/**
+ * Implements {@code pivm plan --try}. Passing the option counts as consent, since only copies are
+ * changed.
+ */
 record PlanTrial(CommandCall call) implements ApplyClient {
 
   static ExitCode run(CommandCall call, FollowedCluster followed, SortedSet<Integer> guests)

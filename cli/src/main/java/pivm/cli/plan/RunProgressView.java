@@ -18,8 +18,8 @@ interface RunProgressView extends RunEventListener, AutoCloseable {
   void close();
 
   /**
-   * Prints events as JSON lines on standard output, as a block on a terminal, or as one line for
-   * each finished step on standard error.
+   * Returns a view that prints events in one of three ways: as JSON lines on standard output, as a
+   * block on a terminal, or as one line per finished step on standard error.
    *
    * @param run receives all events
    */

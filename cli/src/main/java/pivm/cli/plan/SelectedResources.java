@@ -18,7 +18,7 @@ import pivm.engine.model.settings.SettingKeys;
 
 /** Selects the resources that a call compares or changes. */
 public final class SelectedResources {
-  /** The words that select guests or kinds, for the help of commands. */
+  /** The words that select guests or resource kinds, as shown in the commands' help. */
   static final String EXAMPLES =
       "web-1, 401-410, tag:web, pool:shop; "
           + ResourceKinds.planned().stream()
@@ -39,8 +39,8 @@ public final class SelectedResources {
   }
 
   /**
-   * Words that don't name a kind are guests. A kind takes precedence over a guest with the same
-   * name.
+   * Any word that doesn't name a resource kind is taken to be a guest. A kind takes precedence over
+   * a guest with the same name.
    */
   private static Request.Reconcile named(
       CommandCall call, ClusterManager manager, Collection<ResourceKind<?>> otherwise) {

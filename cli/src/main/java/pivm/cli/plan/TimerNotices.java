@@ -17,12 +17,12 @@ import pivm.engine.run.progress.RunResult;
 import pivm.proxmox.TimeSource;
 import pivm.server.manager.PageAddress;
 
-/** Sends notifications about the findings and runs of a timer, whose output is usually not read. */
+/**
+ * Sends notifications about a timer's findings and runs, because its output usually goes unread.
+ */
 final class TimerNotices {
 
-  /**
-   * @param summary of its run; null if nothing was run
-   */
+  /** @param summary the summary of the timer's run; null if nothing was run */
   static void tell(
       CommandCall call, ClusterManager manager, ApplyOutcome outcome, @Nullable RunSummary summary)
       throws InterruptedException {

@@ -41,7 +41,7 @@ public final class SecretInitCommand implements Command {
       call.output().line("Another command has just created the key.");
       return ExitCode.DONE;
     }
-    // Print it first, because it is stored nowhere and never shown again.
+    // Print the offline key first, because it isn't stored anywhere and is never shown again.
     call.output()
         .line("Keep this second key offline. It can decrypt all secrets if this machine is lost:");
     call.output().line("");

@@ -9,7 +9,10 @@ import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.workspace.SafeFile;
 
-/** The file beside the manifests with the public keys used to encrypt secrets, in age's format. */
+/**
+ * The file next to the manifests that lists, in age's format, the public keys used to encrypt
+ * secrets.
+ */
 final class SecretRecipients {
   static final String FILE = "recipients.txt";
 

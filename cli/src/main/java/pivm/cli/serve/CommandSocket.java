@@ -28,8 +28,9 @@ import pivm.engine.store.OwnerOnly;
 import pivm.engine.workspace.StateFolder;
 
 /**
- * Runs read-only commands in a running process, for launchers of the same user. This avoids the
- * start-up time of Java. The launcher runs refused commands in a new process.
+ * Runs read-only commands in an already running process, on behalf of launchers started by the same
+ * user. This avoids Java's start-up time. If a command is refused, the launcher runs it in a new
+ * process.
  */
 public final class CommandSocket implements AutoCloseable {
   private static final int MOST_COMMANDS = 4;
@@ -52,7 +53,8 @@ public final class CommandSocket implements AutoCloseable {
   }
 
   /**
-   * Starts to listen; returns null if that isn't possible, and launchers then use new processes.
+   * Starts listening. Returns null if that isn't possible, in which case launchers start new
+   * processes.
    */
   public static @Nullable CommandSocket open(CommandCall call) {
     Path state = StateFolder.of(call.workspace());
@@ -63,7 +65,7 @@ public final class CommandSocket implements AutoCloseable {
   }
 
   /**
-   * Variant for any socket.
+   * A variant that listens on any given socket.
    *
    * @param suitable tests whether this process can run a read-only command
    */
@@ -122,7 +124,7 @@ public final class CommandSocket implements AutoCloseable {
         room.release();
       }
     } catch (IOException gone) {
-      // The launcher has exited, or runs the command itself.
+      // The launcher has exited, or is running the command itself.
     }
   }
 
@@ -229,7 +231,8 @@ public final class CommandSocket implements AutoCloseable {
         Files.deleteIfExists(path);
       }
     } catch (IOException left) {
-      // Launchers can't connect to the remaining file and start a new process.
+      // If the file is left behind, launchers fail to connect to it and start a new process
+      // instead.
     }
   }
 }

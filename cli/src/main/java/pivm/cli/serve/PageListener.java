@@ -38,7 +38,8 @@ final class PageListener implements AutoCloseable {
         List.of(
             "-XX:+UseSerialGC",
             "-XX:-UsePerfData",
-            // It only fills templates: a small heap and the first compiler are enough.
+            // The process only fills in templates, so a small heap and the first-tier JIT compiler
+            // are enough.
             "-XX:TieredStopAtLevel=1",
             "-XX:TrimNativeHeapInterval=30000",
             "-Xms16m",

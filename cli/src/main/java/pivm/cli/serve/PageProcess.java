@@ -44,7 +44,7 @@ final class PageProcess {
   /**
    * Serves until the input ends.
    *
-   * @param out receives the port, or the reason why it can't listen
+   * @param out receives the port, or the reason why the process can't listen
    */
   static void run(InputStream in, PrintStream out, String... args) throws Exception {
     int colon = args[1].lastIndexOf(':');

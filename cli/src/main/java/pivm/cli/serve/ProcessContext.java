@@ -10,8 +10,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
- * Properties of a process that a command depends on. Java reads them only at startup, so a command
- * that needs different ones must run in its own process.
+ * The properties of a process that can affect a command. Java reads them only at startup, so a
+ * command that needs different ones must run in its own process.
  *
  * @param build identifies PIVM's program files
  * @param mounts identifies the mounted file systems
@@ -61,7 +61,7 @@ record ProcessContext(String build, String mounts, String clock, String language
     return language.equals("C") || language.equals("POSIX") ? "en" : language;
   }
 
-  /** Returns true if the command gives the same result here as in its own process. */
+  /** Returns true if the command would give the same result here as in a process of its own. */
   boolean suit(HandedCommand command) throws IOException {
     return command.build().equals(build)
         && command.place().equals(folder(Path.of("/")) + ":" + folder(command.directory()))

@@ -27,7 +27,7 @@ import pivm.server.socket.ServiceSocket;
 public final class ServeCommand implements Command {
   private static final String USUAL = "127.0.0.1:8007";
 
-  /** The interval at which new clusters and renewed certificates are detected. */
+  /** How often to check for new clusters and renewed certificates. */
   private static final long LOOK_SECONDS = 10;
 
   @Override
@@ -109,8 +109,8 @@ public final class ServeCommand implements Command {
   }
 
   /**
-   * Waits until the command or the web process is stopped, and applies changes of clusters and
-   * certificates.
+   * Waits until the command or the web process is stopped. In the meantime, picks up changes to
+   * clusters and certificates.
    */
   private static ExitCode wait(
       ServeFolder place,

@@ -21,9 +21,9 @@ import pivm.engine.workspace.StateFolder;
 import pivm.engine.workspace.secret.ThisUser;
 
 /**
- * The folder with the sockets between the manager and the web process, and copies of classes that
- * the web process couldn't read elsewhere. If the manager is root, the web process runs as {@code
- * nobody}.
+ * The folder that holds the sockets between the manager and the web process, as well as copies of
+ * classes that the web process couldn't read elsewhere. If the manager is root, the web process
+ * runs as {@code nobody}.
  *
  * @param lowered true if the web process runs as another user
  */
@@ -116,8 +116,8 @@ record ServeFolder(Path folder, boolean lowered) implements AutoCloseable {
   }
 
   /**
-   * Returns a class path that the web process can read; it can't read classes in root's home
-   * folder, for example.
+   * Returns a class path that the web process can read. For example, that process can't read
+   * classes in root's home folder.
    *
    * @param path in Java's format, with {@code FOLDER/*} for all jars in a folder
    */
@@ -147,9 +147,10 @@ record ServeFolder(Path folder, boolean lowered) implements AutoCloseable {
   }
 
   /**
-   * Copies a folder of classes, or a jar with its neighbours, to which its manifest refers.
+   * Copies a folder of classes, or a jar together with the neighbouring jars that its manifest
+   * refers to.
    *
-   * @param copies copied folders by their original
+   * @param copies maps each folder that was already copied to its copy
    */
   private Path copied(Path entry, Map<Path, Path> copies) throws IOException {
     boolean classes = Files.isDirectory(entry);

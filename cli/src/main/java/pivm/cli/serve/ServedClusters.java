@@ -32,8 +32,8 @@ import pivm.server.manager.ClusterApis;
 record ServedClusters(CommandCall call) {
 
   /**
-   * Returns the clusters by name. The cluster in the local settings is null if it doesn't follow a
-   * repository.
+   * Returns the clusters by name. The value for the cluster in the local settings is null if that
+   * cluster doesn't follow a repository.
    */
   private SortedMap<String, @Nullable ManagedCluster> all() {
     SortedMap<String, @Nullable ManagedCluster> all = new TreeMap<>();
@@ -95,8 +95,8 @@ record ServedClusters(CommandCall call) {
   }
 
   /**
-   * If there is only one cluster, the local settings apply, unless they name a different one or
-   * none.
+   * If there is only one cluster, the local settings apply, unless they name a different cluster or
+   * no cluster at all.
    */
   private AssistantApi.Site alone(@Nullable ManagedCluster only) {
     return only == null

@@ -13,12 +13,13 @@ import pivm.engine.manager.connection.NodeAccess;
 import pivm.server.web.PemKeys;
 
 /**
- * The certificate and key of the web page. The files are read repeatedly, because they are renewed.
+ * The certificate and key of the web page. The files are read repeatedly, because the certificate
+ * may be renewed.
  */
 final class ShownCertificate {
   /**
-   * The certificates of a node's own web interface: a custom one if it exists, else that of the
-   * cluster.
+   * The certificates of a node's own web interface. A custom certificate takes precedence over the
+   * one issued by the cluster.
    */
   private static final List<String> OF_NODE = List.of("local/pveproxy-ssl", "local/pve-ssl");
 

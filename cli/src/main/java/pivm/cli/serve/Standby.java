@@ -5,7 +5,7 @@ import java.time.Duration;
 import pivm.proxmox.TimeSource;
 
 /**
- * The background process that answers a user's read-only commands when no manager runs. The
+ * The background process that answers a user's read-only commands when no manager is running. The
  * launcher starts it ({@code manager.pl}). It keeps no data about clusters between commands.
  */
 public final class Standby {
@@ -26,7 +26,9 @@ public final class Standby {
     System.exit(0);
   }
 
-  /** Returns when the socket is idle or outdated, but never during a command. */
+  /**
+   * Serves commands until the socket is idle or outdated. Never returns while a command is running.
+   */
   static void serve(CommandSocket socket, TimeSource time) throws InterruptedException {
     Duration idle = Duration.ZERO;
     long commands = 0;
@@ -36,7 +38,7 @@ public final class Standby {
       if (!socket.isBusy() && socket.commands() != commands) {
         commands = socket.commands();
         idle = Duration.ZERO;
-        // Returns the memory of a large plan to the system.
+        // Gives the memory used for a large plan back to the operating system.
         System.gc();
       }
     }

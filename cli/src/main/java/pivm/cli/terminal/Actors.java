@@ -10,7 +10,7 @@ import pivm.engine.report.PrintableText;
 /** Determines the actor from the environment. */
 public final class Actors {
 
-  /** Variables that AI clients set in the shells they open, with the client's name. */
+  /** Variables that AI clients set in the shells they open, each paired with the client's name. */
   private static final List<Map.Entry<String, String>> CLIENTS =
       List.of(
           Map.entry("GEMINI_CLI", "gemini-cli"),
@@ -66,7 +66,7 @@ public final class Actors {
    * Rejects assistants. This prevents mistakes; it doesn't protect against an assistant with root
    * access.
    *
-   * @param what the action, as the end of "only a person can"
+   * @param what the action, worded to follow "only a person can"
    * @throws PivmException for an assistant
    */
   public static void needPerson(CommandCall call, String what) {

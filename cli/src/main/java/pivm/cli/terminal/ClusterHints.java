@@ -5,7 +5,8 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.workspace.Workspace;
 
 /**
- * Adds the cluster to the commands that a text suggests, so that they don't act on another one.
+ * Adds the cluster to the commands that a text suggests, so that they don't act on a different
+ * cluster.
  *
  * @param cluster as named with {@code --cluster}; null to leave texts unchanged
  */
@@ -15,7 +16,10 @@ public record ClusterHints(@Nullable String cluster) {
       "status|plan|apply|drift|undo|resume|approve|why|changes|history|import|guest|rollback|snapshot|rehearse|preflight"
           + "|nodes|node|storages|health|backups|metrics|network|images|update|cluster|gitops|doctor|assistant|next-id";
 
-  /** Returns the text with {@code pivm --cluster berlin plan} for each {@code pivm plan}. */
+  /**
+   * Returns the text with the cluster added to each command: {@code pivm plan} becomes {@code pivm
+   * --cluster berlin plan}.
+   */
   public String in(String text) {
     return cluster == null
         ? text

@@ -36,9 +36,7 @@ public final class CommandCall {
     this(shell, parsed, null);
   }
 
-  /**
-   * @param tables receives the tables of the result instead of the output; null to print them
-   */
+  /** @param tables receives the result's tables, which are then not printed; null to print them */
   public CommandCall(
       CommandEnvironment shell, ParsedArguments parsed, @Nullable Consumer<TextTable> tables) {
     this.tables = tables;
@@ -101,7 +99,10 @@ public final class CommandCall {
     }
   }
 
-  /** Prints the reason why nothing was done; a quiet call prints it too, on one line. */
+  /**
+   * Prints the reason why nothing was done. The reason is printed even for a quiet call, on a
+   * single line.
+   */
   public void sayWhyNot(String told) {
     if (quiet()) {
       shell.err().println(told.strip().lines().findFirst().orElse(""));
@@ -130,7 +131,7 @@ public final class CommandCall {
     return version == null ? "unpackaged" : version;
   }
 
-  /** Returns the caller for the manager. */
+  /** Returns the caller on whose behalf the manager acts. */
   public ManagerCaller caller() {
     return new ManagerCaller(Actors.of(shell), version(), TypedWord.of(this));
   }
@@ -147,7 +148,7 @@ public final class CommandCall {
   /**
    * Returns the declared guests.
    *
-   * @throws PivmException if a manifest has errors, with all of them
+   * @throws PivmException if a manifest has errors; the exception lists all of them
    */
   public DesiredState declared() throws IOException {
     return GuestManifests.desired(workspace, NewerKeys.of(workspace));

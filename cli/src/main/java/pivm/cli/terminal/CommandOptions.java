@@ -22,15 +22,16 @@ public final class CommandOptions {
   private int least;
   private int most;
 
-  /**
-   * @param told true if help shows the options that many commands have
-   */
+  /** @param told true if the help should include the common options */
   private CommandOptions(CommandSpec spec, boolean told) {
     this.spec = spec;
     this.told = told;
   }
 
-  /** Returns a command's options, including common ones. Its help only shows its own. */
+  /**
+   * Returns a command's options, including the common ones. The command's help only shows its own
+   * options.
+   */
   public static CommandOptions of(Command command, CommandSpec spec) {
     var options = new CommandOptions(spec, false);
     command.declare(options);
@@ -102,7 +103,7 @@ public final class CommandOptions {
     return labels[Math.min(index, labels.length - 1)];
   }
 
-  /** Describes a wrong number of parameters; null if it is right. */
+  /** Returns an error message if the number of parameters is wrong; otherwise null. */
   @Nullable
   public String fault(List<String> parameters) {
     if (parameters.size() < least) {
@@ -171,7 +172,10 @@ public final class CommandOptions {
     spec.addOption(told ? option : OptionSpec.builder(option).hidden(true).build());
   }
 
-  /** May be repeated, because scripts that call a command can add the same flag. */
+  /**
+   * A flag may be repeated, because a script that calls a command may add a flag that is already
+   * there.
+   */
   private static OptionSpec flagSpec(String names, String help) {
     return OptionSpec.builder(names.split(" "))
         .type(boolean[].class)

@@ -6,22 +6,22 @@ import pivm.engine.rails.SpelledNumbers;
 
 /** Formats numbers for table columns. Unknown values are left empty. */
 public final class DisplayUnits {
-  /** {@code 1.5 GiB}; empty if unknown. */
+  /** Formats a size, such as {@code 1.5 GiB}; empty if unknown. */
   public static String size(@Nullable Long bytes) {
     return bytes == null ? "" : SpelledNumbers.size(bytes);
   }
 
-  /** {@code 221 GiB}, rounded for columns; empty if unknown. */
+  /** Formats a size rounded for a column, such as {@code 221 GiB}; empty if unknown. */
   public static String roughly(@Nullable Long bytes) {
     return bytes == null ? "" : SpelledNumbers.roughly(bytes);
   }
 
-  /** {@code 42 %}; empty if unknown. */
+  /** Formats a percentage, such as {@code 42 %}; empty if unknown. */
   public static String percent(@Nullable Double share) {
     return share == null ? "" : Math.round(share * 100) + " %";
   }
 
-  /** {@code 3 d 4 h}, {@code 12 min}, {@code 5 s}. */
+  /** Formats a duration, such as {@code 3 d 4 h}, {@code 12 min} or {@code 5 s}. */
   public static String time(Duration duration) {
     if (duration.toDays() > 0) {
       return duration.toDays() + " d " + duration.toHoursPart() + " h";

@@ -129,9 +129,10 @@ public final class ParsedArguments {
   }
 
   /**
-   * Returns a time in the past: a duration ago, or the start of a day.
+   * Returns a time in the past, given either as a duration before now or as a day, which means the
+   * start of that day.
    *
-   * @throws PivmException if it is neither
+   * @throws PivmException if the value is neither
    */
   public Instant moment(String option, String otherwise, DateText dates) {
     String given = text(option, otherwise);

@@ -7,8 +7,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * Standard output to a program that may stop reading, as {@code head} does. The command then
- * continues without an error; any other write failure is an error.
+ * Wraps standard output when it is piped to a program that may stop reading, such as {@code head}.
+ * If the program does stop, the command continues normally; any other write failure is an error.
  */
 final class PipedOutput extends FilterOutputStream {
   private static final Path PIPE = Path.of("/proc/self/fd/1");

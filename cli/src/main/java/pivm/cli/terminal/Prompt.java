@@ -26,7 +26,7 @@ import pivm.engine.report.WrappedText;
  * file isn't an answer; only {@code --yes} and {@code --confirm} count then.
  */
 public final class Prompt {
-  /** Requests a backup of everything that is destroyed. */
+  /** Requests a backup of everything that will be destroyed. */
   public static final String BACKUP_FIRST = "--backup-first";
 
   private final CommandCall call;
@@ -55,7 +55,7 @@ public final class Prompt {
     return said(question);
   }
 
-  /** Variant for questions that only a person at the terminal can answer. */
+  /** A variant for questions that only a person at the terminal can answer. */
   public boolean said(String question) {
     if ("yes".equals(answer("\n" + question + " Type yes: "))) {
       return true;
@@ -90,9 +90,10 @@ public final class Prompt {
 
   /**
    * Asks the open questions of a plan that is to run now. The question about the number of changes
-   * comes last, and counts only the selected ones.
+   * comes last, and counts only the changes that the user has selected.
    *
-   * @param waits true if a restart can wait: it isn't all that is asked for
+   * @param waits true if a restart can be postponed, because the request is for more than just the
+   *     restart
    * @param window the start of the next maintenance window as text; null while it is open, or if
    *     there is none
    */
@@ -121,7 +122,7 @@ public final class Prompt {
     return answers;
   }
 
-  /** Returns the steps of declined questions. */
+  /** Returns the steps whose questions were declined. */
   public static SortedSet<String> leftOut(List<Answer> answers) {
     var steps = new TreeSet<String>();
     answers.stream().filter(Answer::isDecline).forEach(one -> steps.addAll(one.question().steps()));
@@ -129,8 +130,8 @@ public final class Prompt {
   }
 
   /**
-   * Asks for the word that approves a question, then offers a backup of anything that would be
-   * destroyed.
+   * Asks the user to type the word that confirms a question, then offers a backup of anything that
+   * would be destroyed.
    */
   private Answer confirm(Question question, ReviewRequest request) {
     String typed = ask(words(question, request));
@@ -141,8 +142,8 @@ public final class Prompt {
   }
 
   /**
-   * Asks for approval of a whole plan for its next run: the user types the name of each guest that
-   * loses data, and yes once for everything else.
+   * Asks the user to approve a whole plan for its next run. The user types the name of each guest
+   * that will lose data, then types yes once to cover everything else.
    *
    * @param planned null if only settings change
    * @param more true if the plan also approves something that it doesn't ask about
@@ -197,7 +198,7 @@ public final class Prompt {
                 + " first? "
                 + offer.terms()
                 + "\nIf the backup fails, nothing is destroyed. [Y/n] ");
-    // Enter alone must not lose data.
+    // Just pressing Enter must never cause data loss.
     return typed == null || !typed.toLowerCase(Locale.ROOT).startsWith("n");
   }
 
@@ -212,7 +213,7 @@ public final class Prompt {
         + " to approve, or Enter to decline: ";
   }
 
-  /** Everything except the restart can be done without it. */
+  /** Asks when to restart the guest. The other changes can be made without the restart. */
   private Answer restart(Question question, @Nullable String window) {
     String typed =
         ask(
@@ -274,7 +275,7 @@ public final class Prompt {
 
   private @Nullable String line(String question) {
     call.shell().out().flush();
-    // The last line with the answer is not wrapped.
+    // The last line, where the user types the answer, is not wrapped.
     int last = question.lastIndexOf('\n') + 1;
     String before = WrappedText.fit(question.substring(0, last), call.shell().terminal().width());
     call.shell().err().print(before + question.substring(last));

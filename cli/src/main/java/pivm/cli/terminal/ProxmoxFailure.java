@@ -8,7 +8,10 @@ import pivm.engine.RefusalAdvice;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.ProxmoxException;
 
-/** Explains Proxmox's errors to users: the object, the reason and the next step. */
+/**
+ * Explains Proxmox's errors to the user by naming the affected object, the reason and the next
+ * step.
+ */
 public final class ProxmoxFailure {
 
   private static final int HEX = 11;

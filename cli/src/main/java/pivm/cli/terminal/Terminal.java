@@ -29,7 +29,7 @@ public record Terminal(
     this(in, out, err, width, colour, true, colour);
   }
 
-  /** Returns the value for programs, pipes and timers, which have no terminal. */
+  /** Returns the capabilities to assume for programs, pipes and timers, which have no terminal. */
   public static Terminal none() {
     return new Terminal(false, false, false, WIDTH_OF_FILES, false);
   }
@@ -53,8 +53,8 @@ public record Terminal(
   }
 
   /**
-   * Uses the first variable of the locale that is set. A node's own console shows UTF-8 letters,
-   * but few symbols.
+   * Uses the first locale variable that is set. A node's own console can display UTF-8 letters, but
+   * only a few symbols.
    */
   private static boolean unicode(Map<String, String> environment) {
     if ("linux".equals(environment.get("TERM"))) {

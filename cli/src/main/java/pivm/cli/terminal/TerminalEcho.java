@@ -3,8 +3,8 @@ package pivm.cli.terminal;
 import java.io.IOException;
 
 /**
- * Switches off the echo at the terminal until it is closed. Java's own console requires standard
- * output to be a terminal too, which it isn't if the answer is redirected to a file.
+ * Switches off the terminal's echo until this object is closed. Java's own console requires
+ * standard output to be a terminal too, which it isn't if the answer is redirected to a file.
  */
 public final class TerminalEcho implements AutoCloseable {
   private final Thread atExit = new Thread(() -> stty("echo"));

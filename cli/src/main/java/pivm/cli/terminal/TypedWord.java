@@ -20,8 +20,8 @@ final class TypedWord implements NetworkConfirmation {
   }
 
   /**
-   * Returns an implementation that never asks if there is no terminal, and for timers and
-   * assistants.
+   * Returns an implementation that never asks if there is no terminal or if the caller is a timer
+   * or an assistant.
    */
   static NetworkConfirmation of(CommandCall call) {
     Terminal terminal = call.shell().terminal();
@@ -61,7 +61,7 @@ final class TypedWord implements NetworkConfirmation {
         typed.add(line.strip());
       }
     } catch (IOException closed) {
-      // The terminal is closed; other ways to answer remain.
+      // The terminal has been closed, but the user can still answer in other ways.
     }
   }
 }

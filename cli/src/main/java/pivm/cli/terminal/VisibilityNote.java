@@ -8,8 +8,8 @@ import pivm.engine.model.inventory.Inventory;
 import pivm.engine.rails.GrantCommands;
 
 /**
- * Proxmox filters lists instead of refusing them, so the completeness of a list depends on the
- * reader's rights.
+ * Warns about guests that the user may not be able to see. Proxmox filters a list rather than
+ * refusing the request, so a list is complete only if the user has sufficient rights.
  */
 public final class VisibilityNote {
 

@@ -16,7 +16,10 @@ import pivm.proxmox.json.JsonText;
  * known hosts.
  */
 record ClusterShell(String local, Path pmxcfs, @Nullable Path folder) implements NodeShell {
-  /** Enough for the output of any PIVM script, and small enough for many containers at once. */
+  /**
+   * This limit is large enough for the output of any PIVM script, yet small enough to run scripts
+   * in many containers at once.
+   */
   private static final int MAX_OUTPUT = 4 << 20;
 
   @Override

@@ -57,8 +57,8 @@ public final class CommandProxmox implements Proxmox {
    *
    * @param localNode the node's name; calls for other nodes go through {@code pvesh}, which
    *     forwards them
-   * @param others shells on the other nodes, for calls with a secret: {@code pvesh} would expose it
-   *     in its arguments and in those of the ssh that forwards it
+   * @param others shells on the other nodes, for calls with a secret: {@code pvesh} would expose
+   *     the secret in its own arguments and in those of the ssh command that forwards the call
    * @param shared a folder that all nodes share and only root can read; null if there isn't one
    */
   public CommandProxmox(
@@ -164,8 +164,9 @@ public final class CommandProxmox implements Proxmox {
   }
 
   /**
-   * For a task on another node, {@code pvesh} answers with one text of the whole log and the quoted
-   * task ID (pve-manager, PVE/CLI/pvesh.pm {@code proxy_handler}). Only that ID shows a failure.
+   * For a task on another node, {@code pvesh} returns a single string that contains the whole log
+   * and the quoted task ID (pve-manager, PVE/CLI/pvesh.pm {@code proxy_handler}). A failure can
+   * only be detected by looking up that ID.
    */
   private static Json unwrapped(ApiCall call, Json answer) {
     String text = call.isRead() ? null : answer.asText();

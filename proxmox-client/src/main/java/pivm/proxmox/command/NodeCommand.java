@@ -17,7 +17,7 @@ import pivm.proxmox.config.RedactedValue;
 
 /**
  * Translates an API call to a command on a node: {@code qm}, {@code pct}, {@code pvesm} or {@code
- * vzdump} if they support it, else {@code pvesh}.
+ * vzdump} if one of them supports the call, otherwise {@code pvesh}.
  */
 public final class NodeCommand {
   private static final Pattern GUEST =
@@ -28,9 +28,9 @@ public final class NodeCommand {
 
   /**
    * Secrets, which must not be passed as arguments because every process can read them. If no value
-   * is given, the direct commands prompt for it and read two lines of standard input, the value and
-   * its confirmation (pve-common, src/PVE/CLIHandler.pm pve-password and src/PVE/PTY.pm); {@code
-   * pvesh} does not.
+   * is given, the direct commands prompt for the secret and read two lines of standard input, the
+   * value and its confirmation (pve-common, src/PVE/CLIHandler.pm pve-password and src/PVE/PTY.pm);
+   * {@code pvesh} does not prompt.
    */
   private static final Set<String> SECRETS = Set.of("password", "cipassword");
 
@@ -310,7 +310,10 @@ public final class NodeCommand {
     return List.copyOf(arguments);
   }
 
-  /** Contents of the files to create, by the position of their path in the arguments. */
+  /**
+   * The contents of the files to create, keyed by the position of each file's path in the
+   * arguments.
+   */
   SortedMap<Integer, String> files() {
     return files;
   }
@@ -322,7 +325,7 @@ public final class NodeCommand {
 
   /**
    * The command as a user would type it: quoted for the shell, and without the digest that detects
-   * concurrent edits. It prompts for secrets.
+   * concurrent edits. The command prompts for any secrets.
    */
   public String printable() {
     return String.join(" ", printed);

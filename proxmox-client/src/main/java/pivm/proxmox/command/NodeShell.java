@@ -8,7 +8,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A root shell on the nodes of a cluster, for operations without a Proxmox API call. Thread-safe.
+ * A root shell on the nodes of a cluster, for operations that the Proxmox API doesn't offer.
+ * Thread-safe.
  */
 public interface NodeShell {
 
@@ -72,7 +73,7 @@ public interface NodeShell {
    * @param exitCode {@link #TIMED_OUT} if it exceeded its time limit
    */
   record Result(int exitCode, String output, String errors) {
-    /** The exit code that {@code timeout} of coreutils uses. */
+    /** The exit code that the coreutils command {@code timeout} uses. */
     public static final int TIMED_OUT = 124;
 
     public boolean ok() {

@@ -25,8 +25,8 @@ final class RunningCommand {
   private final int most;
 
   /**
-   * True after the end of the process. Its streams are closed then, even if a thread is still
-   * reading.
+   * True once the process has ended. Its streams are then closed, even if a thread is still reading
+   * them.
    */
   private volatile boolean over;
 
@@ -38,8 +38,8 @@ final class RunningCommand {
 
   /**
    * @param command the command line to execute for the task
-   * @param most maximum number of characters kept of standard output and of standard error; a
-   *     program in a container may print without end
+   * @param most the maximum number of characters to keep from each of standard output and standard
+   *     error, because a program in a container may print endlessly
    */
   static NodeShell.Result run(
       List<String> command, NodeShell.Task task, Consumer<String> lines, int most)
@@ -148,7 +148,10 @@ final class RunningCommand {
     process.destroyForcibly();
   }
 
-  /** Searching reads all of {@code /proc}, and a process that has exited has no children. */
+  /**
+   * Skips the search if the process has exited: it has no children then, and searching reads all of
+   * {@code /proc}.
+   */
   private Stream<ProcessHandle> children() {
     return process.isAlive() ? process.descendants() : Stream.of();
   }

@@ -33,8 +33,8 @@ public record ByteSize(long bytes) implements Comparable<ByteSize> {
   }
 
   /**
-   * Fast path for the usual form in configs, a whole number with a unit: the bytes, or -1 for any
-   * other form.
+   * A fast path for the form that configs usually have, a whole number with a unit. Returns the
+   * size in bytes, or -1 for any other form.
    */
   private static long usual(String text) {
     int unit = UNITS.indexOf(text.charAt(text.length() - 1));
@@ -85,7 +85,7 @@ public record ByteSize(long bytes) implements Comparable<ByteSize> {
     return Long.compare(bytes, other.bytes);
   }
 
-  /** The size in the largest unit without a fraction, as Proxmox writes it to configs. */
+  /** Formats the size in the largest unit that gives a whole number, as Proxmox does in configs. */
   @Override
   public String toString() {
     long size = bytes;

@@ -103,8 +103,8 @@ final class ConfigFileReader {
     }
 
     /**
-     * Accepts lower-case letters, dashes and underscores, followed by digits. Not a regular
-     * expression, because this code runs for every line of every guest.
+     * Accepts lower-case letters, dashes and underscores, followed by digits. This method avoids a
+     * regular expression because it runs for every line of every guest.
      */
     private static boolean isKey(String line, int end) {
       int at = 0;

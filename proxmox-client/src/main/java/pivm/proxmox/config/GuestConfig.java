@@ -15,8 +15,8 @@ import pivm.proxmox.json.Json;
  * @param values current values by key, in the API's spelling; a container's raw LXC settings, if
  *     the source has them, are under {@link #RAW} as one {@code key: value} per line
  * @param pending pending changes by key
- * @param digest of the configuration file; sent with a change, so that Proxmox rejects it after a
- *     concurrent edit; null if unknown
+ * @param digest the digest of the configuration file, which is sent with a change so that Proxmox
+ *     rejects the change after a concurrent edit; null if unknown
  */
 public record GuestConfig(
     GuestType type,
@@ -109,13 +109,15 @@ public record GuestConfig(
     return values.get(key);
   }
 
-  /** The value after the guest's next stop; null if not set then. */
+  /**
+   * Returns the value that the key will have after the guest's next stop; null if it won't be set.
+   */
   public @Nullable String next(String key) {
     Pending waiting = pending.get(key);
     return waiting == null ? values.get(key) : waiting.value();
   }
 
-  /** All values after the guest's next stop. */
+  /** Returns all values as they will be after the guest's next stop. */
   public SortedMap<String, String> nextValues() {
     var next = new TreeMap<>(values);
     pending.forEach((key, change) -> {

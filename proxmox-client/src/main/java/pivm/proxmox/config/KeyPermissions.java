@@ -31,9 +31,9 @@ public final class KeyPermissions {
   /**
    * The requirements for a change.
    *
-   * @param rootOnly the reason why only root@pam may do it, and not even its tokens; null if
-   *     privileges are sufficient
-   * @param needs required privileges, all of them
+   * @param rootOnly the reason why the change is restricted to root@pam itself, excluding its
+   *     tokens; null if privileges are sufficient
+   * @param needs the privileges, all of which are required
    */
   public record Requirement(@Nullable String rootOnly, List<Need> needs) {
     public Requirement {
@@ -211,7 +211,8 @@ public final class KeyPermissions {
     if (key.parts().containsKey("bridge")) {
       for (String value : present(from, to)) {
         String bridge = PropertyString.parseLeniently(key, value).get("bridge");
-        // Proxmox checks a VM's old bridge only on removal, a container's always.
+        // For a VM, Proxmox checks the old bridge only on removal; for a container, it always
+        // checks the old bridge.
         if (bridge != null && (type == GuestType.LXC || to == null || value.equals(to))) {
           needs.add(Need.of("/sdn/zones/localnetwork/" + bridge, "SDN.Use"));
         }

@@ -20,11 +20,12 @@ public final class LiveChangeRules {
     /** Immediately. */
     LIVE,
     /**
-     * Immediately in the config, and in the guest after it reads its regenerated cloud-init drive.
-     * Proxmox regenerates it at the next start or with {@code PUT …/cloudinit}.
+     * The config changes immediately, but the guest only sees the change once it reads its
+     * regenerated cloud-init drive. Proxmox regenerates the drive at the next start or with {@code
+     * PUT …/cloudinit}.
      */
     CLOUD_INIT,
-    /** After the guest has been stopped. */
+    /** The change takes effect after the guest has been stopped. */
     PENDING
   }
 

@@ -24,7 +24,10 @@ public final class PercentEscapes {
     return encoded.toString();
   }
 
-  /** Encodes a description line for a config file: control characters, non-ASCII, ':' and '%'. */
+  /**
+   * Encodes a description line for a config file by escaping control characters, non-ASCII, ':' and
+   * '%'.
+   */
   public static String line(String text) {
     var encoded = new StringBuilder();
     for (byte b : text.getBytes(StandardCharsets.UTF_8)) {

@@ -48,8 +48,8 @@ public record PropertyString(
   }
 
   /**
-   * Parses as much as possible: keeps unknown parts under their name, and the last of repeated
-   * ones.
+   * Parses as much as possible: unknown parts are kept under their names, and if a part is
+   * repeated, its last value is used.
    */
   public static PropertyString parseLeniently(GuestKey key, String text) {
     return parse(key.parts(), text, true);

@@ -8,7 +8,7 @@ import pivm.proxmox.schema.GuestKey;
 
 /**
  * Parts of values that Proxmox sets automatically, or that describe a volume's content and can't be
- * removed. Omitting them from a manifest requests no change.
+ * removed. Leaving them out of a manifest doesn't count as a change.
  */
 public final class ProxmoxWrittenParts {
 
@@ -53,9 +53,9 @@ public final class ProxmoxWrittenParts {
   }
 
   /**
-   * Returns true if Proxmox sets this part of a guest's key. Only for containers created from an
-   * OCI image (LXC/Create.pm {@code restore_oci_archive}) does it add the setting that the host
-   * manages the network; these have an {@code entrypoint}.
+   * Returns true if Proxmox sets this part of a guest's key. Proxmox adds the setting for a
+   * host-managed network only to containers created from an OCI image (LXC/Create.pm {@code
+   * restore_oci_archive}). Such containers have an {@code entrypoint}.
    */
   public static boolean holds(GuestKey key, String part, @Nullable String entrypoint) {
     return of(key).contains(part) && (!part.equals("host-managed") || entrypoint != null);

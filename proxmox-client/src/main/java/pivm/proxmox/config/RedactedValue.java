@@ -11,8 +11,8 @@ public final class RedactedValue {
   private static final Set<String> HANDED_ON = Set.of("args", "env", "entrypoint", "lxc");
 
   /**
-   * Matches passwords in QEMU options and environment variables; in QEMU options, ,, is an escaped
-   * comma and doesn't end the value.
+   * Matches passwords in QEMU options and environment variables. In QEMU options, a double comma is
+   * an escaped comma and doesn't end the value.
    */
   private static final Pattern SECRET =
       Pattern.compile(

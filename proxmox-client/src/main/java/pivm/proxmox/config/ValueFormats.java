@@ -31,7 +31,10 @@ final class ValueFormats {
 
   private ValueFormats() {}
 
-  /** Returns the reason why a value is invalid, as the end of a sentence; null if it is valid. */
+  /**
+   * Returns the reason why a value is invalid, worded as the end of a sentence; null if it is
+   * valid.
+   */
   static @Nullable String problem(ValueConstraint constraint, String value) {
     String format = constraint.format();
     return switch (format) {

@@ -12,7 +12,9 @@ import pivm.proxmox.schema.ValueKind;
 final class ValueSpelling {
   private ValueSpelling() {}
 
-  /** Converts booleans to 0 and 1, and removes quotes around plain text of VMs. */
+  /**
+   * Converts booleans to 0 and 1, and removes the quotes around plain text values in VM configs.
+   */
   static String shown(GuestType type, String name, String value) {
     GuestKey key = GuestKeys.of(type).find(name);
     if (key == null) {

@@ -1,6 +1,6 @@
 /**
  * Codecs for guest configurations: property strings, sizes, volumes, config files, and comparison
- * by meaning. Pure functions over {@link pivm.proxmox.schema}.
+ * by meaning. They are pure functions based on {@link pivm.proxmox.schema}.
  */
 @NullMarked
 package pivm.proxmox.config;

@@ -90,7 +90,10 @@ public record ClusterFilesystem(Path root) {
     return null;
   }
 
-  /** All guests with their configs, except those that are removed while reading. */
+  /**
+   * Returns all guests with their configs, except guests that are removed while the files are being
+   * read.
+   */
   public List<Guest> guests() {
     return guestFiles().parallelStream()
         .map(ClusterFilesystem::guest)

@@ -6,9 +6,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The file {@code .rrd} with the status of nodes, guests and storages, which each node updates
- * every ten seconds. One line each: {@code KIND-VERSION/NAME:FIELD:FIELD:…}, with {@code U} for an
- * unknown field (pve-cluster src/pmxcfs/status.c; the fields as in pve-manager PVE/API2Tools.pm and
- * PVE/Service/pvestatd.pm).
+ * every ten seconds. Each object has one line of the form {@code KIND-VERSION/NAME:FIELD:FIELD:…},
+ * with {@code U} for an unknown field (pve-cluster src/pmxcfs/status.c; the fields as in
+ * pve-manager PVE/API2Tools.pm and PVE/Service/pvestatd.pm).
  */
 public final class StatusFile {
 
@@ -56,7 +56,10 @@ public final class StatusFile {
 
   private final Map<String, String[]> lines = new HashMap<>();
 
-  /** Parses the file; null if it doesn't exist, so that everything is unknown. */
+  /**
+   * Parses the file's content. The content is null if the file doesn't exist, in which case every
+   * status is unknown.
+   */
   StatusFile(@Nullable String text) {
     if (text != null) {
       text.lines().forEach(this::line);

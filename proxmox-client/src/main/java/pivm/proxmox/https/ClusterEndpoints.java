@@ -10,7 +10,10 @@ import pivm.proxmox.Proxmox;
 import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.json.Json;
 
-/** Reads the API endpoints of all nodes in a cluster, to be used if one of them is down. */
+/**
+ * Reads the API endpoints of all nodes in a cluster, so that another node can be used if one is
+ * down.
+ */
 public final class ClusterEndpoints {
   /** If a custom certificate exists, pveproxy uses it (pve-manager, pveproxy.pm). */
   private static final List<String> CERTIFICATES = List.of("pveproxy-ssl.pem", "pve-ssl.pem");

@@ -25,8 +25,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The server closes a connection after 5 s without a request, after 100 requests, or when its
  * worker ends (pve-http-server, src/PVE/APIServer/AnyEvent.pm). A request sent at that moment is
- * lost silently. Therefore only reads, which can be repeated, use a kept connection, and only one
- * that was idle briefly.
+ * lost silently. A connection is therefore reused only for reads, which can be repeated, and only
+ * if it has been idle for a short time.
  */
 final class ConnectionPool implements AutoCloseable {
   private static final long KEEP_NANOS = Duration.ofSeconds(4).toNanos();
@@ -55,7 +55,10 @@ final class ConnectionPool implements AutoCloseable {
       socket.until(deadline);
     }
 
-    /** Returns true if the connection was used before, so that the server may be closing it. */
+    /**
+     * Returns true if the connection has been used before, which means that the server may be
+     * closing it.
+     */
     boolean kept() {
       return requests > 0;
     }
@@ -92,7 +95,10 @@ final class ConnectionPool implements AutoCloseable {
     return settings.largestAnswer();
   }
 
-  /** Returns a kept connection that is still usable for a read, else a new one. */
+  /**
+   * Returns an open connection that can still be used for a read, or a new connection if there is
+   * none.
+   */
   Connection forRead() throws IOException {
     for (Connection kept = poll(); kept != null; kept = poll()) {
       if (kept.isFresh()) {
@@ -228,7 +234,7 @@ final class ConnectionPool implements AutoCloseable {
     }
   }
 
-  /** The connection may still be in progress; it is closed in the background. */
+  /** The connection may still be being established, so it is closed in the background. */
   private static void discard(FutureTask<Connection> begun) {
     Thread.startVirtualThread(() -> {
       try {

@@ -15,8 +15,8 @@ import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.json.JsonText;
 
 /**
- * Connects to Proxmox over its HTTPS API. Thread-safe; calls beyond the configured concurrency
- * wait.
+ * Connects to Proxmox over its HTTPS API. Thread-safe; calls that exceed the configured concurrency
+ * limit have to wait.
  *
  * <p>A read is retried after a connection failure, on the next node if there is one. A write is
  * retried only if it was certainly not sent; otherwise the exception reports that it may have taken
@@ -76,8 +76,8 @@ public final class HttpsProxmox implements Proxmox {
   }
 
   /**
-   * The ticket may have expired, so one retry with a new one is worthwhile. 401 means that nothing
-   * was changed.
+   * The ticket may have expired, so it is worth retrying once with a new ticket. Status 401 means
+   * that nothing was changed.
    */
   private Answer withSession(ApiCall call) {
     try {
@@ -121,7 +121,7 @@ public final class HttpsProxmox implements Proxmox {
     }
   }
 
-  /** The attempts of a call, and the node for the next one. */
+  /** Tracks the attempts made for a call, and the node to try next. */
   private final class Tries {
     private final ApiCall call;
     private final Deadline deadline = Deadline.in(settings.callTimeout());
@@ -133,7 +133,7 @@ public final class HttpsProxmox implements Proxmox {
       this.call = call;
     }
 
-    /** Returns if the call should be retried; throws otherwise. */
+    /** Returns normally if the call should be retried, and throws an exception otherwise. */
     void next(CallFailure failed) {
       ProxmoxException failure = failed.asException(call, node.endpoint());
       boolean another = route.size() > 1 && (!failed.untrusted() || !route.isNamed(node));
@@ -180,8 +180,8 @@ public final class HttpsProxmox implements Proxmox {
       return exchange(node, connection, request, call, deadline);
     } catch (CallFailure failed) {
       if (kept && call.isRead() && !(failed.getCause() instanceof SocketTimeoutException)) {
-        // The server closed a kept connection at that moment. This is normal, so the retry is
-        // immediate.
+        // The server closed a reused connection just as the request was sent. This is normal, so
+        // the call is retried immediately.
         return exchange(node, open(node), request, call, deadline);
       }
       throw failed;

@@ -27,7 +27,7 @@ public record HttpsSettings(
     int concurrency,
     TimeSource time) {
 
-  /** Three times the resource list of 100,000 guests. */
+  /** Three times the size of the resource list of a cluster with 100,000 guests. */
   private static final int LARGEST = 64 << 20;
 
   public HttpsSettings {

@@ -7,8 +7,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /**
- * The nodes that can receive calls. All calls use the same node until it fails: this reuses
- * connections, and later calls don't wait for a node that is down.
+ * The nodes that can receive calls. All calls use the same node until it fails, so connections are
+ * reused and later calls don't wait for a node that is down.
  */
 final class NodeRoute implements AutoCloseable {
   private final HttpsSettings settings;
@@ -47,7 +47,8 @@ final class NodeRoute implements AutoCloseable {
   }
 
   /**
-   * Returns the node after a failed one, or the current one if another call has already switched.
+   * Returns the next node to try after a failure, or the current node if another call has already
+   * switched nodes.
    */
   ConnectionPool after(ConnectionPool failed) {
     int at = nodes.indexOf(failed);

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A socket whose reads end at a deadline. A read timeout isn't enough, because it restarts with
- * each byte: a server that sends single bytes could block a call forever.
+ * each byte: a server that sends one byte at a time could block a call forever.
  */
 final class TimedSocket extends Socket {
   private volatile @Nullable Deadline deadline;

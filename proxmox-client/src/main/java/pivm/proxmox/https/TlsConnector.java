@@ -23,7 +23,7 @@ import pivm.proxmox.ProxmoxException;
 /** Opens TLS connections to servers whose certificate is pinned or trusted by this machine. */
 public final class TlsConnector {
 
-  /** Thrown during the handshake; the message contains the problem and the solution. */
+  /** Thrown during the handshake; the message describes the problem and how to fix it. */
   static final class NotTrusted extends CertificateException {
     private static final long serialVersionUID = 1;
 
@@ -38,7 +38,8 @@ public final class TlsConnector {
 
   /**
    * The key exchange that every OpenSSL since 1.1.0 supports. By default, Java also generates a key
-   * for a NIST curve, and the first one takes longer than the rest of the handshake.
+   * for a NIST curve, and generating the first such key takes longer than the rest of the
+   * handshake.
    */
   private static final String[] QUICK_GROUPS = {"x25519"};
 

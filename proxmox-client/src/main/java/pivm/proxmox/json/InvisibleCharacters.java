@@ -30,7 +30,7 @@ public final class InvisibleCharacters {
     };
   }
 
-  /** Returns the JSON with invisible characters escaped, except line breaks between its parts. */
+  /** Returns the JSON with invisible characters escaped, except line breaks between JSON tokens. */
   static String escaped(String json) {
     if (json.chars().noneMatch(one -> one != '\n' && is(one))) {
       return json;

@@ -29,7 +29,9 @@ public sealed interface Json {
       return toBuilder().put(name, value).build();
     }
 
-    /** Returns a builder with these members, to add or replace some. */
+    /**
+     * Returns a builder that starts with these members, so that members can be added or replaced.
+     */
     public Builder toBuilder() {
       var builder = new Builder();
       builder.members.putAll(members);

@@ -1,5 +1,6 @@
 /**
- * A small JSON tree on Jackson's streaming parser, without reflection, so that commands start fast.
+ * A small JSON tree built on Jackson's streaming parser. It avoids reflection so that commands
+ * start quickly.
  */
 @NullMarked
 package pivm.proxmox.json;

@@ -77,7 +77,7 @@ public final class ApiTable {
     return Calls.ALL;
   }
 
-  /** Finds the call for a method and a path with actual values; null if not found. */
+  /** Finds the call that matches a method and a concrete path; null if not found. */
   public static @Nullable Call find(ApiCall.Method method, String path) {
     List<String> segments = TableLine.split(path, '/');
     Call best = null;
@@ -169,7 +169,7 @@ public final class ApiTable {
   /** Returns the reason why a form value is invalid; null if its type is correct. */
   private static @Nullable String problem(ValueConstraint constraint, String value) {
     if (constraint.kind() == ValueKind.BOOLEAN) {
-      // Forms accept only these two, unlike configs and property strings.
+      // Forms accept only 0 and 1 as booleans, unlike configs and property strings.
       return value.equals("0") || value.equals("1") ? null : "expected 0 or 1, got '" + value + "'";
     }
     String number = NumberCheck.problem(constraint, value);

@@ -4,41 +4,50 @@ package pivm.proxmox.schema;
  * Rules that decide whether a change to a running guest takes effect immediately or stays pending
  * until the guest is stopped. A stopped guest accepts every change immediately.
  *
- * <p>From {@code vmconfig_hotplug_pending} of qemu-server (src/PVE/QemuServer.pm) and pve-container
- * (src/PVE/LXC/Config.pm), and measured on running guests.
+ * <p>The rules are taken from {@code vmconfig_hotplug_pending} of qemu-server
+ * (src/PVE/QemuServer.pm) and pve-container (src/PVE/LXC/Config.pm), and from measurements on
+ * running guests.
  */
 public enum ApplyRule {
   /** Immediately. */
   LIVE,
-  /** Only after the guest has been stopped. */
+  /** Takes effect only after the guest has been stopped. */
   PENDING,
-  /** Immediately in the config; in the guest after its cloud-init drive is regenerated. */
+  /**
+   * Changes the config immediately, and the guest once its cloud-init drive has been regenerated.
+   */
   CLOUD_INIT,
-  /** Pending, unless only {@code fstrim_cloned_disks} changes. */
+  /** Stays pending, unless {@code fstrim_cloned_disks} is the only part that changes. */
   AGENT,
-  /** Immediately, unless the balloon device is added or removed. */
+  /** Takes effect immediately, unless the balloon device is added or removed. */
   BALLOON,
-  /** Immediately, unless the old or new value contains memory or cpu. */
+  /** Takes effect immediately, unless the old or new value contains memory or cpu. */
   HOTPLUG,
-  /** Immediately if hotplug is enabled for usb. */
+  /** Takes effect immediately if hotplug is enabled for usb. */
   TABLET,
-  /** Immediately if hotplug is enabled for cpu. */
+  /** Takes effect immediately if hotplug is enabled for cpu. */
   VCPUS,
-  /** Immediately if hotplug is enabled for memory, which requires numa. */
+  /** Takes effect immediately if hotplug is enabled for memory, which requires numa. */
   VM_MEMORY,
-  /** A VM's network card: depends on the changed part. */
+  /** For a VM's network card, the effect depends on which part changes. */
   VM_NET,
-  /** A disk on a bus with hotplug: depends on the changed part. */
+  /** For a disk on a bus with hotplug, the effect depends on which part changes. */
   DISK,
-  /** A disk on a bus without hotplug: depends on the changed part. */
+  /** For a disk on a bus without hotplug, the effect depends on which part changes. */
   FIXED_DISK,
-  /** Immediately if hotplug is enabled for usb and the guest's operating system supports it. */
+  /**
+   * Takes effect immediately if hotplug is enabled for usb and the guest's operating system
+   * supports it.
+   */
   USB,
-  /** Additions immediately; changes and removals are pending. */
+  /** Additions take effect immediately; changes and removals stay pending. */
   NEW_ONLY,
-  /** Immediately, but it can't be removed. */
+  /** Takes effect immediately, but the key can't be removed while the guest is running. */
   CT_MEMORY,
-  /** A container's network card: immediately, but only the first ten can be removed. */
+  /**
+   * Changes to a container's network card take effect immediately, but only the first ten cards can
+   * be removed while it is running.
+   */
   CT_NET,
   /** Removal immediately. */
   REMOVAL

@@ -5,7 +5,10 @@ public final class KeyNumber {
 
   private KeyNumber() {}
 
-  /** Returns the position of the number; the length of the name if it has none. */
+  /**
+   * Returns the position at which the number starts, or the length of the name if there is no
+   * number.
+   */
   public static int start(String name) {
     int digits = name.length();
     while (digits > 0 && Character.isDigit(name.charAt(digits - 1))) {

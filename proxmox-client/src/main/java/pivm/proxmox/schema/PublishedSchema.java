@@ -35,8 +35,8 @@ public final class PublishedSchema {
           "import-working-storage");
 
   /**
-   * Returns the config keys that the node supports but PIVM's table lacks, {@code net[n]} for
-   * numbered ones.
+   * Returns the config keys that the node supports but PIVM's table lacks. Numbered keys are
+   * returned in the form {@code net[n]}.
    *
    * @throws IllegalArgumentException if the script doesn't contain a schema
    */

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * @param defaultKey true if it can be written without its name
  * @param alias the part for which this name is an alternative spelling
  * @param keyAlias the part whose value is this name: in {@code virtio=MAC} the name {@code virtio}
- *     is the value of {@code model}, and MAC that of the alias {@code macaddr}
+ *     is the value of {@code model}, and MAC is the value of the alias {@code macaddr}
  * @param requires another part that must be present as well
  * @param createOnly accepted in calls but never stored in the config ({@code import-from})
  */
