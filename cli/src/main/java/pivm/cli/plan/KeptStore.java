@@ -37,7 +37,7 @@ public record KeptStore(Store store, ExitCode end) {
       }
       var kept = new KeptStore(only(call, silent), ExitCode.UNREACHABLE);
       call.say("warning: " + String.valueOf(silent.getMessage()).strip());
-      call.say("This data was recorded on this machine earlier and may belong to another cluster.");
+      call.say("This data was recorded here earlier and may belong to another cluster.");
       return kept;
     }
   }
