@@ -130,7 +130,7 @@ class RunOriginTest {
       run(site, root, undo);
       assertThat(site.value(100, "memory")).isEqualTo("512");
       assertThat(folder.resolve(MANIFEST)).content().contains("\"memory\": 512");
-      assertThat(root.get(undo).body()).contains("There is nothing left to undo");
+      assertThat(root.get(undo).body()).contains("This run has no changes left to undo");
     }
   }
 
@@ -236,7 +236,7 @@ class RunOriginTest {
       assertThat(root.get(undo).body()).contains("Proposed in git afterwards");
       run(site, root, undo);
       assertThat(root.get("/run").body())
-          .contains("The old values are proposed in git")
+          .contains("A proposal was opened to restore the old values in git")
           .doesNotContain("for commit");
       assertThat(site.value(100, "memory")).isEqualTo("512");
       String branch =

@@ -247,7 +247,7 @@ class SeveralClustersPageTest {
   @Test
   void oneSearchFindsWhatAPersonMaySeeInEachCluster() throws Exception {
     assertThat(get("/clusters?q=ct100"))
-        .contains("you are not logged in: berlin, hamburg")
+        .contains("you are not logged in to them: berlin, hamburg")
         .doesNotContain("guests/100");
     login("berlin", MARA, "mara");
     read("/guests");

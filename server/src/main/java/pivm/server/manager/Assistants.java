@@ -28,7 +28,7 @@ final class Assistants {
     String may =
         switch (policy.mode()) {
           case OBSERVE -> "They have read-only access.";
-          case PROPOSE -> "They may plan; a person approves each plan.";
+          case PROPOSE -> "They may create plans, but a person must approve each one.";
           case OPERATE -> "They may apply changes that need no approval.";
         };
     List<Asked> asked =

@@ -89,7 +89,7 @@ record BackupsApi(ClusterCache latest) {
     RehearsalResult result = guest == null ? null : guest.rehearsal();
     if (guest == null || result == null) {
       throw new AccessRefused(
-          false, "Guest " + vmid + " hasn't been rehearsed, or you may not see its backups.");
+          false, "Guest " + vmid + " hasn't been rehearsed, or you don't have permission to see its backups.");
     }
     RehearsedCopy copy = result.copy();
     ObservedGuest left = copy == null ? null : view.planned().inventory().guest(copy.vmid());
@@ -151,7 +151,7 @@ record BackupsApi(ClusterCache latest) {
         .map(RehearsalResult::at)
         .min(Comparator.naturalOrder())
         .map(oldest ->
-            "Each guest’s last rehearsal, on a copy without a network; the oldest is from "
+            "Shows each guest’s last rehearsal, run on a copy without a network; the oldest is from "
                 + dates.day(oldest)
                 + ". "
                 + new BackupText(dates).summary(status))

@@ -67,7 +67,7 @@ record DatacenterApi(ClusterCache latest) {
                 row.manifest(),
                 listing.problem().isEmpty()
                         && !(whole && row.toSee().holds(planned.inventory().rights()))
-                    ? "You or PIVM may not see all of them."
+                    ? "This list may be incomplete, because either you or PIVM can't see all objects."
                     : listing.problem(),
                 row.toChange().holds(rights),
                 row.fields().values().stream()
@@ -166,7 +166,7 @@ record DatacenterApi(ClusterCache latest) {
     if (!needed.holds(rights) || !row.toSee(names[1]).holds(rights)) {
       throw new AccessRefused(
           false,
-          "You may not propose this change: it needs "
+          "You don't have permission to propose this change: this requires "
               + needed.privileges().getFirst()
               + " on "
               + needed.paths().getFirst()

@@ -236,7 +236,7 @@ final class PageRequests {
     }
     throw new AccessRefused(
         false,
-        "Git declares this guest differently: choose how long to keep it this way, such as"
+        "Git declares a different power state for this guest: choose how long to keep the new state, such as"
             + " 4h or 7d. Nothing was done.");
   }
 

@@ -198,7 +198,7 @@ record PlanViews(
    */
   private String standing() {
     if (request.verb() == PageRequest.Verb.UNDO && sheet.report().isEmpty()) {
-      return "There is nothing left to undo from this run on the cluster.";
+      return "This run has no changes left to undo on the cluster.";
     }
     List<String> said = new ArrayList<>(seen.proposal().settled());
     sheet.report().obstacles().forEach(one -> said.add(one.sentence()));

@@ -144,7 +144,7 @@ final class RunStarter {
     try {
       proposals.propose(changes, holds ? held.title() : "Undo a run", person);
       board.remark(
-          "The old values are proposed in git."
+          "A proposal was opened to restore the old values in git."
               + (holds ? " The guests are held until that is merged." : ""));
     } catch (PivmException refused) {
       board.remark(

@@ -51,10 +51,10 @@ public final class ClusterSearchPage {
     List<Hit> shown = hits.subList(0, Math.min(ROWS, hits.size()));
     int number = found.values().stream().mapToInt(one -> one.result().number()).sum();
     if (!silent.isEmpty()) {
-      notes.add("Not searched, because there was no response: " + String.join(", ", silent) + ".");
+      notes.add("These clusters didn’t respond and weren’t searched: " + String.join(", ", silent) + ".");
     }
     if (!closed.isEmpty()) {
-      notes.add("Not searched, because you are not logged in: " + String.join(", ", closed) + ".");
+      notes.add("These clusters weren’t searched because you are not logged in to them: " + String.join(", ", closed) + ".");
     }
     if (shown.size() < number) {
       notes.add(

@@ -29,8 +29,8 @@ public final class DatacenterPage {
         <header class="lead"><h1>Datacenter</h1><p>{}</p></header><div class="halves">{}</div>
         """,
         seen.lists().isEmpty()
-            ? "You may not see any storages, pools or backup jobs."
-            : "Declared in the folder cluster, with one file for each kind.",
+            ? "You don’t have permission to see any storages, pools or backup jobs."
+            : "These objects are declared in the cluster folder, with one file for each kind.",
         Html.all(seen.lists().stream().map(DatacenterPage::list).toList()));
   }
 
@@ -123,7 +123,7 @@ public final class DatacenterPage {
     }
     return Html.of(
         """
-        <header class="lead"><h1>{}</h1><p>Edits its entry in <code>{}</code>. Empty fields aren’t compared; emptying a declared one unsets it. <a href="{}">Back to the list</a></p></header>
+        <header class="lead"><h1>{}</h1><p>Edits its entry in <code>{}</code>. Empty fields aren’t compared; clearing a declared field unsets it. <a href="{}">Back to the list</a></p></header>
         <form class="halves" method="post" action="{}">{}<input type="hidden" name="what" value="object"><input type="hidden" name="kind" value="{}">
         <div class="form">{}{}
         <p class="wide-field"><label for="title">Reason</label><input id="title" name="title" value="{}" maxlength="100"><small>used as the title of the proposal</small></p>

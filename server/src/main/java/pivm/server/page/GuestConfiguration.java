@@ -43,8 +43,7 @@ final class GuestConfiguration {
                         "with-note after",
                         new Html(
                             "<button formaction=\"/propose\" name=\"what\" value=\"as-it-runs\">Add"
-                                + " to git</button><small>Proposes to add it with its current"
-                                + " configuration.</small>"))))
+                                + " to git</button><small>Proposes adding this guest with its current configuration.</small>"))))
             : seen.left().isEmpty()
                 ? Html.NONE
                 : Html.of(

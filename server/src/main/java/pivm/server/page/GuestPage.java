@@ -210,8 +210,8 @@ public final class GuestPage {
   private Html proposed() {
     return Html.of(
         """
-        <li><button formaction="/propose" name="what" value="as-it-runs">Update git</button><small>Proposes to write the current values of {} to git. Nothing changes on the guest.</small></li>
-        <li><button formaction="/propose" name="what" value="ignore">Ignore</button><small>Proposes to stop comparing {}. Other fields are still compared.</small></li>
+        <li><button formaction="/propose" name="what" value="as-it-runs">Update git</button><small>Proposes writing the current values of {} to git. Nothing changes on the guest.</small></li>
+        <li><button formaction="/propose" name="what" value="ignore">Ignore</button><small>Proposes excluding {} from the comparison. Other fields are still compared.</small></li>
         """,
         guest.name(),
         String.join(", ", seen.differences().stream().map(Field::name).toList()));

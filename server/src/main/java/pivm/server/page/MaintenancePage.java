@@ -118,7 +118,7 @@ public final class MaintenancePage {
                   "{} once more",
                   NumberText.of(containers.size(), "container")
                       + (containers.size() == 1 ? " restarts" : " restart")),
-              "They can only move with a restart",
+              "These guests must restart in order to move",
               radios(
                   "Containers",
                   radio("stay", "", false, "Bring them back", "they restart"),

@@ -73,17 +73,17 @@ public final class RehearsalPage {
           case STARTED ->
               List.of(
                   "The backup isn’t proven",
-                  "Only a copy that passes a health check proves it. Declare one in the guest’s entry; a VM also needs its guest agent.");
+                  "A backup is only proven once a restored copy passes a health check. Declare a check in the guest’s entry; a VM also needs its guest agent.");
           case FAILED ->
               switch (ended(result)) {
                 case NEEDS ->
                     List.of(
                         "This backup wasn’t tested",
-                        "The guests in its needs are restored first. Fix the one that failed, then rehearse again.");
+                        "The guests listed in its needs field are restored first. Fix the one that failed, then rehearse again.");
                 case RESTORE ->
                     List.of(
                         "The backup couldn’t be restored",
-                        "It may be damaged, or a storage may have failed. Make a new backup, then rehearse again.");
+                        "The backup may be damaged, or a storage may have failed. Make a new backup, then rehearse again.");
                 case START ->
                     List.of(
                         "The copy didn’t start",
@@ -91,7 +91,7 @@ public final class RehearsalPage {
                 case CHECK ->
                     List.of(
                         "The copy failed its health check",
-                        "A copy can only reach the guests in its needs. If its service depends on another guest, add that one.");
+                        "A copy can only reach the guests listed in its needs field. If its service depends on another guest, add that guest to the list.");
               };
         };
     return Html.of("<h2>{}</h2><p>{}</p>", words.getFirst(), words.getLast());

@@ -94,8 +94,7 @@ public final class RunPage {
   private static Html stop(PageFrame frame) {
     return Html.of(
         "<form class=\"with-note after\" method=\"post\" action=\"/stop\">{}<button>Stop the"
-            + " run</button><small>Steps in progress are finished; nothing new is"
-            + " started.</small></form>",
+            + " run</button><small>Running steps will finish, but no new ones will start.</small></form>",
         frame.field());
   }
 

@@ -25,7 +25,7 @@ public final class UpdatesPage {
     long good = seen.containers().size() - bad;
     return Html.of(
         """
-        <header class="lead"><h1>{}</h1><p>One node at a time: the next one starts when the last one is back, healthy and in quorum.</p></header>
+        <header class="lead"><h1>{}</h1><p>Nodes are updated one at a time: each waits until the previous node is back online, healthy and in quorum.</p></header>
         <ol class="turns">{}</ol>
         {}
         <div class="split later"><section><h2>{}</h2>{}
@@ -50,8 +50,7 @@ public final class UpdatesPage {
             seen.containersToo(),
             Html.of(
                 "<p class=\"with-note after\"><a class=\"button\" href=\"{}\">Update"
-                    + " containers now</a><small>Shows which ones first; each one gets a"
-                    + " snapshot.</small></p>",
+                    + " containers now</a><small>Lists the containers first. A snapshot of each is taken before its update.</small></p>",
                 PageRequestForm.address(new PageRequest(Verb.UPDATE_CONTAINERS, "", "")))),
         next(seen.nodesNext()),
         next(seen.containersNext()),
