@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.SequencedMap;
 import pivm.engine.report.NameList;
 
-/** Combines the lines of a plan that say the same about many objects. */
+/** Combines the lines of a plan that say the same thing about many objects. */
 final class AlikeLines {
   private static final int FROM = 4;
   private static final int MOST_NAMED = 50;
@@ -18,8 +18,8 @@ final class AlikeLines {
   /**
    * Adds the lines about an object.
    *
-   * @param common the lines for all objects that have the same ones; the subjects follow the first
-   * @param alone the lines for this object if only a few are alike
+   * @param common the lines shared by all similar objects; the objects are listed after the first line
+   * @param alone the lines used for this object if only a few objects are similar
    */
   void add(String subject, List<String> common, List<String> alone) {
     groups.computeIfAbsent(common, _ -> new ArrayList<>()).add(new Line(subject, alone));

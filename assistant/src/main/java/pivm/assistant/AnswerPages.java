@@ -16,7 +16,7 @@ final class AnswerPages {
   private static final Pattern CURSOR = Pattern.compile("(\\d{1,6})(?:-([0-9a-f]+))?");
 
   /**
-   * Returns a page of lines, and how to request the next one.
+   * Returns a page of lines, with instructions for requesting the next page.
    *
    * @param cursor from the last answer; empty for the first page
    */
@@ -43,7 +43,7 @@ final class AnswerPages {
     return page;
   }
 
-  /** Finds the line that a cursor marks, which may have moved since the last page. */
+  /** Finds the line that a cursor points to; the line may have moved since the previous page was returned. */
   private static int start(List<String> lines, String cursor) {
     Matcher parts = CURSOR.matcher(cursor);
     if (!parts.matches()) {

@@ -8,7 +8,7 @@ import pivm.proxmox.json.Json;
 final class ArgumentSchemas {
   private static final int LONGEST = 1000;
 
-  /** Returns the error in a value, as a sentence; null if it is valid. */
+  /** Returns a sentence that describes what is wrong with a value; null if the value is valid. */
   static @Nullable String flaw(Json.Obj schema, Json value, String name) {
     return switch (schema.text("type", "")) {
       case "object" -> object(schema, value, name);

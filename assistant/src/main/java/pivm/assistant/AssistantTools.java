@@ -44,7 +44,7 @@ public final class AssistantTools implements ToolCalls, AutoCloseable {
   private final ToolCatalog offer = new ToolCatalog(false);
 
   /**
-   * @param version of PIVM, for the record
+   * @param version the PIVM version to record
    */
   public AssistantTools(Workspace site, String version, TimeSource time) {
     this(site, version, time, PATIENCE);
@@ -128,7 +128,7 @@ public final class AssistantTools implements ToolCalls, AutoCloseable {
       } catch (PivmException | ProxmoxException | UncheckedIOException refused) {
         answer = refusal(refused);
       } catch (InterruptedException cancelled) {
-        // Runs that it has started continue.
+        // Any runs that the call has started keep going.
         note(scene, client, tool, arguments, behalf, "cancelled");
         throw cancelled;
       }

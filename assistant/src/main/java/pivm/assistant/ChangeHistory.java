@@ -26,7 +26,7 @@ import pivm.gitops.plan.PlanTopic;
 import pivm.proxmox.json.Json;
 
 /**
- * The lines of {@code list_changes}: one for each run, commit and manual change, the newest first.
+ * Builds the output of {@code list_changes}, with one line for each run, commit and manual change, newest first.
  */
 final class ChangeHistory {
   private static final int DIGITS = 4;
@@ -44,7 +44,7 @@ final class ChangeHistory {
   private record Line(Instant at, String text) {}
 
   /**
-   * @param objects by what was done to them
+   * @param objects the objects, grouped by what was done to them
    */
   private record RunLine(Run run, Instant at, SequencedMap<String, SortedSet<String>> objects) {}
 
@@ -59,7 +59,7 @@ final class ChangeHistory {
   }
 
   /**
-   * Adds a change of the cluster; these come newest first.
+   * Adds a change to the cluster. Changes are added newest first.
    *
    * @param run null if PIVM didn't make it
    */
@@ -83,7 +83,7 @@ final class ChangeHistory {
   /**
    * Adds a commit, without its message, which is untrusted text.
    *
-   * @param fields the names of those that it changes, by VMID; 0 for others
+   * @param fields the names of the fields that the commit changes, by VMID; 0 stands for objects other than guests
    */
   void add(Commit commit, SortedMap<Integer, SortedSet<String>> fields) {
     var names = new TreeSet<String>();
@@ -125,7 +125,7 @@ final class ChangeHistory {
     return matches;
   }
 
-  /** Returns each change by itself, as data. */
+  /** Returns the individual changes as structured data. */
   List<Json> changes() {
     return changes;
   }

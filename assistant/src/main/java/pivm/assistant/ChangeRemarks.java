@@ -31,7 +31,7 @@ import pivm.engine.report.MannerNotes;
 import pivm.engine.report.NameList;
 import pivm.proxmox.GuestType;
 
-/** The remarks below a change in a plan, without text that comes from within guests. */
+/** Builds the remarks below a change in a plan. They never contain text that originates inside a guest. */
 record ChangeRemarks(PlanningResult planned) {
   private static final int MOST_KEYS = 3;
   private static final int MOST_GUESTS = 8;
@@ -163,7 +163,7 @@ record ChangeRemarks(PlanningResult planned) {
     if (entry == null || NewGuestNotes.login(entry) == null) {
       return List.of();
     }
-    // One guest for each distinct set of keys.
+    // Keeps one guest for each distinct set of SSH keys.
     SequencedMap<String, Integer> owners = new LinkedHashMap<>();
     planned
         .desired()

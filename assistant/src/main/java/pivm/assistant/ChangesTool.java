@@ -77,7 +77,7 @@ record ChangesTool(ToolContext scene) {
         CountedNouns.of(history.changes().size(), "change")
             + " since "
             + scene.dates().moment(from));
-    // On the first page, so that the list doesn't look complete.
+    // This goes on the first page, so that the list isn't mistaken for a complete one.
     gaps.forEach(gap -> lines.add("Not known: " + UntrustedText.sentence(gap, scene.seen())));
     List<String> undoable = history.undoable();
     if (!undoable.isEmpty()) {

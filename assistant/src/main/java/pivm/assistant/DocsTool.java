@@ -18,7 +18,7 @@ import pivm.proxmox.GuestType;
 import pivm.proxmox.schema.GuestKeys;
 
 /**
- * {@code read_docs}: describes manifest fields, using the readers' field tables, and provides short
+ * {@code read_docs}: describes manifest fields, using the field tables of the manifest readers, and provides short
  * guides.
  */
 final class DocsTool {

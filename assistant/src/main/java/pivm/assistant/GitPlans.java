@@ -30,7 +30,7 @@ record GitPlans(ToolContext scene, ManagerCaller caller, PlanRecords records, Ti
    * Proposes an assistant's request.
    *
    * @param planned VMIDs that other plans use
-   * @param user on whose behalf it works
+   * @param user the user on whose behalf the assistant acts
    */
   ToolAnswer propose(Json.Obj arguments, Set<Integer> planned, UserRights user)
       throws InterruptedException {
@@ -71,13 +71,13 @@ record GitPlans(ToolContext scene, ManagerCaller caller, PlanRecords records, Ti
     }
   }
 
-  /** People merge it on the forge's page, if there is one. */
+  /** The proposal is merged on the forge's web page, if there is one. */
   private static Json.Obj data(PlanRecord kept, String state, Needs needs) {
     boolean page = needs == Needs.PERSON && kept.told().matches("https?://\\S+");
     return PlanData.of(kept, state, needs, page ? kept.told() : "");
   }
 
-  /** Returns whether it was merged, and the result. */
+  /** Reports whether the proposal was merged, and what the result was. */
   ToolAnswer show(PlanRecord kept, boolean wait) throws InterruptedException {
     Workspace settings = FollowedManifests.settings(scene.site());
     String head = "Plan " + kept.id();

@@ -96,7 +96,7 @@ record GuestListTool(ToolContext scene) {
         .toList();
   }
 
-  /** Most guests on a node have the same start settings, so they share a line. */
+  /** Most guests on a node have the same start settings, so they are combined into one line. */
   private static List<String> start(List<ObservedGuest> guests, GuestAspect aspect) {
     SequencedMap<String, List<String>> alike = new LinkedHashMap<>();
     guests.forEach(guest ->
@@ -132,7 +132,7 @@ record GuestListTool(ToolContext scene) {
         .collect(Collectors.joining(", "));
   }
 
-  /** Splits many guests into several lines, so that a page can end between them. */
+  /** Splits a long list of guests into several lines, so that a page break can fall between them. */
   private static List<String> rows(String place, List<String> guests) {
     List<String> rows = new ArrayList<>();
     for (int from = 0; from < guests.size(); from += 20) {

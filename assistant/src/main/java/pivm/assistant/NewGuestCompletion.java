@@ -28,7 +28,7 @@ import pivm.proxmox.GuestType;
 import pivm.proxmox.json.Json;
 
 /**
- * Completes the request for a new guest: its VMID, name, image and packages.
+ * Completes the request for a new guest by filling in its VMID, name, image and packages.
  *
  * @param planned VMIDs that other plans use
  */
@@ -240,7 +240,7 @@ record NewGuestCompletion(ToolContext scene, Set<Integer> planned) {
     }
   }
 
-  /** Returns the same VMID for the same request, so that asking twice creates one plan. */
+  /** Returns the same VMID for the same request, so that asking twice creates only one plan. */
   private int free() {
     var seen = scene.seen();
     if (!seen.rights().everything() && !seen.rights().has("/vms", "VM.Audit")) {

@@ -15,7 +15,7 @@ import pivm.proxmox.json.Json;
 final class PlanData {
   private static final String NEEDS = "needs";
 
-  /** The answer if nothing was planned. */
+  /** Returns the answer for a request that didn't result in a plan. */
   static Json.Obj needs(Needs needs) {
     return Json.object().put(NEEDS, needs.word()).build();
   }
@@ -46,7 +46,7 @@ final class PlanData {
    * Adds the effect of a plan.
    *
    * @param planned null if only manifests change
-   * @param manifests their removed and added lines
+   * @param manifests the lines removed from and added to the manifests
    */
   static Json.Obj with(Json.Obj plan, @Nullable PlanningResult planned, List<String> manifests) {
     List<Json.Obj> changes =

@@ -113,7 +113,7 @@ final class PlanStatus {
     };
   }
 
-  /** Shows a run by the end of its id, as {@code list_changes} prints it. */
+  /** Shows a run, identified by the last part of its id as printed by {@code list_changes}. */
   private ToolAnswer run(String id) throws InterruptedException {
     Run run = id.length() < SHORTEST_RUN ? null : new History(scene.store()).run(id).orElse(null);
     JournalRecord.RunStarted start = run == null ? null : run.started();
@@ -144,7 +144,7 @@ final class PlanStatus {
   }
 
   private boolean canUndo(PlanRecord kept) {
-    // Undoing a snapshot would delete it, which isn't the way back.
+    // Undoing a snapshot would delete it instead of rolling back to it.
     return !kept.run().isEmpty()
         && !kept.resolved().text("task", "").equals("snapshot")
         && new History(scene.store()).run(kept.run()).map(this::canUndo).orElse(false);
@@ -215,8 +215,7 @@ final class PlanStatus {
   }
 
   /**
-   * Returns why no approval could allow the plan, such as limits or missing rights; empty if one
-   * could.
+   * Returns the reason why the plan can't be allowed even with an approval, such as a limit or missing permissions; empty if an approval would be enough.
    */
   String outside(PlanDraft draft) {
     String limit = ApprovalNeed.outside(AssistantPolicy.of(records.store()), draft);

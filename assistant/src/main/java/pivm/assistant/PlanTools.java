@@ -105,8 +105,7 @@ final class PlanTools {
   }
 
   /**
-   * Returns VMIDs that other plans use, and those of guests that assistants have removed: a new
-   * guest with such a number could be mistaken for the old one.
+   * Returns the VMIDs that other plans use, plus the VMIDs of guests that assistants have removed, since a new guest with such a number could be mistaken for the old one.
    */
   private Set<Integer> planned() {
     var planned = new TreeSet<Integer>();
@@ -133,7 +132,7 @@ final class PlanTools {
     return text.matches("\\d{1,9}") ? Long.parseLong(text) : 0;
   }
 
-  /** Finds an open plan for the same request. In git, the plan may belong to another client. */
+  /** Finds an open plan for the same request. On a cluster that follows git, the plan may belong to another client. */
   private @Nullable PlanRecord same(Json.Obj arguments) {
     return records.all().stream()
         .filter(one ->
@@ -214,7 +213,7 @@ final class PlanTools {
     }
   }
 
-  /** Returns the given snapshot, or the newest of the first guest. */
+  /** Returns the given snapshot, or else the first guest's newest snapshot. */
   private String snapshot(Json.Obj arguments) throws InterruptedException {
     if (arguments.has("to")) {
       return arguments.text("to", "");
@@ -225,7 +224,7 @@ final class PlanTools {
     return all == null || all.isEmpty() ? OwnSnapshot.NAME : all.getLast().name();
   }
 
-  /** Returns the runs; a plan's id stands for its run. */
+  /** Returns the runs. A plan's id can be given in place of its run's id. */
   private List<Json> runs(Json.Obj arguments) {
     List<Json> runs = new ArrayList<>();
     for (Json target : arguments.list("targets")) {
@@ -255,7 +254,7 @@ final class PlanTools {
         : null;
   }
 
-  /** Refuses a request that no approval could allow. */
+  /** Refuses a request that wouldn't be allowed even with an approval. */
   static ToolAnswer right(String why) {
     return ToolAnswer.of("needs: right\n" + why).with(PlanData.needs(Needs.RIGHT));
   }

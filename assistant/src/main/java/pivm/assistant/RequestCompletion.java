@@ -23,8 +23,7 @@ import pivm.proxmox.json.Json;
 import pivm.proxmox.schema.GuestKeys;
 
 /**
- * Completes an assistant's request: new guests, the guests that a word matches, and relative
- * amounts. Planning the result again gives the same meaning.
+ * Completes an assistant's request by filling in new guests and resolving guest selectors and relative amounts. The completed request means the same thing whenever it is planned again.
  *
  * @param planned VMIDs that other plans use
  */
@@ -59,7 +58,7 @@ record RequestCompletion(ToolContext scene, Set<Integer> planned) {
     return resolved.build();
   }
 
-  /** Adds the growth of file systems to a complete request, if it sets disks and PIVM can do it. */
+  /** Extends a completed request so that it also grows file systems, if the request sets disks and PIVM is able to grow them. */
   Json.Obj withFileSystems(Json.Obj resolved) {
     List<Integer> vms =
         resolved.get("changes").objects().stream()
@@ -128,7 +127,7 @@ record RequestCompletion(ToolContext scene, Set<Integer> planned) {
   }
 
   /**
-   * Resolves relative amounts to absolute values, with one change for each resulting set of values.
+   * Converts relative amounts to absolute values, creating one change for each resulting set of values.
    */
   private List<Json.Obj> absolute(Json.Obj change) {
     List<String> words = words(change);

@@ -274,7 +274,7 @@ record StatusTool(ToolContext scene) {
     return plan.state() == PlanRecord.State.OPEN;
   }
 
-  /** Lists the newest plans by their ids, and the number of remaining ones. */
+  /** Lists the ids of the newest plans, followed by the number of remaining plans. */
   private static void plans(
       List<String> lines, String what, List<PlanRecord> all, Predicate<PlanRecord> which) {
     List<String> ids = all.stream().filter(which).map(PlanRecord::id).toList().reversed();

@@ -33,7 +33,7 @@ public interface ToolCalls {
   interface Progress {
     void done(int steps);
 
-    /** Returns true if progress is used. */
+    /** Returns true if anyone is listening for progress reports. */
     default boolean isHeard() {
       return true;
     }

@@ -59,22 +59,22 @@ public final class ToolCatalog {
     return structured;
   }
 
-  /** Name, title, description, schema of the arguments, hints. */
+  /** Returns each tool's name, title, description, argument schema and hints. */
   public List<Json.Obj> tools() {
     return tools;
   }
 
-  /** Name, title, optional argument, and text. */
+  /** Returns each prompt's name, title, optional argument and text. */
   public List<Json.Obj> prompts() {
     return others.get("prompts").objects();
   }
 
-  /** Address, name, title, and the tool that reads it. */
+  /** Returns each resource's address, name and title, and the tool that reads it. */
   public List<Json.Obj> resources() {
     return others.get("resources").objects();
   }
 
-  /** Templates for many addresses, which differ in the part in braces. */
+  /** Returns the address templates; the part in braces is a placeholder. */
   public List<Json.Obj> templates() {
     return others.get("templates").objects();
   }

@@ -42,7 +42,7 @@ final class ToolContext implements AutoCloseable {
   /**
    * Opens the active manifests: on a cluster that follows git, those of the applied commit.
    *
-   * @param now to check if the agent is suspended
+   * @param now the current time, used to check whether the agent is suspended
    */
   static ToolContext counting(Workspace site, ManagerCaller caller, Instant now)
       throws InterruptedException {
@@ -125,7 +125,7 @@ final class ToolContext implements AutoCloseable {
     return source != null && source.pauseAt(manager.around().time().now()) == null;
   }
 
-  /** Returns true if a plan may enlarge file systems in a VM, which a commit can't request. */
+  /** Returns true if a plan may enlarge file systems in a VM, which can't be requested through a commit. */
   boolean mayGrowFileSystems(int vmid) {
     return !followsGit() && seen().rights().has("/vms/" + vmid, "VM.GuestAgent.Unrestricted");
   }

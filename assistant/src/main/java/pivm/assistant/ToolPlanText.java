@@ -38,7 +38,7 @@ final class ToolPlanText {
 
   /**
    * @param link the page for approving it; empty if none is served
-   * @param afterwards what a user has to know about the time after the plan
+   * @param afterwards what the user needs to know once the plan has been applied
    */
   static List<String> of(
       PlanDraft draft, String id, ApprovalNeed verdict, String link, List<String> afterwards) {
@@ -68,7 +68,7 @@ final class ToolPlanText {
     return lines;
   }
 
-  /** The answer if planning takes longer than the client's timeout. */
+  /** Returns the answer that is given when planning takes longer than the client's timeout. */
   static ToolAnswer stillPlanning(String id) {
     return ToolAnswer.of(
             "Plan "
@@ -270,19 +270,19 @@ final class ToolPlanText {
     return lines;
   }
 
-  /** Keeps a long value from hiding the ones after it. */
+  /** Shortens each value separately, so that a long value doesn't hide the values after it. */
   private static String each(String values) {
     return Stream.of(values.split(", "))
         .map(UntrustedText::value)
         .collect(Collectors.joining(", "));
   }
 
-  /** Lists the requested fields, and separately those that are reset to git as well. */
+  /** Lists the requested fields, and separately lists the fields that will also be reset to their values in git. */
   private static List<String> lines(Change change, Json.Obj resolved, Inventory seen) {
     List<FieldChange> beside = RequestedChanges.beside(resolved, change);
     List<FieldChange> asked = new ArrayList<>(change.fields());
     asked.removeAll(beside);
-    // A node that is emptied doesn't restart; the remarks name the guests that do.
+    // Emptying a node doesn't restart it; the remarks name the guests that do restart.
     asked.replaceAll(field ->
         change.vmid() == null && field.path().equals("state")
             ? new FieldChange(

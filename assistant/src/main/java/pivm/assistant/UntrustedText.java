@@ -43,7 +43,7 @@ final class UntrustedText {
         : quoted(value, LONGEST_VALUE);
   }
 
-  /** A value in a guest's configuration. Network cards are long, and consist of short parts. */
+  /** Formats a value from a guest's configuration. Network card values are long, but consist of short parts. */
   static String setting(String key, String value) {
     return key.matches("(net|ipconfig)\\d+")
             && value.matches("([a-z0-9_]{1,12}=[\\w.:/;-]{1,43},?){1,16}")
@@ -62,19 +62,19 @@ final class UntrustedText {
     return lines;
   }
 
-  /** A change as journals record it, without the text of a description. */
+  /** Formats a change as it is recorded in journals, omitting the text of any description. */
   static String change(String text, Inventory seen) {
     return sentence(text.replaceFirst("(?s)\\b(description)\\b.*", "$1 (read_untrusted)"), seen);
   }
 
-  /** A path within a guest, which the guest's users can choose freely. */
+  /** Formats a path inside a guest; the guest's users can choose such paths freely. */
   static String path(String path) {
     return path.matches("[A-Za-z0-9._/-]{1," + LONGEST_NAME + "}")
         ? path
         : quoted(path, LONGEST_NAME);
   }
 
-  /** A line of a manifest. Its values may come from a guest, with text by any user. */
+  /** Formats a line of a manifest. Its values may have been imported from a guest, so any user could have written them. */
   static String line(String text) {
     String shown = TEXT.matcher(text).replaceAll("$1\"(read_untrusted)\"");
     return cut(
@@ -91,7 +91,7 @@ final class UntrustedText {
     return text.length() <= longest ? text : text.substring(0, longest - 1) + "…";
   }
 
-  /** A message from PIVM, in which guests' names are marked as names. */
+  /** Formats a message from PIVM, marking guest names so that they are recognisable as names. */
   static String sentence(String text, Inventory seen) {
     String shown = PrintableText.line(text);
     for (ObservedGuest guest : seen.guests().values()) {
@@ -104,8 +104,7 @@ final class UntrustedText {
   }
 
   /**
-   * Untrusted text. Each line starts with a bar, so that the end of the text can't be forged, and
-   * invisible characters are shown.
+   * Formats untrusted text. Each line starts with a bar so that the end of the text can't be forged, and invisible characters are made visible.
    */
   static List<String> foreign(String text) {
     List<String> lines = new ArrayList<>();

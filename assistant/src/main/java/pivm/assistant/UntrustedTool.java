@@ -32,7 +32,7 @@ record UntrustedTool(ToolContext scene) {
       "UPID:([A-Za-z0-9-]+):[0-9A-Fa-f:]+:[A-Za-z0-9_-]*:[^:/?#&%\\s]*:[^:/?#&%\\s]+:";
 
   ToolAnswer answer(String source, String id, String cursor) throws InterruptedException {
-    // Recorded first, because the text may have been read even after an error.
+    // The call is recorded first, because the text may have been read even if an error occurs.
     AssistantPolicy.read(scene.store(), true);
     String text =
         switch (source) {

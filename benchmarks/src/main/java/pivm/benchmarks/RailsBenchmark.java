@@ -75,7 +75,7 @@ public class RailsBenchmark {
     }
   }
 
-  /** Returns the guests with an empty list of snapshots, instead of one that was not read. */
+  /** Returns the guests with an empty snapshot list in place of a list that hasn't been read. */
   private static Inventory withoutSnapshots(Inventory read) {
     var guests = new TreeMap<Integer, ObservedGuest>();
     read.guests().forEach((vmid, guest) -> guests.put(vmid, guest.withSnapshots(List.of())));

@@ -88,7 +88,7 @@ public final class Report {
     }
   }
 
-  /** Alternates the measurements, to ensure the same conditions for all. */
+  /** Alternates between the measurements, so that all of them run under the same conditions. */
   private void start() throws IOException, InterruptedException {
     var smallest = new Smallest(work.resolve("smallest"));
     var installed = new Processes(Installed.launcher(launcher, work.resolve("installed")), work);
@@ -247,8 +247,7 @@ public final class Report {
   }
 
   /**
-   * Measures a timer's command as on a node: with its files, the API for the rest, and the safety
-   * rails.
+   * Measures a timer's command as it would run on a node: it reads the node's files, uses the API for everything else, and checks the safety rails.
    */
   private void byTimer() throws IOException, InterruptedException {
     Path files = work.resolve("node");

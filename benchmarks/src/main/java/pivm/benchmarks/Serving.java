@@ -140,8 +140,8 @@ final class Serving implements AutoCloseable {
   /**
    * The time that a page takes right after a change, in seconds.
    *
-   * @param shown until it is there, possibly with the earlier state and its age
-   * @param current until it shows the new state
+   * @param shown the time until the page appears, possibly with the earlier state and its age
+   * @param current the time until the page shows the new state
    * @param processor the CPU time of both processes until then
    */
   record AfterChange(double shown, double current, double processor) {
@@ -155,7 +155,7 @@ final class Serving implements AutoCloseable {
     }
   }
 
-  /** Holds and releases a guest on the page, and returns the medians for the page that follows. */
+  /** Holds and releases a guest through the web page, and returns the median load times of the page shown afterwards. */
   AfterChange afterChange(String path) throws IOException, InterruptedException {
     String token = page("/").replaceFirst("(?s).*?name=\"token\" value=\"([^\"]+)\".*", "$1");
     List<AfterChange> all = new ArrayList<>();

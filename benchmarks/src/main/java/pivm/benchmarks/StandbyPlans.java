@@ -7,7 +7,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 
-/** Measures {@code pivm plan} as the fourth or later of several commands in a row. */
+/** Measures {@code pivm plan} when at least three other commands have run just before it. */
 final class StandbyPlans implements AutoCloseable {
   private final Processes processes;
   private final Path folder;

@@ -53,7 +53,7 @@ final class UpdatingAll {
   private static final int GUESTS = 200;
   private static final int AT_ONCE = 4;
 
-  /** The simulator's upgrade and restart of a node. */
+  /** The time that the simulator takes to upgrade and restart a node. */
   private static final int NODE_SECONDS = 30 + 70;
 
   private final SimulatedCluster cluster = cluster();
@@ -178,7 +178,7 @@ final class UpdatingAll {
     }
   }
 
-  /** Lets a container's script wait for its upgrade by the given clock, not by the simulator's. */
+  /** Makes a container's script use the given clock, rather than the simulator's, to wait for its upgrade. */
   private record WaitingNodes(NodeShell nodes, TimeSource clock) implements NodeShell {
     @Override
     public boolean reaches(String node) {
@@ -227,9 +227,7 @@ final class UpdatingAll {
   }
 
   /**
-   * The snapshots and upgrades of the busiest node's guests, then for each node its upgrade, its
-   * restart and the moves of its guests away and back. Four guests of a node are worked on at a
-   * time.
+   * Adds up the time for the snapshots and upgrades of the busiest node's guests and, for each node, the time to upgrade it, restart it and move its guests away and back. Four guests per node are processed at a time.
    */
   private double leastTime() {
     double snapshot = seconds("(vz|qm)snapshot").getAverage();

@@ -333,7 +333,7 @@ public final class SimulatedCluster {
       return this;
     }
 
-    /** Adds any other change to the new cluster. */
+    /** Applies any other customisation to the new cluster. */
     public Builder with(Consumer<Cluster> step) {
       steps.add(step);
       return this;

@@ -28,7 +28,7 @@ public final class Simulation implements AutoCloseable {
   private static final String TOKEN = "root@pam!pivm";
   private static final Duration TICK = Duration.ofMillis(100);
 
-  /** Minimum memory of a node, and memory of the largest guests. */
+  /** The minimum memory of a node, and the memory of the largest guests. */
   private static final long LEAST = 64L << 30;
 
   private static final long LARGEST = 2L << 30;
@@ -183,7 +183,7 @@ public final class Simulation implements AutoCloseable {
     }
   }
 
-  /** Updates the files of {@link #clusterFilesystem} now, instead of within a moment. */
+  /** Updates the files of {@link #clusterFilesystem} immediately instead of after the usual short delay. */
   public synchronized void mirror() {
     if (files != null) {
       cluster.refresh(files);

@@ -99,7 +99,7 @@ class GuestPageTest {
     Visitor root = site.root();
     assertThat(root.get("/guests/100").body())
         .contains("Git declares ct100 as running. Keep it off");
-    assertThat(root.order(100, "shutdown", "").body()).contains("choose how long to keep it this");
+    assertThat(root.order(100, "shutdown", "").body()).contains("choose how long to keep the new");
     String plan = root.order(100, "shutdown", "4h").headers().firstValue("Location").orElse("");
     assertThat(root.get(plan).body()).contains("Shut down ct100", ">stops</span>");
     assertThat(site.runs(100)).isTrue();

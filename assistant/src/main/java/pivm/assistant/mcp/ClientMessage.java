@@ -9,10 +9,10 @@ import pivm.proxmox.json.JsonText;
 /**
  * A message from a client.
  *
- * @param whole true if it is complete without a handshake, as in newer revisions of the protocol
+ * @param whole true if the message is self-contained and needs no handshake, as in newer revisions of the protocol
  */
 record ClientMessage(String text, Json.Obj form, boolean whole) {
-  /** The parameter that names the object of a call, by method. Proxies use it for routing. */
+  /** For each method, the parameter that names the target of the call. Proxies use it for routing. */
   private static final Map<String, String> NAMED =
       Map.of("tools/call", "name", "prompts/get", "name", "resources/read", "uri");
 
@@ -53,7 +53,7 @@ record ClientMessage(String text, Json.Obj form, boolean whole) {
     return version(form);
   }
 
-  /** Variant for a client without a handshake, even if the message lacks parts. */
+  /** Variant that treats the client as one without a handshake, even if parts of the message are missing. */
   ClientMessage withoutHandshake() {
     return new ClientMessage(text, form, true);
   }

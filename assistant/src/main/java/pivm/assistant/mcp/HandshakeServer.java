@@ -59,7 +59,7 @@ record HandshakeServer(ProtocolForms forms) {
                 .serverInfo(Implementation.builder("pivm", version).build())
                 .instructions(ToolCatalog.INSTRUCTIONS)
                 .jsonMapper(McpProtocol.JSON)
-                // On the caller's thread, which ends when the client cancels.
+                // This runs on the caller's thread, which ends when the client cancels.
                 .immediateExecution(true)
                 // The tools validate their arguments themselves, for every transport.
                 .validateToolInputs(false)

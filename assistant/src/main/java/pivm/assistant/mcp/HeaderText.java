@@ -5,7 +5,7 @@ import java.util.Base64;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decodes names in headers. The revision of 2026-07-28 encodes those with characters outside ASCII.
+ * Decodes names in headers. Protocol revision 2026-07-28 encodes names that contain non-ASCII characters.
  */
 final class HeaderText {
   private static final String BEGIN = "=?base64?";

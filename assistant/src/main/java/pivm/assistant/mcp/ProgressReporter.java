@@ -6,8 +6,7 @@ import pivm.assistant.ToolCalls;
 import pivm.server.service.AssistantService;
 
 /**
- * Reports the progress of a run to a client, whose call is waiting in the manager. The manager
- * answers each call only once.
+ * Reports a run's progress to a client while its call waits in the manager, which answers each call only once.
  */
 record ProgressReporter(@Nullable Thread thread) implements AutoCloseable {
   private static final Duration LOOK = Duration.ofMillis(200);

@@ -13,8 +13,7 @@ import pivm.proxmox.json.Json;
 import pivm.proxmox.json.JsonText;
 
 /**
- * Tools and answers in the protocol's format. The SDK has two families of types, for clients with
- * and without a handshake; both are created from here.
+ * Converts tools and answers to the protocol's format. The SDK has separate types for clients with and without a handshake; this class is the source for both.
  */
 record ProtocolForms(ToolCalls calls, ToolCatalog offer) {
 

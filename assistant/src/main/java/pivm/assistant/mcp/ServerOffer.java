@@ -4,7 +4,7 @@ import io.modelcontextprotocol.server.McpServer.StatelessSyncSpecification;
 
 /**
  * The features of a server. The SDK has two servers, for clients with and without a handshake,
- * which get the same features here.
+ * and this class gives both the same features.
  */
 interface ServerOffer {
 

@@ -128,7 +128,7 @@ record StatelessServer(ProtocolForms forms) {
     String link = answer.data().text("link", "");
     boolean asks = applies && !link.isEmpty() && !context.isRetry();
     return asks && context.clientCapabilities().supportsElicitationUrl()
-        // A person can approve only on that page; the client's answer is no approval.
+        // A person can only approve on that page; the client's answer doesn't count as an approval.
         ? InputRequiredResult.builder()
             .elicitUrl("approval", "This plan needs your approval. Review it here:", link)
             .build()

@@ -49,7 +49,7 @@ public final class StdioServer implements StreamServer {
     }
   }
 
-  /** Started by the first message that needs them. */
+  /** The tools are started by the first message that needs them. */
   private static final class Tools implements AutoCloseable {
     private final Workspace site;
     private final String version;
@@ -99,7 +99,7 @@ public final class StdioServer implements StreamServer {
     @Nullable String answer(ClientMessage message) throws IOException, InterruptedException;
   }
 
-  /** Reads one message per line. Each has its own thread, because some tools wait for people. */
+  /** Reads one message per line. Each message is handled on its own thread, because some tools wait for people. */
   private static final class Lines {
     private final OutputStream out;
     private final Map<String, Thread> open = new ConcurrentHashMap<>();
@@ -172,7 +172,7 @@ public final class StdioServer implements StreamServer {
       }
       String id = message.id();
       if (ServerGreeting.fits(message)) {
-        // A single message needs no thread, whose start takes time.
+        // A single message is handled without a new thread, since starting one takes time.
         open.put(id, Thread.currentThread());
         answer(message, answerer);
         return;

@@ -1,4 +1,4 @@
-/** The tools over the Model Context Protocol. Only this package uses the SDK. */
+/** Exposes the tools over the Model Context Protocol. Only this package uses the SDK. */
 @NullMarked
 package pivm.assistant.mcp;
 

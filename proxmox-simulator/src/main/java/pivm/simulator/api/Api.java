@@ -70,7 +70,7 @@ public final class Api {
     return ROUTES.served();
   }
 
-  /** Returns the template for an implemented path; null for others. */
+  /** Returns the template for an implemented path, or null if the path isn't implemented. */
   public static @Nullable String template(String method, String path) {
     var match = ROUTES.find(method, path);
     return match == null ? null : match.template();

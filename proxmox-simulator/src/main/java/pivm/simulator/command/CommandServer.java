@@ -30,7 +30,7 @@ public final class CommandServer implements AutoCloseable {
   private static final List<String> PROXMOX =
       List.of("qm", "pct", "pvesh", "pvesm", "pvecm", "vzdump");
 
-  /** The shells of a node, locally and on other nodes. */
+  /** The commands that open a shell: {@code sh} on this node, and {@code ssh} on other nodes. */
   private static final List<String> SHELLS = List.of("ssh", "sh");
 
   private final ServerSocketChannel socket;

@@ -16,7 +16,7 @@ import pivm.simulator.state.UpgradeScript;
 
 /**
  * {@code pct exec} and {@code qm guest exec}. Simulated guests have no shell: PIVM's scripts are
- * recognised by their name and arguments, and get the answer of a real system. For any other
+ * recognised by their name and arguments, and get the answer that a real system would give. For any other
  * command, the answer is "not found".
  */
 final class ContainerScripts {

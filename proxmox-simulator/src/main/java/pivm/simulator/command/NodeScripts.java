@@ -17,7 +17,7 @@ import pivm.simulator.state.Volume;
 
 /**
  * {@code sh} on a node. Simulated nodes have no shell: scripts are recognised by their name and
- * arguments, and get the answer of a real node.
+ * arguments, and get the answer that a real node would give.
  */
 final class NodeScripts {
   private static final int NOT_FOUND = 127;

@@ -12,7 +12,7 @@ import pivm.simulator.state.ContainerSystem.Trouble;
 final class SetupScript {
   static final String NAME = "pivm-setup";
 
-  /** A script with exactly these two lines fails; any other succeeds. */
+  /** A script that consists of exactly these two lines fails; any other script succeeds. */
   private static final Pattern FAILURE = Pattern.compile("echo (.*)\nexit ([1-9]\\d*)\n");
 
   private final ContainerScripts.Machine machine;

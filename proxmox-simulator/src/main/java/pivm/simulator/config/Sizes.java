@@ -34,7 +34,7 @@ public final class Sizes {
         };
   }
 
-  /** Formats bytes in the largest unit without a fraction. */
+  /** Formats bytes in the largest unit that gives a whole number. */
   public static String format(long bytes) {
     String[] units = {"", "K", "M", "G", "T"};
     int unit = 0;
@@ -46,7 +46,7 @@ public final class Sizes {
     return size + units[unit];
   }
 
-  /** Formats a size for log lines: {@code 4.0 GiB}. */
+  /** Formats a size for log lines, such as {@code 4.0 GiB}. */
   public static String human(long bytes) {
     String[] units = {"B", "KiB", "MiB", "GiB", "TiB"};
     int unit = 0;

@@ -101,7 +101,7 @@ public enum FaultKind {
     }
   };
 
-  /** How long an overloaded guest's statistics already show the load. */
+  /** How far back an overloaded guest's statistics show the load when the fault begins. */
   private static final Duration STRAINED = Duration.ofMinutes(40);
 
   private final String word;

@@ -72,7 +72,7 @@ public final class Mischief {
   }
 
   /**
-   * After Proxmox reported a timeout for a start, the guest's process keeps running for a while.
+   * After Proxmox has reported that a start timed out, the guest's process keeps running for a while.
    * Use it together with a {@link Fault.FailTask}.
    */
   public static Fault lingers(int vmid, Duration length) {

@@ -23,7 +23,7 @@ public final class JsonOut {
     return json.out.toString();
   }
 
-  /** Compact with sorted members, as in {@code pvesh --output-format json}. */
+  /** Writes compact JSON with sorted members, as {@code pvesh --output-format json} does. */
   public static String writeSorted(@Nullable Object value) {
     var json = new JsonOut(false, true);
     json.value(value, 0);
@@ -31,8 +31,7 @@ public final class JsonOut {
   }
 
   /**
-   * With sorted members and an indentation of three spaces, as in {@code pvesh --output-format
-   * json-pretty}.
+   * Writes JSON with sorted members and three-space indentation, as {@code pvesh --output-format json-pretty} does.
    */
   public static String writePretty(@Nullable Object value) {
     var json = new JsonOut(true, true);

@@ -3,10 +3,10 @@ package pivm.simulator.mirror;
 /** The server's behaviour for a file. */
 public sealed interface Behaviour {
 
-  /** Correct, with support for range requests. */
+  /** Serves the file correctly and supports range requests. */
   record Honest() implements Behaviour {}
 
-  /** Correct, but without support for range requests. */
+  /** Serves the file correctly, but doesn't support range requests. */
   record WithoutParts() implements Behaviour {}
 
   /**
@@ -26,7 +26,7 @@ public sealed interface Behaviour {
   /** Reports a wrong length. */
   record WrongLength(long length) implements Behaviour {}
 
-  /** Sends data without a length and without end. */
+  /** Sends an endless stream of data without reporting a length. */
   record Endless() implements Behaviour {}
 
   /** Never answers. */

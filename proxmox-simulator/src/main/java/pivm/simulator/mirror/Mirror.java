@@ -90,7 +90,7 @@ public final class Mirror implements AutoCloseable {
     }
   }
 
-  /** Starts a mirror with TLS, with the certificate of the socket factory. */
+  /** Starts a mirror that uses TLS with the socket factory's certificate. */
   public static Mirror startEncrypted(Look look, ServerSocketFactory sockets) {
     try {
       ServerSocket server = sockets.createServerSocket(0, 50, InetAddress.getLoopbackAddress());

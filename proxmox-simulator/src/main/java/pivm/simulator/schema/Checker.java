@@ -41,8 +41,7 @@ public final class Checker {
   }
 
   /**
-   * Converts between repeated form fields and lists in a single text, depending on the parameter's
-   * type, because a form can't distinguish them (pve-common, src/PVE/RESTHandler.pm,
+   * Converts repeated form fields to a list in a single string, or the reverse, depending on the parameter's type, because a form can't distinguish the two (pve-common, src/PVE/RESTHandler.pm,
    * normalize_legacy_param_formats).
    */
   public static void normalize(Method method, Map<String, Object> values) {

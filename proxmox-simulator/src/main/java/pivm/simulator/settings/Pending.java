@@ -31,7 +31,7 @@ public final class Pending {
     settings.copy(RUNNING + SDN, SDN);
   }
 
-  /** Returns the active rows of {@code zones}, for example. */
+  /** Returns the active rows of a table such as {@code zones}. */
   public static Map<String, Doc> running(Settings settings, String what) {
     return settings.rows(RUNNING + SDN + "/" + what);
   }

@@ -238,7 +238,7 @@ public final class Table {
   /**
    * Checks that the row exists.
    *
-   * @throws ApiError the same as for a read of that row
+   * @throws ApiError the same error as when reading that row
    */
   public void need(Asked asked) {
     if (!asked.settings().rows(rows(asked)).containsKey(id(asked))) {
@@ -267,7 +267,7 @@ public final class Table {
         .with(asked.values());
   }
 
-  /** Returns the parameters to store: without those in the path, empty values and secrets. */
+  /** Returns the parameters to store, omitting path parameters, empty values and secrets. */
   private Doc kept(Asked asked) {
     var row = new Doc();
     asked

@@ -12,7 +12,7 @@ public final class Tables {
 
   private Tables() {}
 
-  /** In the order of the file. */
+  /** Returns the tables in the order in which the file lists them. */
   public static List<Table> all() {
     return ALL;
   }
@@ -22,7 +22,7 @@ public final class Tables {
     return ALL.stream().filter(table -> table.path().equals(path)).findFirst().orElseThrow();
   }
 
-  /** Adds the rows that every cluster has to a new cluster. */
+  /** Populates a new cluster with the rows that every cluster has. */
   public static void fill(Settings settings) {
     ALL.forEach(table -> table.fill(settings));
   }

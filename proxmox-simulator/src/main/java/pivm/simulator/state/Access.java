@@ -216,7 +216,7 @@ public final class Access {
     return Collections.unmodifiableMap(all);
   }
 
-  /** Returns the privileges on a path; true for those that propagate. */
+  /** Returns the privileges on a path, each mapped to true if it propagates. */
   public Map<String, Boolean> permissions(String who, String path) {
     if (who.equals("root@pam")) {
       return EVERYTHING;

@@ -10,8 +10,7 @@ import pivm.simulator.json.Doc;
 
 /**
  * Ceph with a monitor and an OSD on every node of the cluster, and a full copy of the data on each.
- * Copies are degraded while a node is offline, and recover steadily afterwards. The answers have
- * the members and messages of a real Ceph.
+ * Copies are degraded while a node is offline, and recover steadily afterwards. The answers contain the same fields and messages as those of a real Ceph cluster.
  */
 public final class Ceph {
   private static final int GROUPS = 129;

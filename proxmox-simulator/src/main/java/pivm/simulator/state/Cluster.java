@@ -144,7 +144,7 @@ public final class Cluster {
     disarming = state;
   }
 
-  /** True if HA is disarmed and leaves its guests to their users. */
+  /** True if HA is disarmed and leaves control of its guests to users. */
   public boolean isHaIgnoring() {
     return disarming != null && disarming.mode().equals("ignore");
   }
@@ -306,7 +306,7 @@ public final class Cluster {
   }
 
   /**
-   * Controls if guests have a complete operating system, which configures its network and, in a VM,
+   * Controls whether guests have a complete operating system, which configures its network and, in a VM,
    * reacts to a shutdown and to the removal of devices. Containers always react to a shutdown.
    */
   public void guestsCooperate(boolean on) {

@@ -86,7 +86,7 @@ public final class ContainerSystem {
     return pid;
   }
 
-  /** The processes of the guest agent whose end hasn't been reported. */
+  /** The guest agent's processes whose exit hasn't been reported yet. */
   public Map<Long, Supplier<@Nullable Doc>> processes() {
     return processes;
   }
@@ -258,7 +258,7 @@ public final class ContainerSystem {
     }
   }
 
-  /** Returns the system as a backup holds it. */
+  /** Returns a copy of the system as it would be stored in a backup. */
   public ContainerSystem copy() {
     var copy = new ContainerSystem(1, id);
     copy.packages = new TreeMap<>(packages);

@@ -54,7 +54,7 @@ public final class Disks {
       return size;
     }
 
-    /** The usage in Proxmox's terms; null if unused. */
+    /** Returns what the disk is used for, in Proxmox's terms; null if it is unused. */
     public @Nullable String used() {
       return used;
     }
@@ -65,7 +65,7 @@ public final class Disks {
     }
   }
 
-  /** A ZFS pool; {@code level} as in the call that created it. */
+  /** A ZFS pool; {@code level} is the value given in the call that created it. */
   public record Pool(String name, String level, List<Disk> members) {
     /** The usable size in bytes, without redundancy. */
     public long size() {

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The second factors of a user, and their locks after wrong answers (proxmox-tfa, src/api/mod.rs).
- * Without any, the password is sufficient.
+ * If the user has no second factor, the password is sufficient.
  */
 public final class Factors {
   private static final String TOTP = "totp:";

@@ -209,7 +209,7 @@ public final class PackageSources {
     }
   }
 
-  /** The file then contains an explicit setting, which also appears among the options. */
+  /** Afterwards the file contains an explicit setting, which also appears among the options. */
   private static void enable(Doc source, boolean on) {
     if (Objects.equals(source.get("Enabled"), on ? 1 : 0)) {
       return;

@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** The space of a storage: the same for all nodes if it is shared, else separate for each. */
+/** The space of a storage. A shared storage has one space for all nodes; any other storage has one per node. */
 public final class Space {
   private final TreeMap<String, Volume> volumes = new TreeMap<>();
   private final Map<Integer, List<Volume>> byOwner = new HashMap<>();
@@ -27,7 +27,7 @@ public final class Space {
     return total;
   }
 
-  /** In bytes; equal to the total while a "full" fault is active. */
+  /** Returns the used space in bytes, which equals the total while a "full" fault is active. */
   public long used() {
     return full ? total : Math.min(total, used);
   }

@@ -14,7 +14,7 @@ public record Strain(Resource resource, long sinceMillis) {
     MEMORY
   }
 
-  /** Returns true if the resource is lacking at a time, in seconds. */
+  /** Returns true if the resource is scarce at the given time, in seconds. */
   public boolean on(Resource lacking, long seconds) {
     return resource == lacking && seconds * 1000 >= sinceMillis;
   }

@@ -136,7 +136,7 @@ public final class Task {
         });
   }
 
-  /** Adds a cleanup that runs when the task ends for any reason, in reverse order. */
+  /** Adds a cleanup action that runs when the task ends for any reason. The actions run in reverse order. */
   public void onEnd(Runnable cleanup) {
     cleanups.add(cleanup);
   }
@@ -158,7 +158,7 @@ public final class Task {
     }
   }
 
-  /** Sets the exit status for an abort from now on. */
+  /** Sets the exit status that is used if the task is aborted from now on. */
   public void whenAborted(String exitStatus) {
     whenAborted = exitStatus;
   }

@@ -78,7 +78,7 @@ public record UpgradeScript(Cluster cluster, ContainerSystem system, long starte
             || cluster.time().millis() - upgrade.beganMillis() < system.seconds() * 1000);
   }
 
-  /** Updates the state of the upgrade after the elapsed time. */
+  /** Updates the state of the upgrade to reflect the time that has passed. */
   private void settle() {
     boolean installs =
         switch (system.trouble()) {

@@ -142,7 +142,7 @@ public final class Volume {
     savedSystem = system.copy();
   }
 
-  /** Returns true for an archive that ends too early. */
+  /** Returns true if the archive is truncated. */
   public boolean isDamaged() {
     return damaged;
   }

@@ -29,12 +29,12 @@ public final class AssistantApi implements AutoCloseable {
   /**
    * The workspace of assistants on one cluster.
    *
-   * @param basis identifies its settings: the tools are rebuilt when it changes
+   * @param basis a value that identifies the settings; the tools are rebuilt when it changes
    */
   public record Site(String basis, Workspace workspace) {}
 
   /**
-   * @param version of PIVM, for the record
+   * @param version the PIVM version to record
    */
   public AssistantApi(String version) {
     this.version = version;
@@ -70,8 +70,7 @@ public final class AssistantApi implements AutoCloseable {
   }
 
   /**
-   * Returns the services by the names of the clusters. The empty name selects the cluster by the
-   * token.
+   * Returns the services by cluster name. With the empty name, the token determines the cluster.
    */
   public Map<String, AssistantService> services() {
     Map<String, Tools> all = clusters;

@@ -39,8 +39,7 @@ import pivm.server.service.LoggedInUser;
 import pivm.server.service.RequestResult;
 
 /**
- * Plans of AI assistants, for the people who approve or decline them. Each is planned again before
- * it is shown and before it is approved, so that an approval is valid for exactly what was shown.
+ * Shows the plans of AI assistants to the people who approve or decline them. Each plan is recomputed before it is shown and again before it is approved, so that an approval covers exactly what was shown.
  */
 record AssistantPlans(ManagerFactory managers, String version) {
   private static final int DIGITS = 12;
@@ -80,8 +79,7 @@ record AssistantPlans(ManagerFactory managers, String version) {
   }
 
   /**
-   * True if a person may see a plan: they have to see every guest that it affects, or all guests if
-   * it affects none.
+   * True if a person may see a plan. This requires permission to see every guest that the plan affects, or all guests if it affects none.
    */
   static boolean sees(AccessRights rights, PlanRecord kept) {
     if (rights.hasBelow("/vms", "VM.Audit")) {
@@ -196,7 +194,7 @@ record AssistantPlans(ManagerFactory managers, String version) {
         : new PlanFilter(proposal.planned(), person.rights()).text(against);
   }
 
-  /** Identifies the shown plan as long as its changes and losses are the same. */
+  /** Returns an identifier for the displayed plan that stays the same as long as its changes and data losses do. */
   private static String seen(PlanDraft draft, PlanRecord kept) {
     Proposal proposal = draft.proposal();
     List<Question> questions =
@@ -226,7 +224,7 @@ record AssistantPlans(ManagerFactory managers, String version) {
     return new BackupFirst.Offer(terms, terms.isEmpty() ? offers.getFirst().refusal() : "");
   }
 
-  /** The questions about data that can be backed up before it is destroyed. */
+  /** Returns the questions about data that can be backed up before it is destroyed. */
   private static List<Question> saved(@Nullable Proposal proposal) {
     return proposal == null
         ? List.of()
@@ -235,7 +233,7 @@ record AssistantPlans(ManagerFactory managers, String version) {
             .toList();
   }
 
-  /** Returns the names that have to be typed, because these guests lose data. */
+  /** Returns the names of the guests that would lose data; the approver has to type them. */
   private static List<String> lost(@Nullable Proposal proposal) {
     return proposal == null
         ? List.of()
@@ -246,7 +244,7 @@ record AssistantPlans(ManagerFactory managers, String version) {
             .toList();
   }
 
-  /** Answers the questions whose names were typed. */
+  /** Approves the questions for which the user typed the guest's name. */
   private static List<Answer> answers(
       @Nullable Proposal proposal, List<String> typed, boolean backup) {
     List<Question> saved = saved(proposal);
@@ -263,7 +261,7 @@ record AssistantPlans(ManagerFactory managers, String version) {
    *
    * @param seen identifies the shown plan
    * @param typed names of guests whose data is lost
-   * @param backup true if these are backed up first
+   * @param backup true to back up those guests first
    */
   RequestResult approve(
       LoggedInUser visitor,

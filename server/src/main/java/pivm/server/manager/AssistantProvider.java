@@ -12,7 +12,7 @@ public interface AssistantProvider {
   /**
    * Begins to answer.
    *
-   * @param version of PIVM, for the record
+   * @param version the PIVM version to record
    */
   Open open(Workspace site, String version);
 

@@ -13,7 +13,7 @@ import pivm.server.service.Overview;
 import pivm.server.service.Overview.Asked;
 import pivm.server.service.RequestResult;
 
-/** The policy for AI assistants, with their emergency stop. */
+/** Manages the policy and the emergency stop for AI assistants. */
 final class Assistants {
   private static final String PATH = "/nodes";
   private static final String PRIVILEGE = "Sys.Modify";
@@ -40,7 +40,7 @@ final class Assistants {
         policy.stopped() ? "All are stopped." : may, policy.stopped(), asked);
   }
 
-  /** Stopping is harmless, so everyone may do it; resuming needs the same permissions as a run. */
+  /** Stopping assistants is harmless, so anyone may do it; resuming them needs the same permissions as a run. */
   static RequestResult stop(Store store, AccessRights rights, boolean stopped) {
     if (!stopped && !rights.has(PATH, PRIVILEGE)) {
       throw new AccessRefused(

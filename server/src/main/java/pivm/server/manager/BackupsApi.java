@@ -36,7 +36,7 @@ record BackupsApi(ClusterCache latest) {
   /** Listing the backups of a large storage takes seconds. */
   private static final Duration FRESH = Duration.ofMinutes(1);
 
-  /** Returns the last reading without waiting; null if there is none yet. */
+  /** Returns the last reading without waiting, or null if there is none yet. */
   static @Nullable BackupStatus known(ClusterCache latest, ClusterCache.View view) {
     return latest.meanwhile(
         KEY,

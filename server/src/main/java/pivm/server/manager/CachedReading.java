@@ -15,7 +15,7 @@ import pivm.server.service.ServiceUnavailable;
 
 /** A cached value that all callers share. It is read again when it is too old. */
 final class CachedReading<T> {
-  /** Browsers and the page's server wait for half a minute. */
+  /** Browsers and the web server both time out after half a minute. */
   static final Duration LONGEST = Duration.ofSeconds(20);
 
   private final TimeSource time;
@@ -55,7 +55,7 @@ final class CachedReading<T> {
     return took;
   }
 
-  /** True if it was read within that time. */
+  /** True if the value was read within the given time. */
   synchronized boolean isFresh(Duration fresh) {
     return value != null && !at.equals(Instant.MIN) && time.now().isBefore(at.plus(fresh));
   }
@@ -85,7 +85,7 @@ final class CachedReading<T> {
   }
 
   /**
-   * Reads the value now, or returns the last one if that takes too long.
+   * Reads the value now, or returns the previous value if reading takes too long.
    *
    * @param patience time limit for the reading
    * @throws ServiceUnavailable if there is no last value and reading takes too long
@@ -107,7 +107,7 @@ final class CachedReading<T> {
     }
   }
 
-  /** Waits for the reading in progress; returns null if there is still no value after that time. */
+  /** Waits for the reading in progress; returns null if there is still no value after the given time. */
   @Nullable T awaited(Duration patience) {
     Reading<T> now;
     synchronized (this) {

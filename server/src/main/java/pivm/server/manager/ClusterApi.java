@@ -43,8 +43,7 @@ import pivm.server.service.ServiceUnavailable;
 import pivm.server.service.UpdatesView;
 
 /**
- * The API of the web page for one cluster. It only shows and does what the user is allowed to in
- * Proxmox.
+ * Implements the web page's API for one cluster. It only shows and does what the user's Proxmox permissions allow.
  */
 public final class ClusterApi implements ClusterService, AutoCloseable {
   private final String version;
@@ -70,7 +69,7 @@ public final class ClusterApi implements ClusterService, AutoCloseable {
   private volatile Runnable look = () -> {};
 
   /**
-   * @param nodes the nodes for logins
+   * @param nodes the nodes that handle logins
    */
   public ClusterApi(
       ManagerFactory managers, List<Endpoint> nodes, String version, TimeSource time) {
@@ -111,7 +110,7 @@ public final class ClusterApi implements ClusterService, AutoCloseable {
     return new ClusterWelcome(name(), version, latest.lasting("realms", UserLookup::realms));
   }
 
-  /** Read separately, so that a login doesn't wait for an observation of the whole cluster. */
+  /** The name is read separately, so that a login doesn't wait for an observation of the whole cluster. */
   private String name() {
     if (!neighbours.name().isEmpty()) {
       return neighbours.name();
@@ -208,7 +207,7 @@ public final class ClusterApi implements ClusterService, AutoCloseable {
     return new OutageApi(latest).outages(visitors.rights(visitor));
   }
 
-  /** True if the users of a realm are the same on other clusters. */
+  /** True if a realm's users have the same identity on other clusters. */
   boolean shares(String realm) {
     return neighbours.realms().contains(realm);
   }
@@ -225,7 +224,7 @@ public final class ClusterApi implements ClusterService, AutoCloseable {
   @Override
   public Overview overview(LoggedInUser visitor) {
     AccessRights rights = visitors.rights(visitor);
-    // The page doesn't wait for this, nor for an unreachable cluster.
+    // The page waits neither for this nor for an unreachable cluster.
     List<String> untold =
         latest.meanwhile(
             "untold", ClusterCache.SLOWLY, manager -> NoticeSender.refused(manager.site()));

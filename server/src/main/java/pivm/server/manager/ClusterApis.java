@@ -22,9 +22,9 @@ public final class ClusterApis implements AutoCloseable {
   /**
    * The components of a cluster's API.
    *
-   * @param basis identifies its settings: the API is rebuilt when it changes
-   * @param nodes the nodes for logins
-   * @param realms realms whose users are the same on other clusters
+   * @param basis a value that identifies the settings; the API is rebuilt when it changes
+   * @param nodes the nodes that handle logins
+   * @param realms realms whose users have the same identity on other clusters
    * @param look makes the cluster's agent check the repository
    * @param proposals handles proposals; null if the cluster doesn't follow git
    */
@@ -41,7 +41,7 @@ public final class ClusterApis implements AutoCloseable {
     this.time = time;
   }
 
-  /** Replaces the clusters. The APIs of existing ones are kept, with their cached data. */
+  /** Replaces the list of clusters. Clusters that were already listed keep their APIs and cached data. */
   public void keep(Map<String, Place> clusters) {
     List<ClusterApi> left = new ArrayList<>();
     synchronized (this) {
@@ -78,8 +78,7 @@ public final class ClusterApis implements AutoCloseable {
   }
 
   /**
-   * Returns the services for pages by the names that people select; the name is empty if there is
-   * only one cluster.
+   * Returns the page services by cluster name; the name is empty if there is only one cluster.
    */
   public synchronized Map<String, ClusterService> services() {
     Map<String, ClusterService> services = new LinkedHashMap<>();

@@ -30,28 +30,27 @@ import pivm.server.service.ChangeCounter;
 import pivm.server.service.PastMoment;
 
 /**
- * The latest readings of the cluster, in particular the plan for everything declared. All pages
- * share them, so the number of open pages doesn't matter to the cluster.
+ * Caches the latest readings of the cluster, in particular the plan for all declarations. All pages share the cache, so the number of open pages doesn't affect the load on the cluster.
  */
 final class ClusterCache {
   static final Duration FRESH = Duration.ofSeconds(20);
 
-  /** Longer, because this also queries the sources of declared images. */
+  /** This period is longer, because the reading also queries the sources of declared images. */
   private static final Duration FRESH_VIEW = Duration.ofMinutes(1);
 
-  /** The maximum age of data that a person is waiting for. */
+  /** The maximum age of data in a reply that a person is actively waiting for. */
   static final Duration AT_ONCE = Duration.ofSeconds(2);
 
-  /** For data that needs one request per guest. */
+  /** The maximum age of data that takes one request per guest to read. */
   static final Duration SLOWLY = Duration.ofMinutes(10);
 
   /** Up to this age a page shows the previous observation while the cluster is read again. */
   private static final Duration USABLE = Duration.ofMinutes(5);
 
-  /** Time that a page waits for a new reading before it shows the last one. */
+  /** How long a page waits for a new reading before it shows the previous one. */
   private static final Duration PATIENCE = Duration.ofSeconds(5);
 
-  /** The same wait for a large cluster. It leaves the rest of a second for building the page. */
+  /** The wait for a large cluster, which leaves the rest of a second to build the page. */
   private static final Duration SOON = Duration.ofMillis(400);
 
   /**
@@ -77,19 +76,19 @@ final class ClusterCache {
   private final ClusterProbe pulse;
   private final Map<Object, CachedReading<?>> looks = new ConcurrentHashMap<>();
 
-  /** The manifests of the last plan, which are only read again if they have changed. */
+  /** The manifests used for the last plan. They are only reread if they have changed. */
   private volatile @Nullable DeclaredResources declared;
 
-  /** The guests of recent runs, with the end of the run. */
+  /** The guests affected by recent runs, each with the time at which its run ended. */
   private final Map<Integer, Instant> touched = new ConcurrentHashMap<>();
 
   /**
    * An observation of the cluster with its plan.
    *
-   * @param commit whose manifests were used; empty if the cluster follows no repository
+   * @param commit the commit whose manifests were used; empty if the cluster follows no repository
    * @param place the cluster's address
    * @param next the changes to be made next
-   * @param whole the last observation that read every guest; later ones read what has changed since
+   * @param whole the last observation that read every guest; later observations only read what has changed since then
    */
   record View(
       Proposal proposal,
@@ -120,8 +119,7 @@ final class ClusterCache {
   }
 
   /**
-   * Compares everything that is declared. This takes seconds in a large cluster, so it is done less
-   * often: it uses at most a twentieth of the time while pages are open.
+   * Compares all declarations with the cluster. In a large cluster this takes seconds, so it is done less often and runs for at most 5% of the time that pages are open.
    */
   View view() {
     pulse.feel();
@@ -137,7 +135,7 @@ final class ClusterCache {
       look.renew(this::lookAtAll);
       return seen;
     }
-    // For a large cluster, the last result is shown soon, with its age.
+    // For a large cluster, the page waits only briefly and then shows the last result with its age.
     boolean slow =
         seen.planned().inventory().guests().size() >= MANY
             || seen.whole().took().compareTo(PATIENCE) > 0;
@@ -149,7 +147,7 @@ final class ClusterCache {
     return seen.whole().rest(FRESH_VIEW, USABLE);
   }
 
-  /** True if nothing is known to have changed since, and all guests were read within that time. */
+  /** True if all guests were read within the given time and no later change is known. */
   private boolean isCurrent(CachedReading<View> look, View seen, Duration fresh) {
     return look.isFresh(fresh)
         && isWithin(seen, fresh)
@@ -214,7 +212,7 @@ final class ClusterCache {
     }
   }
 
-  /** Variant for values that need no new observation of the cluster. */
+  /** Variant for values that can be read without a new observation of the cluster. */
   <T> T keep(Object key, Duration fresh, CachedReading.Source<T> source) {
     if (looks.size() > MOST) {
       looks.keySet().removeIf(one -> !one.equals(ALL));
@@ -227,8 +225,7 @@ final class ClusterCache {
   }
 
   /**
-   * Returns the current value; null if there is none yet. An old one is renewed in the background,
-   * and open pages are updated then.
+   * Returns the current value; null if there is none yet. An outdated value is refreshed in the background, after which open pages are updated.
    */
   <T> @Nullable T meanwhile(Object key, Duration fresh, Reading<T> reading) {
     CachedReading<T> look = look(key);
@@ -238,13 +235,13 @@ final class ClusterCache {
     return look.value();
   }
 
-  /** Variant that waits a moment for a first value. */
+  /** Variant that waits briefly if there is no value yet. */
   <T> @Nullable T shortly(Object key, Duration fresh, Reading<T> reading) {
     T known = meanwhile(key, fresh, reading);
     return known != null ? known : this.<T>look(key).awaited(AT_ONCE);
   }
 
-  /** Variant for values that hardly ever change: only the first caller waits. */
+  /** Variant for values that rarely change; only the first caller has to wait. */
   <T> T lasting(Object key, Reading<T> reading) {
     T known = meanwhile(key, SLOWLY, reading);
     return known != null ? known : look(key, SLOWLY, reading);
@@ -260,8 +257,7 @@ final class ClusterCache {
   }
 
   /**
-   * Reads and plans everything that is declared. Open pages are updated if they show something
-   * else.
+   * Reads and plans all declarations, and updates open pages if the result has changed.
    */
   private View lookAtAll() throws InterruptedException {
     CachedReading<View> look = all();
@@ -275,8 +271,7 @@ final class ClusterCache {
   }
 
   /**
-   * Returns the observation of a large cluster, if reading what has changed since is enough; null
-   * to read every guest.
+   * Returns the last observation if only later changes need reading; null to read all guests.
    */
   private @Nullable EarlierObservation earlier(CachedReading<View> look, View before) {
     Inventory inventory = before.planned().inventory();
@@ -285,7 +280,7 @@ final class ClusterCache {
       return null;
     }
     Instant began = before.dates().now();
-    // Whatever differs may just have been reset.
+    // Guests that differed from git may have just been reset.
     SortedSet<Integer> guests = NextChanges.guests(before.planned().request().plan());
     touched.forEach((vmid, at) -> {
       if (!at.isBefore(began)) {
@@ -358,7 +353,7 @@ final class ClusterCache {
     }
   }
 
-  /** Starts the first observation. Callers wait for it meanwhile. */
+  /** Starts the first observation. Callers block until it has finished. */
   void begin() {
     all().renew(this::lookAtAll);
   }

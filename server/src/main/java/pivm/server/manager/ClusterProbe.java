@@ -22,8 +22,7 @@ import pivm.proxmox.json.Json;
 import pivm.server.service.ServiceUnavailable;
 
 /**
- * Checks regularly that a cluster is reachable, with a cheap request, so that an outage is noticed
- * before a page waits for a whole observation.
+ * Regularly sends a cheap request to check that a cluster is reachable, so that an outage is noticed before a page has to wait for a full observation.
  */
 final class ClusterProbe {
   private static final Duration EACH = Duration.ofSeconds(20);
@@ -42,10 +41,10 @@ final class ClusterProbe {
   /**
    * An outage of the whole cluster.
    *
-   * @param since the first question that had no answer
+   * @param since the time of the first unanswered request
    */
   record Away(Instant since, String why) {
-    /** Returns the exception for anything that needs the cluster. */
+    /** Returns the exception thrown by operations that need the cluster. */
     ServiceUnavailable unavailable() {
       return new ServiceUnavailable(
           "The cluster has been unreachable since "
@@ -65,7 +64,7 @@ final class ClusterProbe {
     this.changed = changed;
   }
 
-  /** Returns the current outage; null if the cluster responds, as far as known. */
+  /** Returns the current outage; null if the cluster responds, as far as PIVM knows. */
   @Nullable Away away() {
     return away;
   }

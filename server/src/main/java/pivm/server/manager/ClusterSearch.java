@@ -86,7 +86,7 @@ final class ClusterSearch {
         words.isEmpty() || search.state() != null ? List.of() : others(rights, words));
   }
 
-  /** Shows their nodes; a map is pointless for a single node. */
+  /** Shows the nodes of the matching guests; the map is omitted if there is only one such node. */
   private static List<NodeView> map(
       GuestOverview fleet, AccessRights rights, List<GuestLine> found) {
     if (found.stream().map(GuestLine::node).distinct().count() < 2) {
@@ -152,7 +152,7 @@ final class ClusterSearch {
             || guest.tags().contains(word);
   }
 
-  /** Returns addresses from configurations, and in small clusters also those reported by guests. */
+  /** Returns the addresses in the guests' configurations and, in small clusters, also the addresses that the guests report. */
   private SortedMap<Integer, List<String>> addresses(GuestOverview fleet) {
     Collection<ObservedGuest> guests = fleet.view().planned().inventory().guests().values();
     return latest.look(

@@ -68,8 +68,7 @@ final class CommitIndex {
   }
 
   /**
-   * Returns the commits that request the next changes, by VMID. Guests with a question come first;
-   * those that are not looked up yet, or beyond the limit, are missing.
+   * Returns the commits that cause the upcoming changes, by VMID. Guests with an open question are looked up first; guests that haven't been looked up yet or exceed the limit are omitted.
    */
   Map<Integer, List<Origin>> requesting(ClusterCache.View view) {
     PlanningResult planned = view.next().planned();

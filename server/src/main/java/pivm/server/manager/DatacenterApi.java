@@ -104,7 +104,7 @@ record DatacenterApi(ClusterCache latest) {
             : field.constraint().words());
   }
 
-  /** Returns null for an object that is absent, as declared. */
+  /** Returns null for an object that is declared absent and doesn't exist. */
   private static @Nullable ObjectLine line(
       ClusterCollection row,
       String id,

@@ -20,7 +20,7 @@ import pivm.server.service.EditView.Field;
 final class DeclaredFields {
   private static final String OPTIONS = "options.";
 
-  /** The fields that people change most often; the others follow if the entry has them. */
+  /** The fields that people change most often; other fields are listed after them if the entry sets them. */
   private static final List<String> CONTAINER =
       List.of("hostname", "state", "memory", "swap", "cores", "storage", "net0");
 
@@ -29,7 +29,7 @@ final class DeclaredFields {
 
   private static final List<String> BOTH = List.of("options.onboot", "options.tags");
 
-  /** More fields that a new guest needs. */
+  /** The additional fields that a new guest needs. */
   private static final Set<String> NEW =
       Set.of(
           "type",
@@ -84,7 +84,7 @@ final class DeclaredFields {
     return field != null && field.shape() instanceof FieldShape.Key ? key : OPTIONS + key;
   }
 
-  /** True if a page may change this field; the others are changed by editing manifests. */
+  /** True if a page may change this field; other fields can only be changed by editing the manifests. */
   static boolean may(String name) {
     if (name.startsWith(OPTIONS)) {
       return name.matches("options\\.[a-z][a-z0-9_]*") && !NEVER.matcher(name).matches();

@@ -114,7 +114,7 @@ final class GuestApi implements GuestService {
         FieldReasons.of(latest, index.commits(), view, line, fields, rights),
         GuestFields.left(details.guest(), entry),
         declared(entry),
-        // The differences of a commit that is still being applied are not manual changes.
+        // While a commit is still being applied, the differences it causes don't count as manual changes.
         AgentState.of(view.store()).left().guests().contains(vmid) ? null : fleet.since().get(vmid),
         fleet.by().getOrDefault(vmid, ""),
         notes(
@@ -244,7 +244,7 @@ final class GuestApi implements GuestService {
     return new TreeSet<>();
   }
 
-  /** The storages of its node that may have backups of it. */
+  /** Returns the storages on the guest's node that may hold its backups. */
   private static SortedMap<String, SortedSet<String>> backups(ObservedGuest guest, Inventory seen) {
     var storages = new TreeSet<String>();
     for (Storage storage : seen.storages().values()) {

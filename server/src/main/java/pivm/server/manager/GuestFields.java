@@ -20,7 +20,7 @@ import pivm.proxmox.config.GuestConfig;
 import pivm.proxmox.config.RedactedValue;
 import pivm.server.service.GuestView.Field;
 
-/** A guest's configuration beside its declaration in git. */
+/** Compares a guest's configuration with its declaration in git. */
 final class GuestFields {
   /** Passwords, keys, and Proxmox's internal values. */
   private static final Set<String> HIDDEN =
@@ -36,7 +36,7 @@ final class GuestFields {
   /**
    * Returns the declared fields, or all existing ones if the guest isn't in any manifest.
    *
-   * @param changes of the whole plan
+   * @param changes the changes in the whole plan
    */
   static List<Field> of(ObservedGuest guest, @Nullable DesiredGuest entry, List<Change> changes) {
     var all = new GuestFields(guest.config());

@@ -31,12 +31,12 @@ import pivm.server.service.Overview.Pile;
 /**
  * All guests with their states, computed once for all users.
  *
- * @param all guests that need a user first
+ * @param all all guests, starting with those that need attention
  * @param planned guests that are declared but don't exist
  * @param since time at which a guest was first seen to differ
  * @param by users who changed the guests, if known
- * @param outages time since which nodes are offline, if known
- * @param last by VMID, the last reading that included a guest that is unreachable now
+ * @param outages the time at which each node went offline, if known
+ * @param last the last reading of each guest that is now unreachable, by VMID
  * @param memory of each node
  */
 record GuestOverview(
@@ -77,7 +77,7 @@ record GuestOverview(
         .forEach((vmid, state) -> states.putIfAbsent(vmid, state));
     Map<Integer, String> why = why(view);
     var next = ScheduledChanges.of(view).guests();
-    // A commit differs from the cluster until its window opens; that is not a manual change.
+    // The cluster differs from a commit until the maintenance window opens; that is not a manual change.
     states.replaceAll((vmid, state) ->
         state == GuestState.DIFFERS && next.contains(vmid)
             ? GuestState.SCHEDULED
@@ -200,7 +200,7 @@ record GuestOverview(
         List.copyOf(guest.tags()));
   }
 
-  /** True if a user may see a guest; everyone may see objects without one. */
+  /** True if a user may see a guest. Objects that don't belong to a guest are visible to everyone. */
   static boolean sees(AccessRights rights, int vmid) {
     return vmid == 0 || rights.has("/vms/" + vmid, AUDIT);
   }
@@ -211,7 +211,7 @@ record GuestOverview(
         : all.stream().filter(guest -> sees(rights, guest.vmid())).toList();
   }
 
-  /** Returns the guests that a user may see, with those that don't exist yet. */
+  /** Returns the guests that a user may see, including those that don't exist yet. */
   List<GuestLine> listed(AccessRights rights) {
     return planned.isEmpty()
         ? seenBy(rights)
@@ -231,7 +231,7 @@ record GuestOverview(
     return nodes(rights, guests, guest -> new Pile(guest.state(), false, guest.memory(), 1));
   }
 
-  /** The nodes with all guests that the user may see, divided into those found and the others. */
+  /** Returns the nodes with all guests that the user may see, separating the matches from the other guests. */
   List<NodeView> found(AccessRights rights, Set<Integer> found) {
     return nodes(
         rights,
@@ -252,7 +252,7 @@ record GuestOverview(
         .toList();
   }
 
-  /** Combines equal piles, the largest guests first. */
+  /** Merges identical piles and puts the largest guests first. */
   private static List<Pile> joined(List<Pile> single) {
     var counts =
         new TreeMap<Pile, Integer>(

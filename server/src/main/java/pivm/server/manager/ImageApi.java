@@ -20,7 +20,7 @@ import pivm.server.service.ImagesView.Spot;
 import pivm.server.service.Overview.Fact;
 import pivm.server.service.SearchResult.Other;
 
-/** The images page: each image with its locations. */
+/** Builds the images page, which lists each image with its locations. */
 final class ImageApi implements ManagedKinds.Source {
   /** The sources are external servers, so they aren't queried for each page view. */
   private static final Duration FRESH = Duration.ofMinutes(15);
@@ -51,7 +51,7 @@ final class ImageApi implements ManagedKinds.Source {
             .toList();
   }
 
-  /** Returns the declared images without their users, whom only all configurations would tell. */
+  /** Returns the declared images, but not the guests that use them, since that would require reading every configuration. */
   static List<Image> declared(ClusterManager manager, Inventory inventory, AccessRights rights)
       throws InterruptedException {
     return manager.declared().of(ResourceKinds.IMAGES).images().isEmpty()

@@ -48,8 +48,7 @@ final class LoadCharts {
   }
 
   /**
-   * Leaves out what the user may not see: the load of the node, and file systems that a VM's guest
-   * agent reports.
+   * Omits whatever the user isn't allowed to see: the node's load, or the file systems that a VM's guest agent reports.
    */
   static GuestLoad visible(GuestLoad load, ObservedGuest guest, AccessRights rights) {
     String path = "/vms/" + guest.vmid();
@@ -112,7 +111,7 @@ final class LoadCharts {
    * Returns the ways to grow the full disks of a guest.
    *
    * @param entry null if the guest isn't in any manifest
-   * @param edits true if the user may propose changes of it
+   * @param edits true if the user may propose changes to the guest
    * @param automatic true if every run enlarges file systems with their disks
    */
   static List<LoadView.Growth> growths(
@@ -186,7 +185,7 @@ final class LoadCharts {
     return charts;
   }
 
-  /** I/O pressure is always shown; that of memory and CPU if it was high during the day. */
+  /** I/O pressure is always shown; memory and CPU pressure are only shown if they were high during the day. */
   private List<Chart> waits(String disks) {
     Set<LoadFigure> figures = new LinkedHashSet<>();
     series.shortages().forEach(one -> figures.add(one.figure()));
@@ -235,7 +234,7 @@ final class LoadCharts {
         point -> value(point, figure));
   }
 
-  /** Returns the median of the week, if at least a day of it was recorded. */
+  /** Returns the median for the week, provided that at least one day's data was recorded. */
   private String usually(ToDoubleFunction<Point> value, DoubleFunction<String> text) {
     List<Point> known =
         week.points().stream()

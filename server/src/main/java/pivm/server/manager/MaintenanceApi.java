@@ -36,7 +36,7 @@ import pivm.server.service.PlanService.Submission;
 import pivm.server.service.PlanView;
 import pivm.server.service.RequestResult;
 
-/** The pages on which a node is emptied or brought back. */
+/** Serves the pages for emptying a node and bringing it back into service. */
 record MaintenanceApi(
     UserLookup visitors,
     ClusterCache latest,
@@ -62,7 +62,7 @@ record MaintenanceApi(
           false, "You don't have permission to see all guests of " + node + ".");
     }
     Instant opens = opens();
-    // Only a container's entry can make it wait for the window.
+    // Only a container can be made to wait for the window, and only through its entry.
     List<Integer> inWindow =
         opens != null
                 && fates.stream()
@@ -132,7 +132,7 @@ record MaintenanceApi(
         fate.reason());
   }
 
-  /** The forecast has asked the node, so it is more recent than the overview. */
+  /** The forecast queried the node directly, so its data is more recent than the overview. */
   private static GuestLine current(GuestLine line, MaintenanceForecast seen) {
     ObservedGuest guest = seen.inventory().guest(line.vmid());
     return guest == null || line.unseen() != null ? line : line.on(guest.node(), guest.running());

@@ -25,7 +25,7 @@ import pivm.server.service.ServiceUnavailable;
 
 /** Starts scheduled maintenances when their window has opened. */
 final class MaintenanceTimer implements AutoCloseable {
-  /** Also the head start of a command that waits for the same maintenance. */
+  /** This interval is also the head start given to a command that is waiting for the same maintenance. */
   private static final Duration TICK = Duration.ofSeconds(30);
 
   private final ClusterCache latest;
@@ -69,7 +69,7 @@ final class MaintenanceTimer implements AutoCloseable {
   }
 
   /**
-   * Starts a maintenance that is due. If the cluster is busy or away, the next tick tries again.
+   * Starts a maintenance that is due. If the cluster is busy or unreachable, the next tick tries again.
    */
   void tick() {
     try {
@@ -96,7 +96,7 @@ final class MaintenanceTimer implements AutoCloseable {
       implements ApplyClient {
     @Override
     public void settled(List<RunResumer.Report> reports) {
-      // The history of that run contains them.
+      // The settled steps appear in the history of the earlier run.
     }
 
     @Override

@@ -14,22 +14,22 @@ import pivm.server.service.Overview.Fact;
 import pivm.server.service.RunLine;
 import pivm.server.service.ServiceUnavailable;
 
-/** Summarizes the pages of other kinds than guests in a line each, for the start page. */
+/** Summarizes each kind of resource other than guests in one line for the start page. */
 record ManagedKinds(List<Source> kinds) {
   /** The page of a kind of resource. */
   interface Source {
     /** Returns the page's title and path, with a summary. */
     Fact fact(String summary);
 
-    /** Returns an empty text if nothing is declared, or visible to the user. */
+    /** Returns an empty string if nothing is declared or the user can't see any of it. */
     String summary(ClusterManager manager, Inventory inventory, AccessRights rights)
         throws InterruptedException;
   }
 
   /**
-   * Leaves out the kinds of which nothing is declared, or visible to the user.
+   * Omits the kinds of resource for which nothing is declared or visible to the user.
    *
-   * @param run the last run, after which they are read again; null if there is none
+   * @param run the last run, which causes the summaries to be reread when it changes; null if there is none
    */
   List<Fact> facts(
       ClusterCache.View view, AccessRights rights, @Nullable RunLine run, SideReadings side) {

@@ -15,7 +15,7 @@ import pivm.server.service.AccessRefused;
 /**
  * The endpoints for monitoring programs.
  *
- * @param cluster the name that people select it by; empty if it is the only one
+ * @param cluster the cluster's name; empty if there is only one cluster
  */
 record MonitoringAnswers(ClusterCache latest, UserLookup visitors, String cluster) {
   private static final Duration FRESH = Duration.ofSeconds(30);
@@ -38,7 +38,7 @@ record MonitoringAnswers(ClusterCache latest, UserLookup visitors, String cluste
   /**
    * Returns the metrics for Prometheus. This never starts an observation of the whole cluster.
    *
-   * @param token of Proxmox, as {@code USER@REALM!NAME=SECRET}
+   * @param token a Proxmox API token, as {@code USER@REALM!NAME=SECRET}
    */
   String metrics(String token) {
     AccessRights rights = visitors.ofToken(token);

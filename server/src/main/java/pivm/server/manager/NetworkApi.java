@@ -42,7 +42,7 @@ import pivm.server.service.PageHeader.Unconfirmed;
 import pivm.server.service.PageRequest;
 import pivm.server.service.RequestResult;
 
-/** The networks of nodes, and changes that revert unless a user confirms them. */
+/** Handles the nodes' networks, including changes that are reverted unless a user confirms them. */
 final class NetworkApi implements ManagedKinds.Source {
   private static final Duration FRESH = Duration.ofSeconds(20);
 
@@ -180,7 +180,7 @@ final class NetworkApi implements ManagedKinds.Source {
     return List.of(subject.split(" ")).contains(node);
   }
 
-  /** Blocked comes before waiting for approval, because an approval wouldn't help. */
+  /** The blocked state takes precedence over waiting for approval, because an approval wouldn't help. */
   private static GuestState state(String node, PlanReport report) {
     if (!unseen(node, report).isEmpty()) {
       return GuestState.UNKNOWN;
@@ -203,7 +203,7 @@ final class NetworkApi implements ManagedKinds.Source {
     return state;
   }
 
-  /** As {@code pivm network confirm} and {@code pivm network rollback}. */
+  /** Has the same effect as {@code pivm network confirm} or {@code pivm network rollback}. */
   RequestResult settle(LoggedInUser visitor, AccessRights rights, String node, boolean keep) {
     if (!node.matches("[A-Za-z0-9-]+") || !rights.has("/nodes/" + node, MODIFY)) {
       throw new AccessRefused(

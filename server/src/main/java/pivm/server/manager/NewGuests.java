@@ -21,7 +21,7 @@ import pivm.engine.rails.NodeMemory;
 import pivm.server.service.NewGuestView;
 import pivm.server.service.NewGuestView.Place;
 
-/** The images, storages and nodes for a new guest. */
+/** Lists the images, storages and nodes that are available for a new guest. */
 final class NewGuests {
   private static final Duration FRESH = Duration.ofMinutes(2);
   private static final String TEMPLATE = "vztmpl";
@@ -92,7 +92,7 @@ final class NewGuests {
         .toList();
   }
 
-  /** Returns the free space on the node with the most. */
+  /** Returns the largest amount of free space on any one node. */
   private static long free(Storage storage) {
     return storage.use().values().stream()
         .map(Storage.Use::available)

@@ -21,7 +21,7 @@ import pivm.gitops.agent.AgentState;
 
 /**
  * Selects the differences to apply next. On a cluster that follows git, these are the changes of
- * its commit. Manual changes stay until a person decides about them.
+ * its commit. Manual changes stay until someone decides what to do with them.
  *
  * @param manual guests that were changed manually, by VMID
  * @param declines declined questions
@@ -47,7 +47,7 @@ record NextChanges(
     return new NextChanges(planned, report(planned), manual, declines);
   }
 
-  /** Returns the guests that stay as they are, since their changes were declined. */
+  /** Returns the guests that are left unchanged because their changes were declined. */
   SortedSet<Integer> declined() {
     var guests = new TreeSet<Integer>();
     planned.reviewed().choices().stream()
@@ -81,8 +81,7 @@ record NextChanges(
   /**
    * Returns the steps that no commit requests.
    *
-   * @param kinds the other kinds that a commit changes; of the rest, only objects needed by guests
-   *     are downloaded
+   * @param kinds the kinds of resource besides guests that a commit changes; for all remaining kinds, only objects that guests need are downloaded
    */
   private static SortedSet<String> others(Plan plan, SortedSet<Integer> manual, Set<String> kinds) {
     var others = new TreeSet<String>();

@@ -5,11 +5,10 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One of several clusters. Users of shared realms don't have to log in twice: their own cluster
- * verifies them, and this one determines their rights here.
+ * One of several clusters. Users of shared realms don't have to log in twice: their home cluster verifies their identity, and this cluster determines their permissions.
  *
- * @param name the name that people select it by; empty if it is the only one
- * @param realms whose users are the same on other clusters with the same setting
+ * @param name the cluster's name; empty if there is only one cluster
+ * @param realms the realms whose users have the same identity on all clusters that share the realm
  * @param others the APIs of other clusters by their names
  */
 record OtherClusters(
@@ -22,12 +21,11 @@ record OtherClusters(
   }
 
   /**
-   * True if a user is the same here as on their own cluster, according to the settings of both
-   * clusters.
+   * True if the settings of both clusters say that the user has the same identity here as on their home cluster.
    */
   boolean shares(String user, ClusterApi home) {
     String realm = user.substring(user.indexOf('@') + 1);
-    // Each cluster has its own root, even if other users are the same.
+    // Each cluster has its own root account, even if other accounts are shared.
     return !user.equals("root@pam") && realms.contains(realm) && home.shares(realm);
   }
 }

@@ -49,7 +49,7 @@ record OtherNodes(PlanSheet sheet, AccessRights rights) {
     return moves;
   }
 
-  /** Adds the guest's memory to what is promised, so that all moves fit together. */
+  /** Counts the guest's memory as reserved on the target node, so that all suggested moves fit at the same time. */
   private @Nullable Move move(int vmid, Map<String, Long> promised, boolean proposes) {
     PlanningResult planned = sheet.planned();
     Inventory seen = planned.inventory();

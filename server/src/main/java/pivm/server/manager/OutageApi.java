@@ -25,14 +25,14 @@ import pivm.server.service.OutagesView.Prediction;
 import pivm.server.service.Overview.Fact;
 import pivm.server.service.RunLine;
 
-/** Predicts outages from the observation that the other pages show. */
+/** Predicts outages, using the same observation as the other pages. */
 record OutageApi(ClusterCache latest) {
   private static final String KEY = "outages";
   private static final Duration FRESH = Duration.ofMinutes(1);
   private static final int MOST_NAMES = 30;
   private static final int MOST_READ = 300;
 
-  /** Proxmox requires this to read votes and HA rules. */
+  /** Proxmox requires this privilege for reading votes and HA rules. */
   static boolean may(AccessRights rights) {
     return rights.has("/", "Sys.Audit");
   }
@@ -69,7 +69,7 @@ record OutageApi(ClusterCache latest) {
   }
 
   /**
-   * Returns the worst failure of a node and the power cut, in a sentence each.
+   * Describes the worst node failure and a power cut, in one sentence each.
    *
    * @param run the last run; null if there is none
    * @return empty before the first forecast, or if the user may not see it
@@ -77,7 +77,7 @@ record OutageApi(ClusterCache latest) {
   static List<Fact> facts(
       ClusterCache.View view, AccessRights rights, @Nullable RunLine run, SideReadings side) {
     Collection<ObservedGuest> guests = view.planned().inventory().guests().values();
-    // A forecast reads the missing configurations, which isn't worth thousands of calls here.
+    // A forecast would read all missing configurations, and this summary isn't worth thousands of API calls.
     if (!may(rights)
         || guests.stream().filter(guest -> guest.config() == null).count() > MOST_READ) {
       return List.of();

@@ -41,7 +41,7 @@ import pivm.server.service.RunView;
  */
 record OverviewBuilder(
     GuestOverview fleet, RunIndex past, AccessRights rights, @Nullable PastMoment asOf) {
-  /** Larger numbers of nodes, or guests, are summarized: a long list of names is not readable. */
+  /** Above this number, nodes or guests are summarized, because a long list of names is hard to read. */
   private static final int MOST_NODES = 12;
 
   private static final int MOST_GUESTS = 1500;
@@ -50,7 +50,7 @@ record OverviewBuilder(
 
   private static final int MOST_DRIFTS = 10;
 
-  /** States of the agent that the title, the commit and the list of waiting changes describe. */
+  /** The agent states that are already conveyed by the title, the commit and the list of waiting changes. */
   private static final Set<SyncStatus.State> SHOWN =
       EnumSet.of(
           SyncStatus.State.APPLIED,
@@ -87,8 +87,7 @@ record OverviewBuilder(
         git != null && told ? git.details() : List.of(),
         git == null
             ? null
-            // The status contains names and numbers of guests, so only users who can see all of
-            // them get it.
+            // The status contains guest names and counts, so it is only shown to users who can see all guests.
             : sight.whole()
                 ? git(git, AgentState.of(view.store()).applied())
                 : "This cluster follows git.",
@@ -114,7 +113,7 @@ record OverviewBuilder(
         Assistants.of(view.store(), rights));
   }
 
-  /** Returns the state of the repository that the title doesn't contain. */
+  /** Returns details of the repository's state that the title doesn't mention. */
   private static String git(SyncStatus status, @Nullable String applied) {
     return status.state() != SyncStatus.State.REFUSED
         ? SHOWN.contains(status.state()) && applied != null ? "" : status.plain()
@@ -124,8 +123,7 @@ record OverviewBuilder(
   }
 
   /**
-   * Returns the messages, the most severe first; if there are none, one saying that everything is
-   * in sync.
+   * Returns the messages, most severe first. If there are none, returns a single message saying that everything is in sync.
    */
   ClusterHeadline headline() {
     ClusterCache.View view = fleet.view();
@@ -195,8 +193,7 @@ record OverviewBuilder(
   }
 
   /**
-   * For people who see only some guests: the state of the others is neither shown nor reported as
-   * fine.
+   * Summarizes the state for users who can only see some guests. The other guests are neither shown nor reported as healthy.
    */
   private static String standing(List<GuestLine> seen) {
     long scheduled = seen.stream().filter(guest -> guest.state() == GuestState.SCHEDULED).count();
@@ -211,7 +208,7 @@ record OverviewBuilder(
             + " in sync with git.";
   }
 
-  /** Without any declaration, the page shows the first steps. */
+  /** If nothing is declared yet, the page shows the steps for getting started. */
   private static @Nullable First first(ClusterCache.View view, int guests, int proposals) {
     if (!view.planned().desired().guests().isEmpty() || !view.report().isEmpty()) {
       return null;
@@ -246,8 +243,7 @@ record OverviewBuilder(
   }
 
   /**
-   * Lists unreadable parts, except nodes that are offline and their guests, which the title
-   * contains.
+   * Lists the parts that couldn't be read, except offline nodes and their guests, which the title already mentions.
    */
   private static List<String> unseen(Inventory seen) {
     Set<String> told = new HashSet<>();

@@ -18,8 +18,7 @@ import pivm.engine.run.progress.RunEvent;
 /**
  * Applies the selection that a person has made on a page.
  *
- * @param against returns the reason why the person may not do it any more, checked when the run
- *     starts; empty if they may
+ * @param against called when the run starts; returns the reason why the user is no longer permitted to apply the selection, or empty if they still are
  * @param afterwards runs after a successful run, before another one may start
  */
 record PageApplyClient(
@@ -31,7 +30,7 @@ record PageApplyClient(
 
   @Override
   public void settled(List<RunResumer.Report> reports) {
-    // The history of that run contains them.
+    // The settled steps appear in the history of the earlier run.
   }
 
   /** The user only approved what was shown. */
@@ -61,7 +60,7 @@ record PageApplyClient(
     return new PlanDecision.Leave();
   }
 
-  /** Reports changes that now wait for their restart. */
+  /** Reports changes that are now pending until the guest restarts. */
   @Override
   public void begins(Proposal answered) {
     PlanningResult planned = answered.planned();

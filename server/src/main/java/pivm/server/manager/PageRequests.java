@@ -75,7 +75,7 @@ final class PageRequests {
     }
   }
 
-  /** Returns the backup that a request names; null for none. It must be the guest's own. */
+  /** Returns the backup that a request names; null for none. The backup must belong to the guest. */
   private static @Nullable String backup(PageRequest request) {
     if (request.verb().detail() != PageRequest.Detail.BACKUP || request.detail().isEmpty()) {
       return null;
@@ -103,7 +103,7 @@ final class PageRequests {
 
   /**
    * Only people who could do the same in Proxmox may see a plan, since planning reads guests and
-   * nodes. The answer doesn't reveal the existence of a guest.
+   * nodes. The answer doesn't reveal whether a guest exists.
    *
    * @throws AccessRefused for everyone else
    */
@@ -153,7 +153,7 @@ final class PageRequests {
         need(rights.has("/vms", "VM.Audit"), "VM.Audit");
       }
       case Request.Undo _ -> {
-        // The guests are named by the run's record: see PastRuns.checkUndo.
+        // The run's record lists the guests; see PastRuns.checkUndo.
       }
       case Request.UpdateAll _,
           Request.ShutDownCluster _,
@@ -164,7 +164,7 @@ final class PageRequests {
     }
   }
 
-  /** True if a person may request it, so that a page offers it. */
+  /** True if a person may make this request; pages only offer permitted actions. */
   static boolean may(PageRequest request, AccessRights rights) {
     try {
       check(request, rights);
@@ -206,7 +206,7 @@ final class PageRequests {
     return request.object().matches("\\d{3,9}") ? Integer.parseInt(request.object()) : 0;
   }
 
-  /** True if git declares another power state, so that the guest must be held to keep this one. */
+  /** True if git declares a different power state, so the guest must be held to keep the requested state. */
   static boolean against(PageRequest request, @Nullable DesiredGuest entry) {
     DesiredGuest.Power power =
         request(request) instanceof Request.Act(_, var action, _) ? action.power() : null;

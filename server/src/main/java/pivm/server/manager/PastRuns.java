@@ -44,7 +44,7 @@ final class PastRuns {
     return start;
   }
 
-  /** An undo also changes the guests' entries, so it needs the rights to propose that. */
+  /** An undo also changes the guests' manifest entries, so it requires permission to propose such changes. */
   static boolean mayUndo(Run run, AccessRights rights) {
     RunChanges changes = RunChanges.of(run);
     return run.ended() != null
@@ -90,7 +90,7 @@ final class PastRuns {
     }
     RunLine.Result result = RunIndex.result(end);
     String what = RunIndex.what(run, start.changes());
-    // The summary of a run that was partly done counts what is left.
+    // For a partly completed run, the summary counts the remaining changes.
     String title = result == RunLine.Result.PARTLY ? what : what + ": " + result.text();
     return new RunView(run.id(), title, false, since(start.at(), last), List.of(), steps, null);
   }
@@ -133,7 +133,7 @@ final class PastRuns {
         done || outcome == null ? List.of() : outcome.log());
   }
 
-  /** Returns a step that was never sent, or had nothing to send. */
+  /** Returns the view of a step that was never sent or had nothing to send. */
   private static StepView unsent(
       JournalRecord.Outcome outcome, JournalRecord.RunStarted start, IntFunction<String> names) {
     int vmid = RunBoard.vmid(outcome.step());
@@ -173,7 +173,7 @@ final class PastRuns {
     return omission;
   }
 
-  /** Returns a guest's change without the name in front of it. */
+  /** Returns the description of a guest's change without the leading guest name. */
   private static String aim(List<String> changes, int vmid) {
     return changes.stream()
         .filter(one -> PastChanges.vmid(one) == vmid)

@@ -63,7 +63,7 @@ final class PlanApi implements PlanService {
         .toList();
   }
 
-  /** Counts the changes that the questions cover: a guest counts once, as on the map. */
+  /** Counts the changes that the questions cover. Each guest counts once, as on the map. */
   static int changes(List<Question> questions) {
     return (int)
         questions.stream()
@@ -136,7 +136,7 @@ final class PlanApi implements PlanService {
     }
   }
 
-  /** Limits a request for everything declared to the selected guests. */
+  /** Narrows a request to apply all declarations down to the selected guests. */
   private static Request request(PageRequest request, PlanSelection choice) {
     if (!request.isAll() || !choice.steps().isEmpty()) {
       return PageRequests.request(request);
@@ -159,8 +159,7 @@ final class PlanApi implements PlanService {
     PlanSelection choice = sheet.choice(answers, false).orElse(null);
     String wrong = wrong(sheet, choice, plan, answers, false);
     if (choice != null && wrong.isEmpty()) {
-      // No step could run now, since the window is closed, so the permissions for all of them are
-      // checked.
+      // No step can run while the window is closed, so the permissions are checked for all steps.
       PlanningResult chosen = answered(sheet, choice);
       wrong = against(sheet.judge(chosen), chosen.plan().steps());
     }
@@ -266,8 +265,7 @@ final class PlanApi implements PlanService {
   }
 
   /**
-   * True if the form approves a question, which requires the guest's name if its data would be
-   * lost.
+   * True if the form approves a question. If a guest would lose data, the user must have typed its name.
    */
   private static boolean isGiven(Submission said, Question asked) {
     return !asked.takesName() || asked.isApprovedBy(said.typed());
@@ -302,7 +300,7 @@ final class PlanApi implements PlanService {
     return against.isEmpty() ? "" : against + " Nothing was done.";
   }
 
-  /** Checks the rights again, since the person may have lost one. */
+  /** Checks the permissions again, since some may have been revoked in the meantime. */
   private String against(LoggedInUser visitor, PlanningResult answered) {
     try {
       return PermissionCheck.of(answered.request(), visitors.rightsNow(visitor))

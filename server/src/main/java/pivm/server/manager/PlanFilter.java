@@ -17,7 +17,7 @@ import pivm.engine.rails.review.Rails;
 import pivm.engine.report.PlanGroup;
 
 /**
- * Filters a plan by its reader's rights. Every view of a plan goes through here: it contains only
+ * Filters a plan by its reader's rights. Every view of a plan passes through this filter, so it contains only
  * guests that the reader may see, and its messages mention no others.
  */
 final class PlanFilter {
@@ -33,7 +33,7 @@ final class PlanFilter {
               + "|(?:/vms/)?(?<path>\\d{3,9})(?:/[a-z-]+)?(?![\\p{L}\\d._-])"
               + "|[\\p{L}\\d](?:[\\p{L}\\d._-]*[\\p{L}\\d])?");
 
-  /** Terminal commands in messages, for which the page has buttons. */
+  /** Matches terminal commands in messages that the page replaces with buttons. */
   private static final Pattern BUTTON =
       Pattern.compile("(?:\\. Release it)?: pivm guest (?:release|reboot|start) \\d+\\.?$");
 
@@ -66,7 +66,7 @@ final class PlanFilter {
     }
   }
 
-  /** True if they may see every guest, and every other object of the plan. */
+  /** True if the user may see every guest, and every other object of the plan. */
   boolean whole() {
     return hidden.isEmpty() && allObjects;
   }
@@ -87,7 +87,7 @@ final class PlanFilter {
     return guests.judged(rest, Rails.review(rest));
   }
 
-  /** True for a storage, pool or other object of a collection that they may not see. */
+  /** True for a storage, pool or other object of a collection that the user may not see. */
   private boolean hides(String subject) {
     return ClusterCollections.ALL.stream()
         .anyMatch(row ->
@@ -95,7 +95,7 @@ final class PlanFilter {
                 && !row.toSee(subject.substring(subject.lastIndexOf(' ') + 1)).holds(rights));
   }
 
-  /** Filters the groups of a plan with all their texts. */
+  /** Filters the groups of a plan, including all of their text. */
   List<PlanGroup> of(List<PlanGroup> groups) {
     return groups.stream()
         .map(group ->
@@ -109,7 +109,7 @@ final class PlanFilter {
         .toList();
   }
 
-  /** Returns a line with an additional note, if it isn't empty. */
+  /** Returns the line with the note added, unless the note is empty. */
   PlanGroup.Line noting(PlanGroup.Line line, String note) {
     return note.isEmpty()
         ? line

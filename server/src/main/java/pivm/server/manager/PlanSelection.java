@@ -54,7 +54,7 @@ record PlanSelection(
     return new PlanSelection(done, others, answers);
   }
 
-  /** Identifies the changes of a guest. The node of a new guest is selected each time. */
+  /** Identifies the changes to a guest. A new guest's node is ignored, because every plan chooses it afresh. */
   private static String done(PlanningResult planned, int vmid) {
     if (planned.inventory().guest(vmid) == null) {
       return "new";
@@ -120,8 +120,7 @@ record PlanSelection(
   }
 
   /**
-   * Returns the answers to the questions of a plan that is reduced to the selection. Selecting each
-   * guest also approves the number of changes made at once.
+   * Returns the answers to the questions of a plan that is reduced to the selection. Because the user selected each guest, the number of simultaneous changes counts as approved too.
    */
   List<Answer> given(PlanningResult chosen) {
     var given = new ArrayList<Answer>();

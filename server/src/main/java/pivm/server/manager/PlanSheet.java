@@ -53,7 +53,7 @@ final class PlanSheet {
   private final PlanFilter sight;
   private final PermissionCheck judge;
 
-  /** The questions by their ids on the page, each about one line. */
+  /** The questions, keyed by their ids on the page. Each question concerns one line. */
   private final SortedMap<String, List<Question>> asked = new TreeMap<>();
 
   private final List<Part> parts = new ArrayList<>();
@@ -94,7 +94,7 @@ final class PlanSheet {
     return judge;
   }
 
-  /** Checks the rights for the answered plan: a backup needs a privilege too. */
+  /** Checks the permissions for the plan as answered, because a backup requires a privilege too. */
   PermissionCheck judge(PlanningResult answered) {
     return PermissionCheck.of(answered.request(), rights);
   }
@@ -135,7 +135,7 @@ final class PlanSheet {
                 rooms(Set.copyOf(line.steps()))));
       }
     }
-    // Questions that no line of the plan contains get a line of their own.
+    // Questions that don't belong to any line of the plan get a line of their own.
     for (Question one : open) {
       if (!placed.contains(one) && (vmid(one) == 0 || sight.sees(vmid(one)))) {
         var line =
@@ -173,7 +173,7 @@ final class PlanSheet {
     };
   }
 
-  /** Returns the category of a part: answered changes of all groups are listed together. */
+  /** Returns the category of a part. Changes that have been answered are listed together, whatever their group. */
   private static Category category(Kind kind, PlanGroup group) {
     return switch (kind) {
       case ASKS, APPROVED, DECLINED -> Category.APPROVAL;
@@ -181,7 +181,7 @@ final class PlanSheet {
     };
   }
 
-  /** Returns the steps of a line, with all others of its guests. */
+  /** Returns the steps of a line, plus all other steps for the same guests. */
   private Set<String> steps(PlanGroup.Line line) {
     var steps = new TreeSet<>(line.steps());
     for (Step step : planned.plan().steps()) {
@@ -260,7 +260,7 @@ final class PlanSheet {
           }
           case Operation.Rollback _ -> lost = Lost.NEWER_THAN_SNAPSHOT;
           default -> {
-            // The others delete disks at most.
+            // The other changes delete nothing more than disks.
           }
         }
       }
@@ -273,7 +273,7 @@ final class PlanSheet {
     return window.open() || window.opens() == null ? "" : view.dates().next(window.opens());
   }
 
-  /** Returns the effect of all changes on the memory of nodes, except blocked and declined ones. */
+  /** Returns how the changes affect the nodes' memory, ignoring blocked and declined changes. */
   List<Room> rooms() {
     Set<String> steps = new HashSet<>();
     for (Part part : parts) {
@@ -286,7 +286,7 @@ final class PlanSheet {
     return rooms(steps);
   }
 
-  /** Returns the memory that steps take from their nodes, or release, if it is visible there. */
+  /** Returns how much memory the steps take up or release on each node, where the change is large enough to show. */
   private List<Room> rooms(Set<String> steps) {
     SortedMap<String, Long> more = new TreeMap<>();
     for (Step step : planned.plan().steps()) {

@@ -25,7 +25,7 @@ import pivm.server.service.PlanView.Kind;
 /** Creates the page of a plan, from the title to the results of the safety rails. */
 record PlanViews(
     PageRequest request, ClusterCache.View seen, PlanSheet sheet, AccessRights rights) {
-  /** With more changes, the title only contains their number. */
+  /** If there are more changes than this, the title only gives their number. */
   private static final int MOST_NAMES = 3;
 
   PlanView view(CommitIndex commits) {
@@ -65,7 +65,7 @@ record PlanViews(
         .toList();
   }
 
-  /** Returns what an undo can't restore, and what it does to manifests. */
+  /** Describes what an undo can't restore and how it affects the manifests. */
   private List<PlanView.Aside> asides() {
     List<String> remains =
         seen.proposal().remains().stream()
@@ -133,7 +133,7 @@ record PlanViews(
         .toList();
   }
 
-  /** True if at least a part can be applied; a network can only be applied as a whole. */
+  /** True if at least part of the plan can be applied. A network change can only be applied as a whole. */
   private boolean runs() {
     List<PlanReport.StepLine> steps = sheet.report().steps();
     long blocked = steps.stream().filter(one -> one.standing() == Standing.BLOCKED).count();

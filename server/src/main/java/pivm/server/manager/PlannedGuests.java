@@ -15,8 +15,8 @@ import pivm.server.service.GuestLine;
 final class PlannedGuests {
 
   /**
-   * @param states of all guests in the plan, by VMID
-   * @param why the reasons for them
+   * @param states the states of all guests in the plan, by VMID
+   * @param why the reasons for those states
    */
   static List<GuestLine> of(
       ClusterCache.View view, Map<Integer, GuestState> states, Map<Integer, String> why) {
@@ -49,7 +49,7 @@ final class PlannedGuests {
     return List.copyOf(guests);
   }
 
-  /** Returns 0 if the entry leaves it to Proxmox or to a template. */
+  /** Returns 0 if the entry doesn't set the memory, so that Proxmox or a template determines it. */
   private static long memory(DesiredGuest entry) {
     String mib = DeclaredField.says(entry, List.of("memory"));
     return mib != null && mib.matches("\\d{1,9}") ? Long.parseLong(mib) << 20 : 0;

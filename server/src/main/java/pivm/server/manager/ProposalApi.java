@@ -52,7 +52,7 @@ final class ProposalApi implements ProposalService {
   private final ClusterIndex index;
   private volatile @Nullable Proposals proposals;
 
-  /** The effects of merges, by branch: only a forge stores them with a proposal. */
+  /** The effect of merging each branch. It is kept here because only a forge can store it with the proposal. */
   private final Map<String, String> plans = new ConcurrentHashMap<>();
 
   ProposalApi(UserLookup visitors, ClusterCache latest, ClusterIndex index) {
@@ -61,7 +61,7 @@ final class ProposalApi implements ProposalService {
     this.index = index;
   }
 
-  /** Without this, nothing can be proposed. */
+  /** Nothing can be proposed until this method has been called. */
   void use(Proposals found) {
     proposals = found;
   }
@@ -353,8 +353,7 @@ final class ProposalApi implements ProposalService {
   }
 
   /**
-   * A title may contain the name of any guest, so people who may not see all of them get only their
-   * own proposals.
+   * A title may name any guest, so users who can't see all guests only get their own proposals.
    */
   @Override
   public ProposalsView all(LoggedInUser visitor) {

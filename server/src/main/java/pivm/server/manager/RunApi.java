@@ -32,7 +32,7 @@ record RunApi(
       return run(visitor, last.id());
     }
     RunView now = board.view(index::name);
-    // The plan of the agent's run is not known here; its record contains it.
+    // The plan of a run started by the agent isn't known here, but it is in the run's record.
     boolean told = now.going() || now.id().isEmpty() || board.announced();
     boolean current = (id.isEmpty() || id.equals(now.id())) && told;
     String shown = id.isEmpty() ? now.id() : id;
@@ -48,7 +48,7 @@ record RunApi(
     }
     RunView theirs = view.only(vmid -> GuestOverview.sees(rights, vmid));
     int seen = theirs.steps().size();
-    // The title of a past run names all its guests, so the user must be allowed to see them.
+    // The title of a past run names all its guests, so the user needs permission to see all of them.
     if (current ? seen == 0 && !view.steps().isEmpty() : seen < view.steps().size()) {
       throw new AccessRefused(
           false, "There is no run " + id + ", or you don't have permission to see it.");

@@ -32,7 +32,7 @@ import pivm.server.service.ChangeCounter;
 import pivm.server.service.RunView;
 import pivm.server.service.RunView.StepView;
 
-/** The current run, or the last one since the start of this process. */
+/** Tracks the current run, or else the most recent run since this process started. */
 final class RunBoard implements RunEventListener {
   private static final int MOST_LINES = 12;
   private static final String UNTOUCHED = "Nothing has run yet";
@@ -78,7 +78,7 @@ final class RunBoard implements RunEventListener {
     this.time = time;
   }
 
-  /** True if nothing was run, or refused, since this process started. */
+  /** True if no run has been started or refused since this process started. */
   synchronized boolean untouched() {
     return title.equals(UNTOUCHED);
   }
@@ -88,7 +88,7 @@ final class RunBoard implements RunEventListener {
     return !operations.isEmpty();
   }
 
-  /** Receives the plan of the next run, for the descriptions of its steps. */
+  /** Receives the plan of the next run, which supplies the descriptions of the steps. */
   synchronized void announce(PlanReport plan, DateText dates) {
     operations.clear();
     plan.steps().forEach(line -> operations.put(line.id(), line.step().operation()));
@@ -105,7 +105,7 @@ final class RunBoard implements RunEventListener {
     going = true;
   }
 
-  /** Prefers a description with values, then a single word, then none. */
+  /** Prefers a description with values to a single word, and a single word to no description. */
   private static String aim(PlanGroup.Line line) {
     boolean lost = line.sign() == PlanSign.DESTROYS;
     return lost || line.what().isEmpty() ? line.word() : line.what();
@@ -228,7 +228,7 @@ final class RunBoard implements RunEventListener {
   /**
    * Returns the state of the run from its events, without the details that only its record has.
    *
-   * @param names of guests by their VMID
+   * @param names the guests' names by VMID
    */
   synchronized RunView view(IntFunction<String> names) {
     List<StepView> all = new ArrayList<>();

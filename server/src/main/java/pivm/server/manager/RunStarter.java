@@ -38,7 +38,7 @@ final class RunStarter {
   /**
    * A run to be started.
    *
-   * @param hold prevents git from reverting it; null if git declares the same
+   * @param hold the hold that keeps the change from being reset to git; null if git declares the same state
    * @param against see {@link PageApplyClient#against}
    */
   record Order(
@@ -74,7 +74,7 @@ final class RunStarter {
     void run(ClusterManager manager) throws InterruptedException;
   }
 
-  /** Starts a job in a user's name, unless another one is in progress. */
+  /** Starts a job on behalf of a user, unless another job is in progress. */
   void start(String user, Job job) {
     start(user, () -> {}, job);
   }

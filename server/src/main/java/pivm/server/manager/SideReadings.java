@@ -11,11 +11,10 @@ import pivm.server.service.ChangeCounter;
 import pivm.server.service.ServiceUnavailable;
 
 /**
- * Reads what pages show beside their main content, in the background. The last value stays until
- * the next one is there, so that parts of an open page don't vanish after each change.
+ * Reads a page's secondary content in the background. The previous value is kept until a new one is available, so that parts of an open page don't vanish after each change.
  */
 final class SideReadings {
-  /** Enough for a small cluster, so that a page without JavaScript is complete at once. */
+  /** This wait is long enough for a small cluster, so that a page is complete on first load even without JavaScript. */
   private static final Duration FIRST = Duration.ofMillis(600);
 
   private static final int MOST = 200;
@@ -37,14 +36,14 @@ final class SideReadings {
   /**
    * Returns the last value; null if there is none yet.
    *
-   * @param basis of the value, which is read again if this has changed, or after ten minutes
+   * @param basis the data that the value depends on; the value is reread when this changes, or after ten minutes
    */
   <T> @Nullable T last(
       ClusterCache.View view, Object key, Object basis, ClusterCache.Reading<T> source) {
     return value(view, key, basis, FIRST, source);
   }
 
-  /** Variant for a value that only holds for its key, and is worth a longer wait. */
+  /** Variant for a value that is only valid for its key and is worth waiting longer for. */
   <T> @Nullable T exact(ClusterCache.View view, Object key, ClusterCache.Reading<T> source) {
     return value(view, key, key, ClusterCache.AT_ONCE, source);
   }
@@ -82,7 +81,7 @@ final class SideReadings {
       Based<T> read = reading.awaited(patience);
       return read == null ? null : read.value();
     } catch (AccessRefused | ServiceUnavailable | ProxmoxException unread) {
-      // The page that this part leads to shows the reason.
+      // The page that this section links to shows the reason.
       return null;
     }
   }

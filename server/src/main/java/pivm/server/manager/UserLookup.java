@@ -34,7 +34,7 @@ import pivm.server.service.ServiceUnavailable;
 
 /** Asks Proxmox for the identity and the rights of users. PIVM has no users of its own. */
 final class UserLookup {
-  /** The time after which a right revoked in Proxmox is no longer valid here. */
+  /** The longest time for which a permission revoked in Proxmox remains valid here. */
   private static final Duration FRESH = Duration.ofSeconds(30);
 
   /** If reading the permissions takes longer, the previous ones are used for displaying pages. */
@@ -55,7 +55,7 @@ final class UserLookup {
 
   /**
    * @param managers reads the permissions of users who are logged in to another cluster
-   * @param latest knows if the cluster is reachable
+   * @param latest reports whether the cluster is reachable
    */
   UserLookup(
       List<Endpoint> nodes,
@@ -70,7 +70,7 @@ final class UserLookup {
     this.managers = managers;
   }
 
-  /** Returns the realms as Proxmox's own page offers them before the login. */
+  /** Returns the realms as they are listed on Proxmox's own login page. */
   static List<Realm> realms(ClusterManager manager) {
     List<Json.Obj> all =
         new ArrayList<>(
@@ -263,7 +263,7 @@ final class UserLookup {
     }
   }
 
-  /** Their own cluster verifies the identity, and this one determines the rights here. */
+  /** The user's home cluster verifies their identity, and this cluster determines their permissions. */
   private AccessRights askForOther(LoggedInUser visitor) {
     ClusterApi home = neighbours.others().apply(visitor.home());
     if (home == null || !neighbours.shares(visitor.user(), home)) {

@@ -19,17 +19,17 @@ import pivm.gitops.agent.AgentState;
 import pivm.gitops.proposal.Proposals;
 import pivm.server.service.Overview.Wait;
 
-/** Lists changes that are waiting for a person or for a later time, for the start page. */
+/** Lists, for the start page, the changes that are waiting for a person or for a later time. */
 record WaitingChanges(GuestOverview fleet, AccessRights rights) {
   private static final int MOST_PROPOSALS = 3;
   private static final int MOST_WAITS = 8;
   private static final int MOST_NAMED = 4;
 
-  /** Changes that need nothing from a person. */
+  /** Changes that need no action from anyone. */
   private static final Set<Category> GOES_ON =
       EnumSet.of(Category.FREE, Category.APPROVED, Category.LEFT);
 
-  /** Returns the changes that the user can approve, or else those that others have to. */
+  /** Returns the changes that the user can approve or, if there are none, the changes that others must approve. */
   List<PlanGroup.Line> asked() {
     List<Question> mine = PlanApi.answerable(fleet.view(), rights);
     return lines(groups(), mine.isEmpty() ? PlanApi.questions(fleet.view(), rights) : mine);
@@ -107,7 +107,7 @@ record WaitingChanges(GuestOverview fleet, AccessRights rights) {
         .toList();
   }
 
-  /** Returns the first time at which the page or the agent saw one of the changes wait. */
+  /** Returns the earliest time at which the page or the agent saw one of these changes waiting. */
   private @Nullable Instant since(List<PlanGroup.Line> lines) {
     AgentState agent = AgentState.of(fleet.view().store());
     Instant told = agent.outcome().since();
@@ -123,7 +123,7 @@ record WaitingChanges(GuestOverview fleet, AccessRights rights) {
         .orElse(null);
   }
 
-  /** All questions are answered on one page, so they share a line. */
+  /** All questions are answered on the same page, so they are listed on a single line. */
   private Wait approval(List<PlanGroup> groups, List<Question> questions, boolean mine) {
     List<PlanGroup.Line> lines = lines(groups, questions);
     List<String> said = lines.stream().map(line -> line.names() + " " + line.predicate()).toList();
@@ -157,7 +157,7 @@ record WaitingChanges(GuestOverview fleet, AccessRights rights) {
         later ? "See plan" : "See why");
   }
 
-  /** True if it is about a node that is offline, or only about its guests. */
+  /** True if this concerns an offline node, or only guests on such a node. */
   private static boolean isOffline(PlanGroup.Line line, Inventory seen) {
     return line.vmids().isEmpty()
         ? seen.node(line.names()) != null && !seen.online(line.names())

@@ -5,7 +5,7 @@ import org.jspecify.annotations.Nullable;
 import pivm.server.service.AssistantPlan;
 import pivm.server.service.AssistantPlan.Effect;
 
-/** The page with a plan of an AI assistant, to approve or decline it. */
+/** The page on which a user approves or declines an AI assistant's plan. */
 public final class AssistantPlanPage {
 
   public static Html of(AssistantPlan plan, PageFrame frame) {

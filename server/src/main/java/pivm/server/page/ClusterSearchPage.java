@@ -15,16 +15,16 @@ public final class ClusterSearchPage {
   /**
    * The answer of one cluster.
    *
-   * @param unreachable true if it is from the last observation of a cluster that is away
+   * @param unreachable true if the cluster is unreachable and the answer comes from its last observation
    */
   public record Searched(SearchResult result, boolean unreachable) {}
 
   private record Hit(String cluster, GuestLine guest) {}
 
   /**
-   * @param found by cluster, for those that answered
+   * @param found the results of each cluster that answered
    * @param silent clusters that didn't answer in time
-   * @param closed clusters at which the user is not logged in
+   * @param closed clusters that the user isn't logged in to
    */
   public static Html of(
       String words, SortedMap<String, Searched> found, List<String> silent, List<String> closed) {

@@ -35,7 +35,7 @@ public final class ClustersPage {
 
   /**
    * @param all clusters by name
-   * @param only the {@linkplain #word word} of the group to show; anything else for all
+   * @param only the {@linkplain #word word} of the group to show; any other value shows all groups
    */
   public static Html of(SortedMap<String, ClusterStanding> all, String only, Instant now) {
     return new ClustersPage(all, now).page(only);

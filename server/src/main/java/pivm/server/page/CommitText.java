@@ -29,7 +29,7 @@ final class CommitText {
         : Html.of("<a href=\"{}\" rel=\"noopener\">{}</a>", commit.page(), id);
   }
 
-  /** Variant for a commit whose time is that of writing it, not of its merge. */
+  /** Variant for a commit whose timestamp is when it was written rather than merged. */
   static Html written(CommitLine commit) {
     return Html.of(
         "{} “{}” by {}{}{}",

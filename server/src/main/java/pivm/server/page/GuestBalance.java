@@ -7,7 +7,7 @@ import pivm.engine.report.GuestState;
 import pivm.server.service.StateCount;
 
 /**
- * The number of guests in each state. It is both the legend of the map and the filter of the list.
+ * Shows the number of guests in each state. It serves both as the map's legend and as the list's filter.
  */
 final class GuestBalance {
 

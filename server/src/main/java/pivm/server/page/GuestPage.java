@@ -136,7 +136,7 @@ public final class GuestPage {
     return forms.form("row", Html.of("{}{}{}{}", edit, console, snapshot, hold));
   }
 
-  /** The differences and the possible actions. */
+  /** Shows the differences and the available actions. */
   private Html answer() {
     List<Field> differ = seen.differences();
     if (differ.isEmpty() || seen.hold() != null) {
@@ -217,7 +217,7 @@ public final class GuestPage {
         String.join(", ", seen.differences().stream().map(Field::name).toList()));
   }
 
-  /** Leads to the preview of the change, with its plan. */
+  /** Links to a preview of the change and its plan. */
   private Html growth(LoadView.Growth growth) {
     return growth.field().isEmpty()
         ? Html.of("<p class=\"soft\">{}</p>", growth.note())

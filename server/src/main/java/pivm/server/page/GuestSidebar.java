@@ -72,7 +72,7 @@ final class GuestSidebar {
   }
 
   /**
-   * @param forGood true to also offer a change of git
+   * @param forGood true to also offer making the change in git
    */
   static Html choice(String question, boolean forGood) {
     return Html.of(

@@ -13,7 +13,7 @@ import pivm.server.service.SearchQuery;
 import pivm.server.service.SearchResult;
 import pivm.server.service.SearchResult.Other;
 
-/** The list of guests, one page at a time, with other matches of the search. */
+/** The paginated list of guests, followed by any other search results. */
 public final class GuestsPage {
   private static final Pattern ONE = Pattern.compile("(tag|node):(\\S+)");
 

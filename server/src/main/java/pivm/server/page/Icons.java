@@ -56,8 +56,7 @@ final class Icons {
   }
 
   /**
-   * The number of a change. Its shape shows the effect: round for harmless, a diamond for
-   * interruptions, a square for data loss.
+   * Draws the numbered marker of a change. Its shape shows the effect: a circle for harmless changes, a diamond for interruptions and a square for data loss.
    *
    * @param tone {@code calm}, {@code stirs}, {@code loses}, {@code stuck}
    */

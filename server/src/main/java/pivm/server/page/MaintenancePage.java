@@ -11,13 +11,13 @@ import pivm.server.service.MaintenanceView;
 import pivm.server.service.MaintenanceView.GuestFate;
 import pivm.server.service.Overview;
 
-/** The page on which a node is emptied, shown as empty, or brought back. */
+/** The page for emptying a node, viewing its empty state and bringing it back into service. */
 public final class MaintenancePage {
   /** The prefix of the form field for a guest's choice, followed by its VMID. */
   public static final String CHOICE = "shutdown-";
 
   public static Html of(MaintenanceView seen, PageFrame frame) {
-    // Before the return, the guests that were shut down need no choice.
+    // Before the node returns, the user has nothing to choose for the guests that were shut down.
     List<GuestFate> stuck =
         seen.fates().stream()
             .filter(fate -> !fate.moves() && !(seen.returns() && fate.way() == Way.SHUT_DOWN))
@@ -53,7 +53,7 @@ public final class MaintenancePage {
             seen.scheduled()));
   }
 
-  /** A return can only wait if something restarts. */
+  /** Bringing a node back can only be postponed if it involves a restart. */
   private static Html later(MaintenanceView seen) {
     boolean waits =
         !seen.returns()
@@ -163,7 +163,7 @@ public final class MaintenancePage {
         reply);
   }
 
-  /** Only a choice in the guest's entry is preselected. */
+  /** An option is only preselected if the guest's entry declares it. */
   private static Html choice(MaintenanceView seen, GuestFate fate) {
     String name = CHOICE + fate.vmid();
     Html inWindow =
@@ -261,7 +261,7 @@ public final class MaintenancePage {
             Html.all(lines.stream().map(line -> Html.of("<p>{}</p>", line)).toList())));
   }
 
-  /** Names of keys and guests, which contain digits, keep their case. */
+  /** Key and guest names, recognised by their digits, keep their case. */
   private static String sentence(String text) {
     return text.matches("(?s)[a-z]+ .*")
         ? Character.toUpperCase(text.charAt(0)) + text.substring(1)

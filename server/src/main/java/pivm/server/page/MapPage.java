@@ -25,7 +25,7 @@ import pivm.server.service.StateCount;
 public final class MapPage {
   private static final int MOST_RISKS = 5;
 
-  /** Up to this many nodes leave space next to the map. */
+  /** With this many nodes or fewer, there is free space next to the map. */
   private static final int FEW_NODES = 3;
 
   private static final Html PROPOSED =
@@ -110,7 +110,7 @@ public final class MapPage {
         : Html.of("{}{}", Html.when(!told, paragraph(git)), paragraph(checked));
   }
 
-  /** Leads from the headline about a failed node to its guests. */
+  /** Links the headline about a failed node to that node's guests. */
   private static Html offline(Overview seen) {
     List<Html> buttons =
         seen.nodes().stream()
@@ -176,7 +176,7 @@ public final class MapPage {
             : Html.of("<ul class=\"list\">{}</ul>", Html.all(waits)));
   }
 
-  /** The assistants' plans that need an answer. */
+  /** Lists the assistants' plans that need an answer. */
   static List<Html> asked(Overview seen) {
     List<Html> asked = new ArrayList<>();
     if (seen.assistants() != null) {

@@ -91,13 +91,13 @@ final class NodeMap {
     return nodes <= MOST_IN_ROW ? nodes : Math.ceilDiv(nodes, 2);
   }
 
-  /** The memory of the largest node in GiB. If the user may not see it, a usual size is assumed. */
+  /** The memory of the largest node in GiB. If the user may not see it, a typical size is assumed. */
   private static double largest(List<NodeView> nodes) {
     double known = nodes.stream().mapToDouble(node -> MemoryText.gib(node.total())).max().orElse(0);
     return known > 0 ? known : USUAL;
   }
 
-  /** The map of a search, with matching guests highlighted. */
+  /** Draws the map for a search, with matching guests highlighted. */
   static Html found(List<NodeView> nodes, String words) {
     double largest = largest(nodes);
     double row = GuestPacking.row(largest);
@@ -133,7 +133,7 @@ final class NodeMap {
       <span><svg viewBox="0 0 24 12" width="24" height="12" aria-hidden="true"><rect class="keep" width="24" height="12"/></svg>{} % must stay free</span></p>
       """;
 
-  /** The node of a guest, with its other guests in the background. */
+  /** Draws a guest's node, with the node's other guests in the background. */
   static Html around(NodeView node, List<GuestLine> guests, int vmid) {
     return alone(
         node,
@@ -151,7 +151,7 @@ final class NodeMap {
   }
 
   private static Html figure(NodeView node, List<GuestLine> guests, double row, Paint paint) {
-    // Guests that are still to be created lie on top, unless they could never fit.
+    // Guests that are yet to be created are drawn on top, unless they could never fit.
     List<GuestLine> running =
         Stream.concat(
                 guests.stream().filter(GuestLine::running),

@@ -60,7 +60,7 @@ public final class NodePage {
                 + " allocated");
   }
 
-  /** Those that need a person come first. */
+  /** Guests that need attention are listed first. */
   private static Html guests(NodeSheet seen) {
     List<GuestLine> guests = seen.guests();
     return Html.when(

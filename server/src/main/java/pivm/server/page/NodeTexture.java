@@ -12,7 +12,7 @@ import pivm.server.page.GuestPacking.Place;
 import pivm.server.service.Overview.NodeView;
 import pivm.server.service.Overview.Pile;
 
-/** A node with hundreds of guests: the same map, without names. */
+/** Draws a node with hundreds of guests in the same way as the map, but without names. */
 final class NodeTexture {
   private static final double WIDTH = 384;
   private static final int LINE = 13;
@@ -27,7 +27,7 @@ final class NodeTexture {
   private static final Set<GuestState> STRIKING =
       EnumSet.of(GuestState.APPROVAL, GuestState.BLOCKED, GuestState.DIFFERS);
 
-  /** A node's guests as one path for each state; all nodes are drawn in one size. */
+  /** Draws a node's guests, using one path per state; all nodes are drawn at the same size. */
   static Html of(NodeView node, double row, double tallest) {
     return of(
         node,
@@ -37,7 +37,7 @@ final class NodeTexture {
         "/nodes/" + node.name());
   }
 
-  /** The map of a search, with matching guests highlighted and counted. */
+  /** Draws the map for a search, with matching guests highlighted and counted. */
   static Html found(NodeView node, double row, double tallest, String words) {
     int hits = node.piles().stream().filter(Pile::found).mapToInt(Pile::number).sum();
     return of(
@@ -95,7 +95,7 @@ final class NodeTexture {
         caption);
   }
 
-  /** Joins neighbouring strokes, since a search may match thousands of guests. */
+  /** Joins adjacent strokes, since a search may match thousands of guests. */
   private static List<Stroke> joined(List<Stroke> strokes) {
     List<Stroke> joined = new ArrayList<>();
     strokes.sort(Comparator.comparingInt(Stroke::row).thenComparingLong(Stroke::from));

@@ -82,7 +82,7 @@ public record PageFrame(
         .markup();
   }
 
-  /** A network change that reverts soon is shown on top of every page, except on its own. */
+  /** A network change that is about to be reverted is shown at the top of every page except its confirmation page. */
   private Html urgent(String path) {
     Unconfirmed open = banner.urgent();
     return open == null || path.isEmpty()

@@ -15,7 +15,7 @@ public final class PageRequestForm {
   private static final DateTimeFormatter NAME =
       DateTimeFormatter.ofPattern("'manual_'yyyyMMdd_HHmmss", Locale.ROOT);
 
-  /** Duration of a power state that is changed permanently in git. */
+  /** The duration value which means that the power state is changed permanently in git. */
   public static final String FOR_GOOD = "git";
 
   static String word(Verb verb) {
@@ -34,7 +34,7 @@ public final class PageRequestForm {
             + URLEncoder.encode(request.detail(), StandardCharsets.UTF_8);
   }
 
-  /** The hidden form fields with the request. */
+  /** Returns the hidden form fields that carry the request. */
   static Html fields(PageRequest request) {
     return Html.of(
         "<input type=\"hidden\" name=\"do\" value=\"{}\"><input type=\"hidden\" name=\"of\""

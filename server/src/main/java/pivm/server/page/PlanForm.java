@@ -59,8 +59,7 @@ final class PlanForm {
   }
 
   /**
-   * Changes that wait for the maintenance window are applied there, unless the user chooses to
-   * apply them now.
+   * Changes that wait for the maintenance window are applied during that window, unless the user chooses to apply them now.
    */
   private static Html buttons(PlanView plan) {
     String approve = plan.request().isAll() ? "Approve" : plan.request().verb().title();
@@ -72,12 +71,12 @@ final class PlanForm {
             plan.opens());
   }
 
-  /** The button that applies all changes without questions. */
+  /** Returns the button that applies all changes that need no approval. */
   static Html rest(PlanView plan, String button, PageFrame frame) {
     return apply(plan, "row slim", "", button, frame);
   }
 
-  /** The button for a request without questions. */
+  /** Returns the button for a request that needs no approval. */
   static Html alone(PlanView plan, PageFrame frame) {
     return apply(plan, "verdict after", "main", plan.request().verb().title(), frame);
   }
@@ -105,7 +104,7 @@ final class PlanForm {
                 ? typed(question, filled)
                 : plan.request().isAll() || plan.questions().size() > 1
                     ? tick(question, filled)
-                    // With a single question, the button itself is the approval.
+                    // If there is only one question, clicking the button approves it.
                     : Html.of(
                         "<input type=\"hidden\" name=\"approve\" value=\"{}\">", question.id());
     return Html.of(
@@ -156,7 +155,7 @@ final class PlanForm {
         backup(question, filled));
   }
 
-  /** Describes what the typed names approve, in the same terms as the summary. */
+  /** Describes what the user approves by typing the names, in the same terms as the summary. */
   private static String typed(List<Question> questions) {
     List<Lost> lost =
         questions.stream().map(Question::lost).filter(one -> one != Lost.NONE).distinct().toList();
@@ -194,7 +193,7 @@ final class PlanForm {
         : Html.of("<p class=\"small soft\">It can’t be backed up first: {}.</p>", offer.refusal());
   }
 
-  /** Everything except the restart can be done without it. */
+  /** All other changes can be applied without the restart. */
   private static Html restart(Question question, FormValues filled) {
     String name = "restart-" + question.id();
     String said = filled.text(name);

@@ -24,7 +24,7 @@ import pivm.server.service.PlanView.Room;
 import pivm.server.service.PlanView.Row;
 import pivm.server.service.PlanView.Said;
 
-/** The page of a plan: first the changes that need the user, then the rest. */
+/** The page of a plan. Changes that need the user's attention are listed first. */
 public final class PlanPage {
   private static final Html LEGEND =
       new Html(
@@ -213,7 +213,7 @@ public final class PlanPage {
         room.node(), room.before(), room.after());
   }
 
-  /** Guests that were changed manually. They stay unchanged whatever the user approves. */
+  /** Lists the guests that were changed manually. They are left alone regardless of what the user approves. */
   private static Html manual(Overview seen) {
     return seen.drifts().isEmpty()
         ? Html.NONE
@@ -273,7 +273,7 @@ public final class PlanPage {
   }
 
   /**
-   * Each change with its number.
+   * Lists each change with its number.
    *
    * @param free the heading of changes that no rail asks about
    */
@@ -294,7 +294,7 @@ public final class PlanPage {
     return Html.all(groups);
   }
 
-  /** The map with the same numbers as the changes; omitted for thousands of guests. */
+  /** Draws the map with the same numbers as the list of changes. The map is omitted if there are thousands of guests. */
   private static Html map(PlanView plan, Overview seen) {
     Map<Integer, Pin> pins = new HashMap<>();
     int number = 1;

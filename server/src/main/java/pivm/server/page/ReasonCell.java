@@ -12,7 +12,7 @@ import pivm.server.service.ReasonsView.Setter;
 import pivm.server.service.ReasonsView.Why;
 
 /**
- * The reason for one value of a guest: who changed it manually, the commit, and the run.
+ * Explains one of a guest's values by showing who changed it manually, and which commit and run set it.
  *
  * @param why null if it isn't known
  */
@@ -75,8 +75,7 @@ record ReasonCell(GuestView seen, Field field, @Nullable Why why) {
   }
 
   /**
-   * A difference from a commit that is completely applied is a manual change, even without a
-   * record.
+   * If a value differs from a fully applied commit, it was changed manually, even if there is no record of the change.
    */
   private @Nullable Editor editor() {
     if (why != null && why.manual() != null) {

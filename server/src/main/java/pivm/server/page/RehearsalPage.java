@@ -18,7 +18,7 @@ import pivm.server.service.RehearsalView;
  */
 public final class RehearsalPage {
 
-  /** The prefix of its address, which ends with the VMID. */
+  /** The path prefix of this page; the VMID follows it. */
   public static final String PATH = "/backups/";
 
   public static Html of(RehearsalView seen) {
@@ -55,7 +55,7 @@ public final class RehearsalPage {
                     new PageRequest(PageRequest.Verb.REHEARSE, result.vmid())))));
   }
 
-  /** Records of earlier versions only show if the copy was restored. */
+  /** Records written by earlier versions only show whether the copy was restored. */
   private static CopyPhase ended(RehearsalResult result) {
     RehearsedCopy copy = result.copy();
     return copy != null

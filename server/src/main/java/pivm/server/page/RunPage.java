@@ -139,8 +139,7 @@ public final class RunPage {
   }
 
   /**
-   * The guests with their status. A guest is done when all its steps are; otherwise the worst step
-   * counts.
+   * Lists the guests with their status. A guest is done when all of its steps are done; otherwise it takes the status of its worst step.
    */
   private static Html guests(List<StepView> steps) {
     Map<String, List<StepView>> guests = new LinkedHashMap<>();

@@ -5,8 +5,7 @@ import java.util.List;
 import pivm.server.service.Overview.NodeView;
 
 /**
- * Draws a cluster as a row of its nodes, each as high as its memory and filled to show the
- * allocated share.
+ * Draws a cluster as a row of nodes. Each node's height represents its memory, and its fill level shows how much is allocated.
  */
 final class Skyline {
 

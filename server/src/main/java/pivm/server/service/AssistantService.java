@@ -6,8 +6,8 @@ public interface AssistantService {
   /**
    * The answer of a tool.
    *
-   * @param error true if another attempt can help
-   * @param data the same content for programs, as JSON
+   * @param error true if trying again may succeed
+   * @param data the same content as JSON, for use by programs
    */
   record Said(String text, boolean error, String data) {}
 

@@ -7,8 +7,8 @@ import pivm.engine.model.backup.BackupGap;
 /**
  * The backups of the guests that a person may see.
  *
- * @param gaps the guests of each kind of gap, without kinds that no guest has
- * @param bars the guests that came back in their last rehearsal, the slowest first
+ * @param gaps the guests grouped by kind of gap; empty groups are omitted
+ * @param bars the guests that were recovered in their last rehearsal, the slowest first
  * @param unknown the number of guests whose backups or jobs can't be read
  * @param job the job that guests can be added to; empty if there is none
  */

@@ -5,7 +5,7 @@ import java.util.List;
 /** The clusters that pages can show. */
 public interface ClusterList {
 
-  /** The names of the clusters. A single cluster has the empty name, since there is no choice. */
+  /** The names of the clusters. If there is only one cluster, its name is empty, since there is nothing to choose. */
   List<String> names();
 
   ClusterService of(String name);

@@ -6,8 +6,7 @@ import java.util.List;
  * The operations of the web page on one cluster. Each call needs the user's own Proxmox ticket and
  * has that user's permissions.
  *
- * <p>A subject with several operations is a separate interface, returned by a method without
- * parameters. Calls to it reach the manager in the same way.
+ * <p>Related operations are grouped in separate interfaces, each returned by a method without parameters. Calls to those interfaces reach the manager in the same way.
  */
 public interface ClusterService {
 
@@ -18,7 +17,7 @@ public interface ClusterService {
    * Logs a user in to Proxmox.
    *
    * @param user {@code USER@REALM}
-   * @param code of the second factor; empty if not requested yet
+   * @param code the second-factor code; empty if not requested yet
    */
   LoginResult login(String user, String password, String code);
 
@@ -43,7 +42,7 @@ public interface ClusterService {
   /** Returns the last known status of the cluster without waiting for a new one. */
   ClusterStanding standing(LoggedInUser visitor);
 
-  /** Predicts the failure of each node, and a power cut. */
+  /** Predicts the effects of each node failing, and of a power cut. */
   OutagesView outages(LoggedInUser visitor);
 
   Overview overview(LoggedInUser visitor);
@@ -59,7 +58,7 @@ public interface ClusterService {
    * Stops all AI assistants in an emergency, or lets them continue. Any user may stop them; letting
    * them continue needs more permissions.
    *
-   * @param stopped true to start no more plans of assistants
+   * @param stopped true to prevent any further assistant plans from starting
    */
   RequestResult stopAssistants(LoggedInUser visitor, boolean stopped);
 
@@ -124,7 +123,7 @@ public interface ClusterService {
    * Waits for the next change, for half a minute at most.
    *
    * @param seen the result of an earlier call
-   * @param watched true if a page is open; the cluster is then refreshed from time to time
+   * @param watched true if a page is open; the cluster's state is then reread from time to time
    */
   long changed(long seen, boolean watched);
 }

@@ -12,8 +12,8 @@ import pivm.server.service.Overview.NodeView;
  * @param rest the other facts; may be empty
  * @param questions number of changes that the user can approve
  * @param seen time of the last observation; null before the first one
- * @param nodes without guests; empty if the cluster has not been seen
- * @param path of the cluster's page that explains the answer
+ * @param nodes the nodes, without their guests; empty if the cluster has not been seen
+ * @param path the path of the cluster's page that explains the answer
  */
 public record ClusterStanding(
     Group group,
@@ -33,7 +33,7 @@ public record ClusterStanding(
     AT_RISK,
     /** A commit has errors, or guests are blocked or differ from git. */
     DIFFERS,
-    /** Not read yet, or only in part. */
+    /** The cluster hasn't been read yet, or has only been read in part. */
     NOT_KNOWN,
     WELL,
     LOGGED_OUT

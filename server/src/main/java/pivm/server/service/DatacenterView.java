@@ -16,7 +16,7 @@ public record DatacenterView(boolean followed, List<ObjectList> lists) {
    * @param word {@code backup-jobs}
    * @param noun {@code backup job}
    * @param problem why the list may be incomplete; empty if it isn't
-   * @param fields those that the form offers, without values
+   * @param fields the fields that the form offers, without values
    */
   public record ObjectList(
       String word,
@@ -30,7 +30,7 @@ public record DatacenterView(boolean followed, List<ObjectList> lists) {
   /**
    * A field of a collection.
    *
-   * @param description empty for a rare field
+   * @param description empty for a rarely used field
    * @param choices the valid values; empty if any value is valid
    */
   public record ObjectField(String name, String description, List<String> choices) {}

@@ -6,7 +6,7 @@ import java.util.List;
  * The manifest entry of a guest in the editor.
  *
  * @param followed true if the cluster follows git; otherwise nothing can be proposed
- * @param fields the common fields and all others of the entry
+ * @param fields the commonly used fields, plus any others that the entry sets
  */
 public record EditView(GuestLine guest, boolean followed, List<Field> fields) {
 

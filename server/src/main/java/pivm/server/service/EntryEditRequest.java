@@ -22,7 +22,7 @@ public record EntryEditRequest(
     OBJECT,
     /** Adds a new guest. */
     ADD,
-    /** Declares another node for a guest that is still to be created. */
+    /** Assigns a different node to a guest that hasn't been created yet. */
     PLACE,
     /** Declares the current configuration. */
     AS_IT_RUNS,

@@ -10,7 +10,7 @@ import pivm.engine.report.GuestState;
  *
  * @param memory available to the guest, in bytes
  * @param running true if it runs, or did when it was last seen
- * @param unseen time since which its node or the whole cluster is unreachable; null if it is
+ * @param unseen the time at which its node or the whole cluster became unreachable; null if it is
  *     reachable
  * @param why the reason for its state; may be empty
  * @param planned true if it is declared but doesn't exist; its node is empty if none is chosen
@@ -43,7 +43,7 @@ public record GuestLine(
     this(vmid, type, name, node, memory, running, unseen, state, why, tags, false);
   }
 
-  /** Returns the address of its page; a guest that doesn't exist yet is only in the plan. */
+  /** Returns the address of its page; a guest that doesn't exist yet only appears on the plan page. */
   public String path() {
     return planned ? "/plan" : "/guests/" + vmid;
   }
@@ -55,7 +55,7 @@ public record GuestLine(
         : new GuestLine(vmid, type, name, node, memory, running, since, state, why, tags, planned);
   }
 
-  /** Returns the guest on a node and in a power state. */
+  /** Returns a copy of the guest with the given node and power state. */
   public GuestLine on(String other, boolean runs) {
     return new GuestLine(vmid, type, name, other, memory, runs, unseen, state, why, tags, planned);
   }

@@ -17,7 +17,7 @@ import pivm.server.service.Overview.NodeView;
  *     declared
  * @param since time at which the difference was first seen; null if nothing differs
  * @param by the user who changed the guest manually; empty if unknown
- * @param notes reasons why it is blocked, consequences of a change, or its time
+ * @param notes why the guest is blocked, what a change will cause, or when the change will be made
  * @param plan the plan for this guest; may be empty
  * @param hold null if it isn't held
  * @param saved snapshots and backups, newest first
@@ -25,7 +25,7 @@ import pivm.server.service.Overview.NodeView;
  * @param console the address of Proxmox's console; empty if the user may not use it
  * @param node the node of the guest
  * @param neighbours all guests on the node that the user may see, including this one
- * @param edits true if the user may propose changes of its entry
+ * @param edits true if the user may propose changes to its entry
  * @param proposes true if the cluster follows git, so that changes can be proposed
  * @param load null if the guest doesn't run or can't be read now
  */

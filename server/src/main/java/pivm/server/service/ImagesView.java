@@ -6,7 +6,7 @@ import pivm.engine.kinds.image.ImageState.State;
 /**
  * The declared images and their locations.
  *
- * @param places storages; local ones once for each node: {@code local on pve-1}
+ * @param places the storages; a local storage is listed once per node: {@code local on pve-1}
  * @param obsolete files that are no longer declared
  * @param asked seconds since the sources were last checked
  */

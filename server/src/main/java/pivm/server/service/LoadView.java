@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param shortage its worst shortage now: {@code waits for disks 45 % of the time since 09:10};
  *     null if there is none
- * @param summary the cause if the guest is slow
+ * @param summary if the guest is slow, the reason why
  * @param growths the ways to grow full disks
  * @param mark the start of a task that may cause the shortage; null if there is none
  * @param charts empty if nothing was recorded
@@ -22,15 +22,15 @@ public record LoadView(
   /**
    * A larger disk for a full file system.
    *
-   * @param field of the guest's entry; empty if the user can't change it on the page
-   * @param note the effect on the file system; without a field, the command too
+   * @param field the field in the guest's entry; empty if the user can't change it on the page
+   * @param note the effect on the file system; if there is no field, this also includes the command to run
    */
   public record Growth(String disk, String field, String value, String note) {}
 
   /**
    * A moment of the last hour.
    *
-   * @param at from 0, an hour ago, to 1000
+   * @param at the position, from 0 (an hour ago) to 1000 (now)
    */
   public record Mark(String label, int at) {}
 
@@ -41,7 +41,7 @@ public record LoadView(
    * @param note what the value refers to
    * @param hour the last hour
    * @param day the last 24 hours
-   * @param week without values if it could not be read
+   * @param week the last week; has no values if it could not be read
    */
   public record Chart(String title, String now, String note, Span hour, Span day, Span week) {
     /** True if the figure shows an ongoing shortage. */

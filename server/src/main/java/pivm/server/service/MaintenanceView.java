@@ -11,9 +11,9 @@ import pivm.engine.rails.move.Evacuation;
  * @param time the estimate: {@code about 9 minutes}
  * @param window when the next maintenance window opens; empty if it is open, or there is none
  * @param scheduled a sentence about a maintenance that waits for its window; may be empty
- * @param rooms the free memory of the nodes on which it changes
- * @param guests all guests where they are now; empty if there are too many to draw
- * @param fates the guests that are concerned
+ * @param rooms the free memory of each node whose free memory changes
+ * @param guests all guests at their current locations; empty if there are too many to draw
+ * @param fates the affected guests
  * @param remarks further effects
  * @param risks reasons not to switch the node off
  * @param obstacles reasons why it can't be done
@@ -42,7 +42,7 @@ public record MaintenanceView(
    *
    * @param route {@code To pve-1}; empty if it doesn't move
    * @param target empty if it doesn't move, or if HA chooses
-   * @param movesInWindow true if it can move in the maintenance window
+   * @param movesInWindow true if it can be moved during the maintenance window
    * @param reason why it can't move; may be empty
    */
   public record GuestFate(

@@ -12,14 +12,14 @@ import pivm.engine.report.GuestState;
  * @param answer the most important concern, or that all is well
  * @param besides the other concerns, most important first; may be empty
  * @param details details of the first concern, such as the errors of a commit
- * @param git what the commit doesn't say about the repository, may be empty; null if the cluster
+ * @param git further information about the repository, which may be empty; null if the cluster
  *     follows none
- * @param commit that the cluster follows; null if there is none
+ * @param commit the commit that the cluster follows; null if there is none
  * @param questions number of changes that need an approval
  * @param states number of guests in each state
  * @param guests empty if there are too many to show each one on the map; {@link NodeView#piles}
  *     counts them then
- * @param waits changes that need an action or a later time, those that need a person first
+ * @param waits changes that are waiting for an action or a later time, starting with those that need a person
  * @param drifts guests that differ from git, latest difference first
  * @param tags most frequent tags first
  * @param checked the time of the observation
@@ -29,7 +29,7 @@ import pivm.engine.report.GuestState;
  * @param window the next maintenance window as text; empty if there is none
  * @param holds true if the user may hold and release all changes
  * @param held the hold on all changes; null if there is none
- * @param first null as soon as something is declared or was changed
+ * @param first the progress of the first setup; null once anything has been declared or changed
  * @param assistants null if no AI assistant has planned anything yet
  */
 public record Overview(
@@ -73,12 +73,12 @@ public record Overview(
       long allocated,
       int reserve,
       List<Pile> piles) {
-    /** Returns the memory that guests can still get; negative if the reserve is used. */
+    /** Returns the memory that is still available to guests; negative if they already use part of the reserve. */
     public long room() {
       return total * (100 - reserve) / 100 - allocated;
     }
 
-    /** True if less than the reserve is free. */
+    /** True if the free memory is smaller than the reserve. */
     public boolean isFull() {
       return total > 0 && room() < 0;
     }
@@ -121,7 +121,7 @@ public record Overview(
   /**
    * Changes that wait for something.
    *
-   * @param reason whom or what they wait for, unless it is the user
+   * @param reason whom or what the changes are waiting for, unless they are waiting for the user
    * @param mine true if the user has to act
    * @param since null if it isn't known
    * @param path the page with the details
@@ -142,7 +142,7 @@ public record Overview(
    *
    * @param since time at which the difference was first seen
    * @param by the user who changed the guest; empty if unknown
-   * @param answers true if the user may decide about the difference
+   * @param answers true if the user may decide how to resolve the difference
    */
   public record Drift(
       GuestLine guest, List<GuestView.Field> fields, Instant since, String by, boolean answers) {}
@@ -151,7 +151,7 @@ public record Overview(
    * The permissions of AI assistants.
    *
    * @param may a sentence
-   * @param stopped true if plans of assistants may not start
+   * @param stopped true if assistants' plans are prevented from starting
    * @param asked plans that wait for an answer
    */
   public record Assistants(String may, boolean stopped, List<Asked> asked) {}
@@ -168,7 +168,7 @@ public record Overview(
    *
    * @param state null on the map of a search
    * @param found true if they match the search
-   * @param memory of each, in bytes
+   * @param memory the memory of each guest, in bytes
    */
   public record Pile(@Nullable GuestState state, boolean found, long memory, int number) {}
 }

@@ -17,7 +17,7 @@ public record PageRequest(Verb verb, String object, String detail) {
   /** The meaning of a request's detail. */
   public enum Detail {
     NONE,
-    /** Duration for which the guest keeps this power state if git declares another one. */
+    /** How long the guest keeps this power state if git declares a different one. */
     UNTIL,
     /** See {@link MaintenanceChoices}. */
     CHOICES,
@@ -29,8 +29,7 @@ public record PageRequest(Verb verb, String object, String detail) {
   }
 
   /**
-   * The actions of the page. Apart from {@link #APPLY} and {@link #UNDO}, their names are those of
-   * the engine.
+   * The actions of the page. Apart from {@link #APPLY} and {@link #UNDO}, they have the same names as the engine's actions.
    */
   public enum Verb {
     /** Applies what is declared, for one guest or for all. */
@@ -50,12 +49,12 @@ public record PageRequest(Verb verb, String object, String detail) {
         Detail.NONE),
     RESTORE("Restore", "Restore NAME from a backup", "", Detail.BACKUP),
     RESTORE_COPY("Restore as a copy", "Restore a copy of NAME", "", Detail.BACKUP),
-    /** Reverts a run, which is its object. */
+    /** Reverts the run that is named as the request's object. */
     UNDO("Undo", "Undo the run of NAME", "", Detail.NONE),
     FETCH_IMAGES("Fetch", "", "Fetch images", Detail.NONE),
     /** Applies the networks of nodes; each has to be confirmed. */
     APPLY_NETWORK("Apply", "", "Apply networks", Detail.NONE),
-    /** Restores a node's network from before the last confirmed change. */
+    /** Restores a node's network to its state before the last confirmed change. */
     REVERT_NETWORK("Revert", "Revert the network of NAME", "", Detail.NONE),
     EMPTY_NODE("Empty", "Empty NAME", "", Detail.CHOICES),
     BRING_BACK_NODE("Bring back", "Bring NAME back", "", Detail.CHOICES),

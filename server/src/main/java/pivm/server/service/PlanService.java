@@ -14,7 +14,7 @@ public interface PlanService {
    *
    * @param plan the id of the plan; if the plan has changed, nothing is approved
    * @param answers changes whose questions have no answer are left out
-   * @param rest true to also apply all changes that need no approval; always done for a request
+   * @param rest true to also apply all changes that need no approval; this always happens for a request
    *     about a single object
    * @return the page of the run, or the reason why none was started
    */
@@ -25,13 +25,12 @@ public interface PlanService {
       List<Submission> answers,
       boolean rest);
 
-  /** Approves questions in the same way, but for the next maintenance window. */
+  /** Approves questions as {@link #apply} does, but for the next maintenance window. */
   RequestResult approve(
       LoggedInUser visitor, PageRequest request, String plan, List<Submission> answers);
 
   /**
-   * Declines questions of the full plan. They are only asked again if the plan would do something
-   * else.
+   * Declines questions of the full plan. They are only asked again if the planned change is different.
    *
    * @param questions their ids; empty for all that the user may answer
    */
@@ -44,8 +43,8 @@ public interface PlanService {
    * An answer to a question, as submitted by the page. Questions without an answer are left out.
    *
    * @param question its id on the page
-   * @param when now; for a restart also the next maintenance window, or later
-   * @param typed the typed name if data is lost
+   * @param when when to apply the change: now or, for a restart, also in the next maintenance window or later
+   * @param typed the name that the user typed to approve a loss of data
    * @param backup true if a backup is made before anything is destroyed
    */
   record Submission(String question, Answer.When when, String typed, boolean backup) {}

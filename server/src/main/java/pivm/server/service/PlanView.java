@@ -14,11 +14,11 @@ import pivm.engine.report.PlanGroup.Category;
  *
  * @param request the request that is planned
  * @param id empty if there is nothing to do
- * @param commit that requests the changes; null if there is none
- * @param commits that request the changes of guests, as far as they are known
- * @param moves for new guests that only fit on another node
+ * @param commit the commit that causes the changes; null if there is none
+ * @param commits the commits that cause each guest's changes, where known
+ * @param moves suggested nodes for new guests that only fit elsewhere
  * @param rooms the free memory of nodes before and after all changes that can be made
- * @param asides what else belongs to the request, such as the parts that an undo leaves
+ * @param asides additional notes on the request, such as what an undo can't revert
  * @param rails the result of each safety rail; empty if there is nothing to do
  * @param plain true if it can be applied without approval, and nothing is blocked
  * @param opens start of the maintenance window that it waits for, as text; empty if it doesn't wait
@@ -43,7 +43,7 @@ public record PlanView(
   /** Sentences with a heading. */
   public record Aside(String title, List<String> lines) {}
 
-  /** The commits that request the change of a guest. */
+  /** The commits that cause a guest's change. */
   public record Requested(int vmid, List<CommitLine> commits) {}
 
   /**
@@ -67,7 +67,7 @@ public record PlanView(
     OTHER
   }
 
-  /** Changes of one kind; those that need a person come first. */
+  /** A group of changes of one kind. Groups that need a person's attention come first. */
   public record Part(Category category, Kind kind, List<Row> rows) {
     public Part {
       rows = List.copyOf(rows);
@@ -126,7 +126,7 @@ public record PlanView(
    * @param why the reason why the user may not answer it; empty if they may
    * @param restart true for a restart that can wait while everything else is applied
    * @param typed the name to type, since data is lost; empty if a checkbox is enough
-   * @param lost the data that is lost where a name is typed
+   * @param lost the data that would be lost, for questions that require a typed name
    * @param window the start of the next maintenance window as text; empty if it is open or there is
    *     none
    * @param backup null if nothing is destroyed, or a backup is made anyway

@@ -21,7 +21,7 @@ public record ProposalsView(
    * @param at null if not known
    * @param plan the effect of a merge; may be empty
    * @param page its pull request; empty if PIVM knows none
-   * @param merging the way to merge it: a page or a command
+   * @param merging the page or command with which to merge it
    */
   public record Proposed(
       String title, String by, @Nullable Instant at, String plan, String page, String merging) {}

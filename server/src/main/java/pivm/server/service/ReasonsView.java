@@ -5,7 +5,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The reasons for the values of a guest, as {@code pivm why} finds them.
+ * The reasons for the values of a guest, as reported by {@code pivm why}.
  *
  * @param fields empty while they are being looked up
  * @param unknown what could not be looked up
@@ -17,7 +17,7 @@ public record ReasonsView(List<Why> fields, List<String> unknown, boolean pendin
    * The reason for one value.
    *
    * @param place the manifest line that declares it; empty if there is none
-   * @param commit since which it is declared; null if there is none
+   * @param commit the commit that introduced the value; null if there is none
    * @param run the last run that set it; null if there is none
    * @param manual a later change without PIVM; null if none is known
    */

@@ -9,7 +9,7 @@ import pivm.engine.model.backup.RehearsalResult;
  * The last rehearsal of a guest.
  *
  * @param backupTime when the rehearsed backup was made; null if it is no longer the latest
- * @param others the number of other guests that came back in their last rehearsal
+ * @param others the number of other guests that were recovered in their last rehearsal
  * @param lacking the disks whose data the backup lacked
  * @param copyLeft true if the copy still exists
  * @param mayRepeat true if the user may rehearse the guest
@@ -28,11 +28,11 @@ public record RehearsalView(
    *
    * @param size with its unit; empty if unknown
    * @param state how the guest's present configuration treats it
-   * @param mayInclude true if the user may propose to back it up
+   * @param mayInclude true if the user may propose including it in backups
    */
   public record LackingDisk(String key, String size, Inclusion state, boolean mayInclude) {}
 
-  /** The treatment of a disk by the next backup. */
+  /** Describes how the next backup will treat a disk. */
   public enum Inclusion {
     /** It is a folder or device of the node. */
     IMPOSSIBLE,

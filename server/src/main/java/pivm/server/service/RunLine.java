@@ -20,7 +20,7 @@ public record RunLine(String id, Instant at, String by, Result result, String wh
     INTERRUPTED("interrupted"),
     /** A later run determined the result of its last steps. */
     SETTLED("settled"),
-    /** Still running, or its manager was stopped. */
+    /** The run is still in progress, or its manager was stopped. */
     NOT_ENDED("not ended");
 
     private final String text;

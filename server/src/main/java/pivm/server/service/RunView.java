@@ -29,7 +29,7 @@ public record RunView(
    * The circumstances of a run.
    *
    * @param by the user, timer or assistant that started it; empty for the git agent
-   * @param commit that it applies; null if there is none
+   * @param commit the commit that the run applies; null if there is none
    * @param undoable true if the user may undo it
    */
   public record Start(
@@ -39,7 +39,7 @@ public record RunView(
       List<String> approvedBy,
       boolean undoable) {}
 
-  /** Adds what only the run's record contains. */
+  /** Adds the details that are only available in the run's record. */
   public RunView with(Start recorded, List<Note> more) {
     return new RunView(
         id,
@@ -84,7 +84,7 @@ public record RunView(
    *     empty
    * @param node the node that runs the step; empty before its start
    * @param status null while it runs
-   * @param omission the cause if it was left out because of an approval or another step
+   * @param omission why the step was skipped, if that was due to an approval or another step
    * @param detail the progress, the duration, or the reason for a failure
    * @param begin in milliseconds after the start of the run
    * @param end in milliseconds after the start of the run; the current time while the step runs

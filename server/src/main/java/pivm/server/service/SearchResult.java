@@ -8,10 +8,9 @@ import java.util.List;
  * @param states number of guests in each state that match the words
  * @param number of guests that match the words and the state
  * @param page of {@code pages}
- * @param guests the guests on that page, those that need an action first
+ * @param guests the guests on that page, starting with those that need attention
  * @param nodes names of matching nodes
- * @param map the nodes with the guests that match and those that don't; empty if all that match are
- *     on one node
+ * @param map the nodes with their matching and non-matching guests; empty if all matches are on one node
  * @param others other matches: images, proposals
  */
 public record SearchResult(

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param nodesNext time of the next scheduled update of nodes; null if not known
  * @param containersNext time of the next scheduled update of containers; null if not known
- * @param containers the last result of each container, those that need an action first
+ * @param containers the last result of each container, starting with those that need attention
  * @param held packages of nodes that are held back
  * @param nodesToo true if the user may update the nodes
  * @param containersToo true if the user may update the containers

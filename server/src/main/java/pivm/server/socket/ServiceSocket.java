@@ -31,8 +31,7 @@ import pivm.server.service.AccessRefused;
 import pivm.server.service.ServiceUnavailable;
 
 /**
- * Serves an interface on a Unix socket. Calls and answers are one line of JSON each, with one call
- * for each connection.
+ * Serves an interface on a Unix socket. Each call and each answer is one line of JSON, and each connection carries one call.
  */
 public final class ServiceSocket implements AutoCloseable {
   private static final int MOST_CALLS = 512;

@@ -26,7 +26,7 @@ public final class SocketCaller implements InvocationHandler {
   private final Path path;
   private final String name;
 
-  /** Precedes the names of methods: empty for the service itself, {@code plans.} for a part. */
+  /** The prefix for method names: empty for the service itself, or a value such as {@code plans.} for one of its parts. */
   private final String part;
 
   private SocketCaller(Path path, String name, String part) {
@@ -39,15 +39,15 @@ public final class SocketCaller implements InvocationHandler {
     return api.cast(Proxy.newProxyInstance(api.getClassLoader(), new Class<?>[] {api}, this));
   }
 
-  /** An interface whose calls are answered by another process. */
+  /** Returns an implementation of an interface whose calls are answered by another process. */
   public static <T> T of(Path path, Class<T> api) {
     return of(path, api, "");
   }
 
   /**
-   * One of several.
+   * Variant for one of several named services.
    *
-   * @param name among {@link #names}
+   * @param name one of {@link #names}
    */
   public static <T> T of(Path path, Class<T> api, String name) {
     return new SocketCaller(path, name, "").as(api);

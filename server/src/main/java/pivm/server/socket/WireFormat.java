@@ -18,7 +18,7 @@ final class WireFormat {
 
   static final RecordCodec CODEC = RecordCodec.COMMON;
 
-  /** True for a method that returns a part of a service, whose calls are sent like its own. */
+  /** True if a method returns a part of a service. Calls to the part are sent in the same way as calls to the service. */
   static boolean isPart(Method method) {
     Class<?> type = method.getReturnType();
     return method.getParameterCount() == 0

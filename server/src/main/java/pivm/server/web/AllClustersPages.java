@@ -27,7 +27,7 @@ import pivm.server.service.SearchQuery;
 
 /**
  * The list of all clusters, and the search across them. Each cluster answers from its own last
- * observation, with the user's rights there; one that doesn't answer doesn't delay the others.
+ * observation, with the user's rights there; an unresponsive cluster doesn't delay the others.
  *
  * @param routes returns the pages of a cluster by its name
  */
@@ -37,7 +37,7 @@ record AllClustersPages(List<String> names, Function<String, PageRoutes> routes,
   /**
    * The answers to one question.
    *
-   * @param closed clusters at which the user is not logged in
+   * @param closed clusters that the user isn't logged in to
    */
   private record Replies<T>(SortedMap<String, T> given, List<String> silent, List<String> closed) {}
 

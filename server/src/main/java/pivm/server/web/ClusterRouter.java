@@ -24,7 +24,7 @@ import pivm.server.web.LoginSessions.Session;
 
 /**
  * Routes requests to the pages of a cluster. With several clusters, each has its own pages below
- * {@code /clusters/NAME} with separate logins, and a list to choose from.
+ * {@code /clusters/NAME} and its own login, and users pick a cluster from a list.
  */
 final class ClusterRouter extends Handler.Abstract implements OtherClusterLogins {
   private static final String ALL = "/clusters";
@@ -33,7 +33,7 @@ final class ClusterRouter extends Handler.Abstract implements OtherClusterLogins
   private final ClusterList clusters;
   private final @Nullable Function<String, AssistantService> assistants;
 
-  /** For clients whose token identifies the cluster. */
+  /** The route for clients whose token identifies the cluster. */
   private final AssistantRoute anywhere;
 
   private final CrossSiteGuard guard;
@@ -76,7 +76,7 @@ final class ClusterRouter extends Handler.Abstract implements OtherClusterLogins
     } else if (PageRoutes.isFile(path)) {
       PageRoutes.file(path, response, callback);
     } else if (path.equals(AssistantRoute.PATH) || all.size() < 2) {
-      // The address with a name also works if there is only one cluster left.
+      // URLs that include the cluster's name keep working when only one cluster is left.
       anywhere.answer(request, response, callback);
     } else if (path.equals("/livez")) {
       PageRoutes.write(response, callback, HttpStatus.OK_200, "ok\n");
@@ -107,7 +107,7 @@ final class ClusterRouter extends Handler.Abstract implements OtherClusterLogins
         names = clusters.names();
         asked = time.now();
       } catch (IllegalStateException away) {
-        // While the manager restarts, each page shows that.
+        // While the manager restarts, each page tells the user so.
         return names;
       }
     }

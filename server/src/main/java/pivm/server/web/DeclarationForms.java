@@ -130,7 +130,7 @@ record DeclarationForms(ClusterService service) {
     put(fields, "node", form.text("node"));
     fields.add("state=running");
     if (container) {
-      // Without it, systemd lets each login wait for 25 seconds.
+      // Without this setting, systemd delays each login by 25 seconds.
       fields.add("options.features=nesting=1");
       put(fields, "ssh_keys", form.text("key"));
     } else if (cloud) {

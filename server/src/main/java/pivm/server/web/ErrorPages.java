@@ -15,7 +15,7 @@ import pivm.server.page.PageFrame;
 import pivm.server.page.Pages;
 import pivm.server.service.PageHeader;
 
-/** PIVM's own pages for errors of the web server, in place of those of its library. */
+/** Replaces the web server library's error pages with PIVM's own. */
 final class ErrorPages extends ErrorHandler {
 
   /** A page without information about the cluster or the user. */

@@ -19,7 +19,7 @@ record FormActions(ClusterService service) {
   private static final String RUN = "/run";
   private static final String PLAN = "/plan";
 
-  /** Prefix of the fields for questions with several possible answers. */
+  /** The prefix of the form fields for questions with several possible answers. */
   private static final String RESTART = "restart-";
 
   /** The prefix of fields for a typed name; an empty field declines the change. */

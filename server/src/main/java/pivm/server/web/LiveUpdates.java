@@ -14,7 +14,7 @@ import pivm.server.service.ClusterService;
 final class LiveUpdates {
   private static final long PAUSE_MILLIS = 2000;
 
-  /** Maximum number of pages updated per second if there are many changes. */
+  /** The maximum number of pages that are updated per second when there are many changes. */
   private static final int EACH_SECOND = 50;
 
   private final ClusterService service;
@@ -50,7 +50,7 @@ final class LiveUpdates {
   }
 
   /**
-   * Writes a line for each change, and one from time to time to detect closed connections.
+   * Writes a line for each change, plus an occasional extra line to detect closed connections.
    *
    * @param known returns true while the user is logged in
    */

@@ -73,8 +73,7 @@ final class LoginHandler {
     if (session != null) {
       return session;
     }
-    // With several clusters, the cookie doesn't show to which one it belongs, and it must not be
-    // sent to another.
+    // With several clusters, it isn't clear which cluster issued the cookie, and it must not be sent to the wrong one.
     String ticket = base.isEmpty() ? cookie(request, PROXMOX) : null;
     String decoded = ticket == null ? "" : FormData.of("t=" + ticket).text("t");
     String[] parts = decoded.split(":", 3);
@@ -121,7 +120,7 @@ final class LoginHandler {
     return elsewhere.isOpen(session.id());
   }
 
-  /** Answers that were submitted after the session had expired. */
+  /** Returns the answers that were submitted after the session had expired. */
   UnsentAnswers unsent() {
     return unsent;
   }
@@ -208,7 +207,7 @@ final class LoginHandler {
     return path.matches("/(?!login\\b)[\\w.-]+(/[\\w.-]+)*(\\?[\\w.=&%+:-]*)?") ? path : "/";
   }
 
-  /** User names from a directory may contain an @, so only a known realm counts as the realm. */
+  /** User names from a directory may contain an @, so the part after it only counts as a realm if that realm is known. */
   private String whole(String typed, String realm) {
     boolean named =
         realm.isEmpty()
@@ -250,7 +249,7 @@ final class LoginHandler {
         .page("", "Log in", Pages.login(welcome, user, code, refusal, own(to)));
   }
 
-  /** Sends a browser to the page of a provider elsewhere. */
+  /** Redirects the browser to an external provider's login page. */
   Reply signOn(FormData query, Request request, Response response) {
     String realm = query.text("realm");
     boolean offered =
@@ -277,7 +276,7 @@ final class LoginHandler {
     return Reply.to(begun.sentence());
   }
 
-  /** The provider has sent the browser back. */
+  /** Completes the login after the provider has redirected the browser back. */
   Reply signedOn(FormData query, Request request, Response response) {
     String state = query.text("state");
     if (state.isEmpty() || !encoded(state).equals(cookie(request, name(request) + "-openid"))) {

@@ -27,13 +27,13 @@ final class LoginLimit {
   private static final int MOST = 10_000;
   private static final int LONGEST_NAME = 100;
 
-  /** The length of the smallest prefix that an IPv6 customer receives. */
+  /** The length of the prefix of the smallest IPv6 network that is assigned to a customer. */
   private static final int NETWORK_BYTES = 8;
 
   private final Map<Key, Tries> tries = new Newest<>();
 
   /**
-   * Users who have logged in from an address. Other users' failed attempts there don't affect them.
+   * Records which users have logged in from which address. Other users' failed attempts from that address don't affect them.
    */
   private final Map<Key, Boolean> welcome = new Newest<>();
 
@@ -100,8 +100,7 @@ final class LoginLimit {
   }
 
   /**
-   * The attempt says nothing about the password: a second factor is required, or Proxmox is
-   * unreachable.
+   * Records that an attempt didn't show whether the password is correct, because a second factor is required or Proxmox is unreachable.
    */
   synchronized void undecided(String name, String address) {
     Key one = key(name, address);

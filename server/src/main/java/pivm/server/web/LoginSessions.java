@@ -22,7 +22,7 @@ final class LoginSessions {
   private static final Duration RENEW = Duration.ofHours(1);
   private static final int MOST = 10_000;
 
-  /** A limit for each user, so that one user can't displace the sessions of others. */
+  /** The limit applies to each user, so that one user can't displace the sessions of others. */
   private static final int MOST_OF_ONE = 50;
 
   private static final int BYTES = 32;
@@ -35,7 +35,7 @@ final class LoginSessions {
   /**
    * A login.
    *
-   * @param token that its forms must contain
+   * @param token the token that this session's forms must contain
    * @param since time at which Proxmox issued the ticket
    */
   record Session(String id, LoggedInUser visitor, String token, Instant since, Instant used) {
@@ -95,7 +95,7 @@ final class LoginSessions {
     return after;
   }
 
-  /** Proxmox accepts a valid ticket as the password. */
+  /** Proxmox accepts a valid ticket in place of the password. */
   private Session renewed(Session session, Instant now) {
     LoggedInUser old = session.visitor();
     LoggedInUser fresh = service.login(old.user(), old.ticket(), "").visitor();

@@ -43,7 +43,7 @@ record MaintenanceForms(ClusterService service) {
   }
 
   /**
-   * A choice is the field {@code shutdown-VMID} with yes, no or move; {@code stay} lists guests.
+   * Each guest's choice is sent in the field {@code shutdown-VMID} as yes, no or move; the field {@code stay} holds a list of guests.
    */
   RequestResult take(String path, FormData form, LoggedInUser visitor) {
     Matcher parts = parts(path);

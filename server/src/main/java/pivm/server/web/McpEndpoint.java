@@ -30,7 +30,7 @@ public interface McpEndpoint {
   record Reply(int status, String json) {}
 
   /**
-   * Answers a message of a client with a valid token.
+   * Answers a message from a client that has a valid token.
    *
    * @param notices receives messages before the final answer; null if the client doesn't accept
    *     them

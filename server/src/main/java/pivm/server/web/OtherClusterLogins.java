@@ -4,7 +4,7 @@ import java.util.List;
 import org.eclipse.jetty.server.Request;
 import pivm.server.web.LoginSessions.Session;
 
-/** The logins at other clusters. The manager of a cluster decides which of them it accepts. */
+/** Gives access to logins on other clusters. Each cluster's manager decides which of those logins it accepts. */
 interface OtherClusterLogins {
 
   /** Returns the sender's sessions. */

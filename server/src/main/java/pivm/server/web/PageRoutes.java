@@ -133,7 +133,7 @@ final class PageRoutes extends Handler.Abstract {
     return new PageFrame(new PageHeader("PIVM")).page("", "PIVM", body);
   }
 
-  /** Logged-in users keep the navigation to the other pages. */
+  /** Logged-in users still see the navigation to the other pages. */
   private String problem(String sentence, Request request) {
     Html body = Pages.problem(sentence);
     try {
@@ -282,7 +282,7 @@ final class PageRoutes extends Handler.Abstract {
     return entrance;
   }
 
-  /** Asks the cluster for the sender of a request; empty if they are not logged in here. */
+  /** Asks the cluster on behalf of the request's sender; returns empty if the sender isn't logged in here. */
   <T> Optional<T> ask(Request request, BiFunction<ClusterService, LoggedInUser, T> question) {
     try {
       return Optional.ofNullable(entrance.sender(request))

@@ -183,7 +183,7 @@ record PageViews(ClusterService service) {
     return frame.page("", "Confirm", NetworksPage.confirm(node, open, frame));
   }
 
-  /** Only accepted host names get here. */
+  /** Only requests with an accepted host name reach this method. */
   private static String host(Request request) {
     String host = String.valueOf(Request.getServerName(request));
     return host.indexOf(':') < 0 || host.startsWith("[") ? host : "[" + host + "]";

@@ -25,7 +25,7 @@ import java.util.regex.Pattern;
 public final class PemKeys {
   private static final String ALIAS = "pages";
 
-  /** The type of DNS names among a certificate's alternative names. */
+  /** The type code of DNS names among a certificate's alternative names. */
   private static final Integer DNS = 2;
 
   private static final Pattern BLOCK =
@@ -38,8 +38,7 @@ public final class PemKeys {
 
   /**
    * @param text the certificates, starting with the server's own, and its key
-   * @throws GeneralSecurityException if there is no usable certificate, or the key belongs to
-   *     another one, as it does for a moment during a renewal
+   * @throws GeneralSecurityException if there is no usable certificate, or the key doesn't match it, which happens briefly during a renewal
    */
   public static KeyStore read(String text) throws GeneralSecurityException, IOException {
     List<? extends Certificate> chain =

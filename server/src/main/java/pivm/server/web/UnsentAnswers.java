@@ -13,8 +13,7 @@ import org.jspecify.annotations.Nullable;
 import pivm.proxmox.TimeSource;
 
 /**
- * Keeps submitted answers if the session has expired, until the user has logged in again. Only the
- * browser that sent them gets them back, so that nobody can fill in a form for others.
+ * Keeps answers that were submitted after the session expired until the user logs in again. They are only returned to the browser that sent them, so that nobody can prefill a form for someone else.
  */
 final class UnsentAnswers {
   private static final String COOKIE = "pivm-unsent";

@@ -1,8 +1,8 @@
-// Brings a page up to date when something has changed. Without it, loading the page again does.
+// Updates a page when something changes. Without this script, the user has to reload the page.
 const events = new URL("events", document.currentScript.src);
 const content = document.querySelector("#content[data-live]");
 
-// Nobody's ticks and words are taken away; what is urgent is shown all the same.
+// Updates must not discard the user's input, but urgent notices are still shown.
 const isBusy = () =>
   content.querySelector("input:checked:not([checked]), input:focus, textarea:focus") ||
   [...content.querySelectorAll("input[type=radio][checked]")].some((one) => !one.checked) ||
@@ -10,7 +10,7 @@ const isBusy = () =>
   content.querySelector("form.halves");
 
 function renew(old, fresh) {
-  // What a person has unfolded stays so.
+  // Sections that the user has expanded stay expanded.
   const open = [...old.querySelectorAll("details")].map((one) => one.open);
   fresh.querySelectorAll("details").forEach((one, i) => (one.open = open[i] ?? one.open));
   old.replaceChildren(...fresh.childNodes);
@@ -28,7 +28,7 @@ async function update() {
   missed = false;
   try {
     const answer = await fetch(location.href, { headers: { "X-By-Itself": "1" } });
-    // The login has ended: say so, instead of showing what was.
+    // The session has expired: tell the user instead of showing stale content.
     if (answer.status === 401) location.reload();
     if (!answer.ok) return;
     const page = new DOMParser().parseFromString(await answer.text(), "text/html");
@@ -43,7 +43,7 @@ async function update() {
   }
 }
 
-// Without HTTP/2 a browser has six connections to a server, so that one tab listens for all of them.
+// Without HTTP/2, a browser opens at most six connections per server, so one tab listens for all.
 const tabs = new BroadcastChannel(events.href);
 
 function listen() {
@@ -57,7 +57,7 @@ async function listenInTurn() {
   const loaded = Date.now();
   await navigator.locks.request(events.href, () => {
     listen();
-    // What came while nobody listened.
+    // Catch up on changes that happened while no tab was listening.
     if (Date.now() - loaded > 1000) update();
     return new Promise(() => {});
   });
@@ -68,6 +68,6 @@ if (content) {
   if (navigator.locks) listenInTurn();
   else listen();
   document.addEventListener("visibilitychange", () => missed && update());
-  // What the page waits for may have arrived before it listened.
+  // The data that the page is waiting for may have arrived before it started listening.
   if (document.querySelector("[role=status]")) setTimeout(update, 1500);
 }

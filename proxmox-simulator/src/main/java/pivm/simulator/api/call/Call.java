@@ -134,7 +134,7 @@ public final class Call {
     return items;
   }
 
-  /** Adds a member beside {@code data} to the answer. */
+  /** Adds a member to the answer, next to {@code data}. */
   public void beside(String name, Object value) {
     beside.put(name, value);
   }

@@ -134,7 +134,7 @@ public final class Figures {
     }
   }
 
-  /** A container's values are text (pve-container, src/PVE/LXC.pm {@code vmstatus}). */
+  /** For a container, the values are strings (pve-container, src/PVE/LXC.pm {@code vmstatus}). */
   private static void pressure(Doc doc, Guest guest, long seconds) {
     Pressure.of(guest, seconds)
         .forEach((name, value) ->

@@ -19,7 +19,7 @@ public final class Locks {
         "can't lock file '/var/lock/" + folder + "-" + guest.vmid() + ".conf' - got timeout");
   }
 
-  /** Fails if the lock is held, as after the timeout of a real call. */
+  /** Fails if the lock is held, just as a real call would after its timeout. */
   public static void check(Guest guest) {
     if (guest.isFileLocked()) {
       throw timeout(guest);

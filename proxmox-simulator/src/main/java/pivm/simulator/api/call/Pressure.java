@@ -18,7 +18,7 @@ final class Pressure {
 
   private Pressure() {}
 
-  /** Returns percentages, by the names in the statistics. */
+  /** Returns the percentages, keyed by their names in the statistics. */
   static Map<String, Number> of(Guest guest, long seconds) {
     var values = new TreeMap<String, Number>();
     for (var resource : Resource.values()) {
@@ -30,7 +30,7 @@ final class Pressure {
     return values;
   }
 
-  /** A node has no figure for the time in which all its processes wait for a CPU. */
+  /** Nodes don't report the time during which all of their processes are waiting for a CPU. */
   static Map<String, Number> of(Cluster cluster, Node node, long seconds) {
     var values = new TreeMap<String, Number>();
     for (var resource : Resource.values()) {

@@ -10,7 +10,7 @@ import pivm.simulator.state.ApiError;
  *
  * @param reason the reason phrase, which contains Proxmox's error message
  * @param body null for an empty body
- * @param outcome the fate of the connection
+ * @param outcome what happens to the connection
  */
 public record SimResponse(int status, String reason, @Nullable Doc body, Outcome outcome) {
 

@@ -100,7 +100,7 @@ final class AcmeApi {
         });
   }
 
-  /** The file is renamed, and the new name isn't in any list. */
+  /** The account file is renamed, and doesn't appear in any list under its new name. */
   private static String deactivate(Call call) {
     existing(call);
     String folder = "/etc/pve/priv/acme/";

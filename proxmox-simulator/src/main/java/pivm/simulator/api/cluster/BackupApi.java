@@ -115,7 +115,7 @@ final class BackupApi {
     return chosen && (node == null || node.equals(guest.node()));
   }
 
-  /** Returns the guests that no job includes, not even a disabled one. */
+  /** Returns the guests that aren't included in any job, whether enabled or disabled. */
   private static List<Doc> notBackedUp(Call call) {
     List<Doc> found = new ArrayList<>();
     for (var guest : call.cluster().guests()) {

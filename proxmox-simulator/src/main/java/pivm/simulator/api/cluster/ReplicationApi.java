@@ -14,7 +14,7 @@ import pivm.simulator.state.Cluster;
 import pivm.simulator.state.Guest;
 
 /**
- * Replication jobs. They only run on request, not by their schedule (pve-manager,
+ * Replication jobs. They only run on request; their schedules are ignored (pve-manager,
  * PVE/API2/ReplicationConfig.pm and Replication.pm).
  */
 public final class ReplicationApi {

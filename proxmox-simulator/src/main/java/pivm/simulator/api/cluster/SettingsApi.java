@@ -14,14 +14,13 @@ import pivm.simulator.settings.Table;
 import pivm.simulator.settings.Tables;
 
 /**
- * Calls that only store settings, or that always return the same answer. Other implementations take
- * precedence.
+ * Handles calls that only store settings or always return the same answer. Other implementations of a call take precedence.
  */
 public final class SettingsApi {
   private SettingsApi() {}
 
   public static void register(Router router) {
-    // If a path is both a row and the list of its children, it returns the list.
+    // If a path denotes both a row and the list of that row's children, the list is returned.
     Tables.all().forEach(table -> serveList(router, table));
     Tables.all().forEach(table -> serveRow(router, table));
     Answers.forEach((path, answer) -> {

@@ -17,10 +17,10 @@ import pivm.simulator.state.Node;
 /**
  * Chooses the node for an HA resource by its rules, and then by the number of running guests.
  *
- * @param moved resources that count on their node even if they are to be stopped
+ * @param moved resources that count towards their node's load even if they are to be stopped
  */
 record HaChoice(Cluster cluster, Set<String> moved) {
-  /** Returns null if the rules leave no node. */
+  /** Returns null if the rules exclude every node. */
   @Nullable String node(String sid, List<String> tried) {
     Set<String> group = group(sid);
     List<String> nodes = new ArrayList<>();

@@ -47,7 +47,7 @@ final class MigrationScan {
     return guest.kind() == Kind.QEMU;
   }
 
-  /** Checks that the call makes for a VM before it starts a task. */
+  /** Performs the checks that the API call makes on a VM before starting a task. */
   void request() {
     if (!vm() || targetStorage != null) {
       return;
@@ -64,7 +64,7 @@ final class MigrationScan {
         });
   }
 
-  /** Checks that the task makes for a container before it changes anything. */
+  /** Performs the checks that the task makes on a container before changing anything. */
   void mountPoints() {
     guest
         .config()

@@ -10,7 +10,7 @@ import pivm.simulator.state.Guest;
 import pivm.simulator.state.HaResource;
 import pivm.simulator.state.Node;
 
-/** Simulates nodes that lose power with their guests, and how HA and the next boot react. */
+/** Simulates a power loss on nodes and their guests, including how HA reacts and what happens at the next boot. */
 public final class PowerLoss {
   private static final Duration WATCHDOG = Duration.ofMinutes(1);
   private static final Duration FENCING = Duration.ofMinutes(2);
@@ -26,7 +26,7 @@ public final class PowerLoss {
     cluster.time().after(FENCING, () -> recover(cluster, node));
   }
 
-  /** Starts nodes, and then the guests that start at boot or by HA. */
+  /** Starts nodes, and then the guests that are set to start at boot or are started by HA. */
   public static void boot(Cluster cluster, List<Node> nodes) {
     nodes.forEach(node -> node.booted(cluster.time().millis()));
     cluster.changed();

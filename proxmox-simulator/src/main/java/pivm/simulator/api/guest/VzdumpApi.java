@@ -120,7 +120,7 @@ public final class VzdumpApi {
   }
 
   /**
-   * If the retention limit is reached, rejects a backup that may not remove older ones. Protected
+   * Rejects a backup if the retention limit has been reached and older backups may not be removed. Protected
    * backups are exempt (pve-manager, PVE/VZDump.pm {@code exec_backup_task}).
    */
   private static void checkRetention(Call call, Guest guest, Storage storage) {

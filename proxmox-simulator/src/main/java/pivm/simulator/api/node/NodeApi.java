@@ -58,7 +58,7 @@ public final class NodeApi {
   }
 
   /**
-   * The local time is in seconds as if the local time zone were UTC (pve-manager,
+   * The local time is given in seconds since the epoch, as if the local time zone were UTC (pve-manager,
    * PVE/API2/Nodes.pm).
    */
   private static Doc time(Call call) {

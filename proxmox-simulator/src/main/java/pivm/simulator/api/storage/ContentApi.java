@@ -177,7 +177,7 @@ final class ContentApi {
     return call.has("delay") ? ended(call, upid) : upid;
   }
 
-  /** If the task succeeds within the requested delay, its UPID isn't returned. */
+  /** If the task succeeds within the requested delay, the call doesn't return its UPID. */
   private static @Nullable String ended(Call call, String upid) {
     var task = call.cluster().tasks().find(upid);
     var status = task == null ? null : task.exitStatus();
