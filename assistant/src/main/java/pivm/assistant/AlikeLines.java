@@ -18,7 +18,8 @@ final class AlikeLines {
   /**
    * Adds the lines about an object.
    *
-   * @param common the lines shared by all similar objects; the objects are listed after the first line
+   * @param common the lines shared by all similar objects; the objects are listed after the first
+   *     line
    * @param alone the lines used for this object if only a few objects are similar
    */
   void add(String subject, List<String> common, List<String> alone) {

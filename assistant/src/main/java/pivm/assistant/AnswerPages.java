@@ -43,7 +43,10 @@ final class AnswerPages {
     return page;
   }
 
-  /** Finds the line that a cursor points to; the line may have moved since the previous page was returned. */
+  /**
+   * Finds the line that a cursor points to; the line may have moved since the previous page was
+   * returned.
+   */
   private static int start(List<String> lines, String cursor) {
     Matcher parts = CURSOR.matcher(cursor);
     if (!parts.matches()) {

@@ -26,7 +26,8 @@ import pivm.gitops.plan.PlanTopic;
 import pivm.proxmox.json.Json;
 
 /**
- * Builds the output of {@code list_changes}, with one line for each run, commit and manual change, newest first.
+ * Builds the output of {@code list_changes}, with one line for each run, commit and manual change,
+ * newest first.
  */
 final class ChangeHistory {
   private static final int DIGITS = 4;
@@ -83,7 +84,8 @@ final class ChangeHistory {
   /**
    * Adds a commit, without its message, which is untrusted text.
    *
-   * @param fields the names of the fields that the commit changes, by VMID; 0 stands for objects other than guests
+   * @param fields the names of the fields that the commit changes, by VMID; 0 stands for objects
+   *     other than guests
    */
   void add(Commit commit, SortedMap<Integer, SortedSet<String>> fields) {
     var names = new TreeSet<String>();

@@ -31,7 +31,10 @@ import pivm.engine.report.MannerNotes;
 import pivm.engine.report.NameList;
 import pivm.proxmox.GuestType;
 
-/** Builds the remarks below a change in a plan. They never contain text that originates inside a guest. */
+/**
+ * Builds the remarks below a change in a plan. They never contain text that originates inside a
+ * guest.
+ */
 record ChangeRemarks(PlanningResult planned) {
   private static final int MOST_KEYS = 3;
   private static final int MOST_GUESTS = 8;

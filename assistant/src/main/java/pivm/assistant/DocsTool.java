@@ -18,8 +18,8 @@ import pivm.proxmox.GuestType;
 import pivm.proxmox.schema.GuestKeys;
 
 /**
- * {@code read_docs}: describes manifest fields, using the field tables of the manifest readers, and provides short
- * guides.
+ * {@code read_docs}: describes manifest fields, using the field tables of the manifest readers, and
+ * provides short guides.
  */
 final class DocsTool {
 

@@ -132,7 +132,9 @@ record GuestListTool(ToolContext scene) {
         .collect(Collectors.joining(", "));
   }
 
-  /** Splits a long list of guests into several lines, so that a page break can fall between them. */
+  /**
+   * Splits a long list of guests into several lines, so that a page break can fall between them.
+   */
   private static List<String> rows(String place, List<String> guests) {
     List<String> rows = new ArrayList<>();
     for (int from = 0; from < guests.size(); from += 20) {

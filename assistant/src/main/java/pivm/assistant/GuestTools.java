@@ -73,7 +73,10 @@ record GuestTools(ToolContext scene) {
         .with(data(known, state, guest.config()).with("load", LoadJson.of(load, text)));
   }
 
-  /** Returns the guest's load, the reason if the guest is slow, and the request that would grow a full disk. */
+  /**
+   * Returns the guest's load, the reason if the guest is slow, and the request that would grow a
+   * full disk.
+   */
   private List<String> load(ObservedGuest guest, GuestLoad load, LoadText text) {
     if (!guest.running()) {
       return List.of();

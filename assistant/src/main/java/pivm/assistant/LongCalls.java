@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
 import pivm.proxmox.TimeSource;
 
 /**
- * Calls that can take longer than a client's timeout. A slow call keeps running in the background, and its result is returned to the next identical call.
+ * Calls that can take longer than a client's timeout. A slow call keeps running in the background,
+ * and its result is returned to the next identical call.
  */
 final class LongCalls {
   /** After this time, the answer may be outdated. */

@@ -14,7 +14,9 @@ import pivm.engine.observe.GuestFinder;
 import pivm.engine.report.NameList;
 import pivm.proxmox.config.Subnet;
 
-/** Describes the bridges and VLANs that guests use, and how to connect a guest to a different one. */
+/**
+ * Describes the bridges and VLANs that guests use, and how to connect a guest to a different one.
+ */
 record NetworkSegments(ToolContext scene) {
   private static final int MOST_NAMED = 5;
   private static final int LAST_HOST = 254;
@@ -66,7 +68,10 @@ record NetworkSegments(ToolContext scene) {
         + (next == null ? "" : "; next address that no guest is configured with: " + next);
   }
 
-  /** Returns the IPv4 address that follows the highest one in use; null if that would be outside the subnet. */
+  /**
+   * Returns the IPv4 address that follows the highest one in use; null if that would be outside the
+   * subnet.
+   */
   private static @Nullable String next(List<Subnet> addresses, List<String> gateways) {
     Subnet highest =
         addresses.stream()

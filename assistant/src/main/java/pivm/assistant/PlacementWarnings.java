@@ -12,7 +12,9 @@ import pivm.engine.model.plan.Step;
 import pivm.engine.observe.LoadReader;
 import pivm.engine.report.LoadText;
 
-/** Warns when a plan places guests on nodes that {@code cluster_status} shows as slow or at risk. */
+/**
+ * Warns when a plan places guests on nodes that {@code cluster_status} shows as slow or at risk.
+ */
 record PlacementWarnings(ToolContext scene) {
   /** Returns a line for each such node. A plan that places no guest needs no API calls. */
   List<String> of(PlanningResult planned) {

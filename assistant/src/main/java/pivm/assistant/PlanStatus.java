@@ -215,7 +215,8 @@ final class PlanStatus {
   }
 
   /**
-   * Returns the reason why the plan can't be allowed even with an approval, such as a limit or missing permissions; empty if an approval would be enough.
+   * Returns the reason why the plan can't be allowed even with an approval, such as a limit or
+   * missing permissions; empty if an approval would be enough.
    */
   String outside(PlanDraft draft) {
     String limit = ApprovalNeed.outside(AssistantPolicy.of(records.store()), draft);

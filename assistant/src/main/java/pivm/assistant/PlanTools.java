@@ -105,7 +105,8 @@ final class PlanTools {
   }
 
   /**
-   * Returns the VMIDs that other plans use, plus the VMIDs of guests that assistants have removed, since a new guest with such a number could be mistaken for the old one.
+   * Returns the VMIDs that other plans use, plus the VMIDs of guests that assistants have removed,
+   * since a new guest with such a number could be mistaken for the old one.
    */
   private Set<Integer> planned() {
     var planned = new TreeSet<Integer>();
@@ -132,7 +133,10 @@ final class PlanTools {
     return text.matches("\\d{1,9}") ? Long.parseLong(text) : 0;
   }
 
-  /** Finds an open plan for the same request. On a cluster that follows git, the plan may belong to another client. */
+  /**
+   * Finds an open plan for the same request. On a cluster that follows git, the plan may belong to
+   * another client.
+   */
   private @Nullable PlanRecord same(Json.Obj arguments) {
     return records.all().stream()
         .filter(one ->

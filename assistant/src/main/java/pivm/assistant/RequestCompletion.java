@@ -23,7 +23,8 @@ import pivm.proxmox.json.Json;
 import pivm.proxmox.schema.GuestKeys;
 
 /**
- * Completes an assistant's request by filling in new guests and resolving guest selectors and relative amounts. The completed request means the same thing whenever it is planned again.
+ * Completes an assistant's request by filling in new guests and resolving guest selectors and
+ * relative amounts. The completed request means the same thing whenever it is planned again.
  *
  * @param planned VMIDs that other plans use
  */
@@ -58,7 +59,10 @@ record RequestCompletion(ToolContext scene, Set<Integer> planned) {
     return resolved.build();
   }
 
-  /** Extends a completed request so that it also grows file systems, if the request sets disks and PIVM is able to grow them. */
+  /**
+   * Extends a completed request so that it also grows file systems, if the request sets disks and
+   * PIVM is able to grow them.
+   */
   Json.Obj withFileSystems(Json.Obj resolved) {
     List<Integer> vms =
         resolved.get("changes").objects().stream()
@@ -127,7 +131,8 @@ record RequestCompletion(ToolContext scene, Set<Integer> planned) {
   }
 
   /**
-   * Converts relative amounts to absolute values, creating one change for each resulting set of values.
+   * Converts relative amounts to absolute values, creating one change for each resulting set of
+   * values.
    */
   private List<Json.Obj> absolute(Json.Obj change) {
     List<String> words = words(change);

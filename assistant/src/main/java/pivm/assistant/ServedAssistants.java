@@ -29,7 +29,8 @@ import pivm.server.manager.AssistantProvider;
 import pivm.server.service.AccessRefused;
 
 /**
- * Serves the tools from the web page's server. Each token has the permissions of a Proxmox user, so PIVM only reads and changes what that user could.
+ * Serves the tools from the web page's server. Each token has the permissions of a Proxmox user, so
+ * PIVM only reads and changes what that user could.
  */
 public final class ServedAssistants implements AssistantProvider {
 
@@ -43,7 +44,8 @@ public final class ServedAssistants implements AssistantProvider {
     private static final Duration FRESH = Duration.ofSeconds(30);
 
     /**
-     * The limit applies to each token, so that one client can't block the server for others or use up the agent's memory.
+     * The limit applies to each token, so that one client can't block the server for others or use
+     * up the agent's memory.
      */
     private static final int MOST_CALLS = 16;
 
@@ -81,7 +83,8 @@ public final class ServedAssistants implements AssistantProvider {
     }
 
     /**
-     * The store can be found only through the cluster. While the cluster is unreachable, it is only contacted at intervals, so that repeated calls don't block everyone.
+     * The store can be found only through the cluster. While the cluster is unreachable, it is only
+     * contacted at intervals, so that repeated calls don't block everyone.
      */
     private synchronized Store store() {
       Store kept = store;

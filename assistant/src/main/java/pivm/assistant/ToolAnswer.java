@@ -7,8 +7,8 @@ import pivm.proxmox.json.Json;
  * The answer of a tool. The text is complete, since not all clients pass on the data.
  *
  * @param error true if trying again may succeed; false if a person has to act
- * @param data the same content as structured data, for programs that request it; empty if there is only
- *     text
+ * @param data the same content as structured data, for programs that request it; empty if there is
+ *     only text
  */
 public record ToolAnswer(String text, boolean error, Json.Obj data) {
 

@@ -125,7 +125,10 @@ final class ToolContext implements AutoCloseable {
     return source != null && source.pauseAt(manager.around().time().now()) == null;
   }
 
-  /** Returns true if a plan may enlarge file systems in a VM, which can't be requested through a commit. */
+  /**
+   * Returns true if a plan may enlarge file systems in a VM, which can't be requested through a
+   * commit.
+   */
   boolean mayGrowFileSystems(int vmid) {
     return !followsGit() && seen().rights().has("/vms/" + vmid, "VM.GuestAgent.Unrestricted");
   }

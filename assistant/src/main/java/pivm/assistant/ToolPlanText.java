@@ -277,7 +277,10 @@ final class ToolPlanText {
         .collect(Collectors.joining(", "));
   }
 
-  /** Lists the requested fields, and separately lists the fields that will also be reset to their values in git. */
+  /**
+   * Lists the requested fields, and separately lists the fields that will also be reset to their
+   * values in git.
+   */
   private static List<String> lines(Change change, Json.Obj resolved, Inventory seen) {
     List<FieldChange> beside = RequestedChanges.beside(resolved, change);
     List<FieldChange> asked = new ArrayList<>(change.fields());

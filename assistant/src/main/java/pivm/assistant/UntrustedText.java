@@ -43,7 +43,10 @@ final class UntrustedText {
         : quoted(value, LONGEST_VALUE);
   }
 
-  /** Formats a value from a guest's configuration. Network card values are long, but consist of short parts. */
+  /**
+   * Formats a value from a guest's configuration. Network card values are long, but consist of
+   * short parts.
+   */
   static String setting(String key, String value) {
     return key.matches("(net|ipconfig)\\d+")
             && value.matches("([a-z0-9_]{1,12}=[\\w.:/;-]{1,43},?){1,16}")
@@ -74,7 +77,10 @@ final class UntrustedText {
         : quoted(path, LONGEST_NAME);
   }
 
-  /** Formats a line of a manifest. Its values may have been imported from a guest, so any user could have written them. */
+  /**
+   * Formats a line of a manifest. Its values may have been imported from a guest, so any user could
+   * have written them.
+   */
   static String line(String text) {
     String shown = TEXT.matcher(text).replaceAll("$1\"(read_untrusted)\"");
     return cut(
@@ -104,7 +110,8 @@ final class UntrustedText {
   }
 
   /**
-   * Formats untrusted text. Each line starts with a bar so that the end of the text can't be forged, and invisible characters are made visible.
+   * Formats untrusted text. Each line starts with a bar so that the end of the text can't be
+   * forged, and invisible characters are made visible.
    */
   static List<String> foreign(String text) {
     List<String> lines = new ArrayList<>();

@@ -43,9 +43,9 @@ final class Applying {
 
   /**
    * @param seconds simulated time from the start of the first step to the end of the last
-   * @param bound the theoretical minimum: the largest of three values: the longest chain of dependent steps, the
-   *     total of each lane's steps, and the total of each node's steps divided by its slots; each
-   *     step takes as long as its task
+   * @param bound the theoretical minimum: the largest of three values: the longest chain of
+   *     dependent steps, the total of each lane's steps, and the total of each node's steps divided
+   *     by its slots; each step takes as long as its task
    */
   record Result(int steps, double seconds, double bound) {
     double ratio() {

@@ -26,7 +26,8 @@ import pivm.engine.kinds.image.source.WebException;
 import pivm.proxmox.TimeSource;
 
 /**
- * Downloads a file over HTTP from this machine to the same disk, using PIVM's image downloader and curl in turn. Taking turns ensures the same conditions for both.
+ * Downloads a file over HTTP from this machine to the same disk, using PIVM's image downloader and
+ * curl in turn. Taking turns ensures the same conditions for both.
  */
 final class Fetching {
   private static final int SIZE = 512 << 20;

@@ -14,7 +14,8 @@ import pivm.proxmox.TimeSource;
 import pivm.simulator.SimulatedCluster;
 
 /**
- * The clock of a simulated cluster that only advances while all threads wait. Parallel work takes as long as it would in reality, and the speed of this machine doesn't matter.
+ * The clock of a simulated cluster that only advances while all threads wait. Parallel work takes
+ * as long as it would in reality, and the speed of this machine doesn't matter.
  */
 final class IdleClock implements TimeSource, AutoCloseable {
   private static final Duration TICK = Duration.ofMillis(250);

@@ -63,9 +63,9 @@ final class Patching {
 
   /**
    * @param seconds simulated time from the start of the first step to the end of the last
-   * @param bound the theoretical minimum: the largest of three values: the time of the slowest container, the total of each
-   *     node's tasks and upgrades divided by its limit, and a lower bound for its upgrades in the
-   *     best order
+   * @param bound the theoretical minimum: the largest of three values: the time of the slowest
+   *     container, the total of each node's tasks and upgrades divided by its limit, and a lower
+   *     bound for its upgrades in the best order
    */
   private record Result(double seconds, double bound) {
     double ratio() {
@@ -219,7 +219,9 @@ final class Patching {
   }
 
   /**
-   * Returns a lower bound that holds for any order. Among the longest {@code n * atOnce + 1} upgrades, at least one slot must run {@code n + 1}, and those take at least as long as the {@code n + 1} shortest in that group.
+   * Returns a lower bound that holds for any order. Among the longest {@code n * atOnce + 1}
+   * upgrades, at least one slot must run {@code n + 1}, and those take at least as long as the
+   * {@code n + 1} shortest in that group.
    */
   private static double inRounds(List<Double> times, int atOnce) {
     List<Double> longest = times.stream().sorted(Comparator.reverseOrder()).toList();

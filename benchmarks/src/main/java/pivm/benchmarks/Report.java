@@ -247,7 +247,8 @@ public final class Report {
   }
 
   /**
-   * Measures a timer's command as it would run on a node: it reads the node's files, uses the API for everything else, and checks the safety rails.
+   * Measures a timer's command as it would run on a node: it reads the node's files, uses the API
+   * for everything else, and checks the safety rails.
    */
   private void byTimer() throws IOException, InterruptedException {
     Path files = work.resolve("node");

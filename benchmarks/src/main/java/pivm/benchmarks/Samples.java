@@ -126,7 +126,8 @@ final class Samples {
   }
 
   /**
-   * Returns a manifest that declares all guests with their current settings, except that some are given twice the memory.
+   * Returns a manifest that declares all guests with their current settings, except that some are
+   * given twice the memory.
    *
    * @param changed number of changed guests, evenly distributed
    */

@@ -155,7 +155,10 @@ final class Serving implements AutoCloseable {
     }
   }
 
-  /** Holds and releases a guest through the web page, and returns the median load times of the page shown afterwards. */
+  /**
+   * Holds and releases a guest through the web page, and returns the median load times of the page
+   * shown afterwards.
+   */
   AfterChange afterChange(String path) throws IOException, InterruptedException {
     String token = page("/").replaceFirst("(?s).*?name=\"token\" value=\"([^\"]+)\".*", "$1");
     List<AfterChange> all = new ArrayList<>();

@@ -178,7 +178,10 @@ final class UpdatingAll {
     }
   }
 
-  /** Makes a container's script use the given clock, rather than the simulator's, to wait for its upgrade. */
+  /**
+   * Makes a container's script use the given clock, rather than the simulator's, to wait for its
+   * upgrade.
+   */
   private record WaitingNodes(NodeShell nodes, TimeSource clock) implements NodeShell {
     @Override
     public boolean reaches(String node) {
@@ -227,7 +230,9 @@ final class UpdatingAll {
   }
 
   /**
-   * Adds up the time for the snapshots and upgrades of the busiest node's guests and, for each node, the time to upgrade it, restart it and move its guests away and back. Four guests per node are processed at a time.
+   * Adds up the time for the snapshots and upgrades of the busiest node's guests and, for each
+   * node, the time to upgrade it, restart it and move its guests away and back. Four guests per
+   * node are processed at a time.
    */
   private double leastTime() {
     double snapshot = seconds("(vz|qm)snapshot").getAverage();

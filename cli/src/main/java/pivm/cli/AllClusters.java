@@ -46,7 +46,9 @@ final class AllClusters {
   private final Function<String, ParsedArguments> arguments;
   private final ClusterAnswerPrinter printer;
 
-  /** @param arguments returns the command's arguments for the cluster with the given name */
+  /**
+   * @param arguments returns the command's arguments for the cluster with the given name
+   */
   AllClusters(CommandCall call, CommandEntry entry, Function<String, ParsedArguments> arguments) {
     this.call = call;
     this.entry = entry;

@@ -8,7 +8,8 @@ public enum ExitCode {
   DONE(0, "done"),
   FAILED(1, "failed"),
   /**
-   * A plan has differences (only with {@code --detailed-exitcode}), or {@code health} or {@code drift} has found a problem.
+   * A plan has differences (only with {@code --detailed-exitcode}), or {@code health} or {@code
+   * drift} has found a problem.
    */
   DIFFERENCES(2, "something differs or is at risk"),
   BLOCKED(3, "blocked"),

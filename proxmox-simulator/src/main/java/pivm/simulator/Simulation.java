@@ -183,7 +183,10 @@ public final class Simulation implements AutoCloseable {
     }
   }
 
-  /** Updates the files of {@link #clusterFilesystem} immediately instead of after the usual short delay. */
+  /**
+   * Updates the files of {@link #clusterFilesystem} immediately instead of after the usual short
+   * delay.
+   */
   public synchronized void mirror() {
     if (files != null) {
       cluster.refresh(files);

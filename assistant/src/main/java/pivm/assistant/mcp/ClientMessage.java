@@ -9,10 +9,13 @@ import pivm.proxmox.json.JsonText;
 /**
  * A message from a client.
  *
- * @param whole true if the message is self-contained and needs no handshake, as in newer revisions of the protocol
+ * @param whole true if the message is self-contained and needs no handshake, as in newer revisions
+ *     of the protocol
  */
 record ClientMessage(String text, Json.Obj form, boolean whole) {
-  /** For each method, the parameter that names the target of the call. Proxies use it for routing. */
+  /**
+   * For each method, the parameter that names the target of the call. Proxies use it for routing.
+   */
   private static final Map<String, String> NAMED =
       Map.of("tools/call", "name", "prompts/get", "name", "resources/read", "uri");
 
@@ -53,7 +56,10 @@ record ClientMessage(String text, Json.Obj form, boolean whole) {
     return version(form);
   }
 
-  /** Variant that treats the client as one without a handshake, even if parts of the message are missing. */
+  /**
+   * Variant that treats the client as one without a handshake, even if parts of the message are
+   * missing.
+   */
   ClientMessage withoutHandshake() {
     return new ClientMessage(text, form, true);
   }

@@ -5,7 +5,8 @@ import java.util.Base64;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decodes names in headers. Protocol revision 2026-07-28 encodes names that contain non-ASCII characters.
+ * Decodes names in headers. Protocol revision 2026-07-28 encodes names that contain non-ASCII
+ * characters.
  */
 final class HeaderText {
   private static final String BEGIN = "=?base64?";

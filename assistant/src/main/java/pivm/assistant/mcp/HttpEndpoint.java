@@ -21,7 +21,9 @@ import pivm.server.service.AssistantService;
 import pivm.server.web.McpEndpoint;
 
 /**
- * Implements streamable HTTP without sessions: each request carries one message and gets one response. It runs in the web process, which has no permissions on the cluster, so calls are forwarded to the manager with the client's token.
+ * Implements streamable HTTP without sessions: each request carries one message and gets one
+ * response. It runs in the web process, which has no permissions on the cluster, so calls are
+ * forwarded to the manager with the client's token.
  */
 public final class HttpEndpoint implements McpEndpoint {
   private static final String VERSION = "mcp-protocol-version";
@@ -41,7 +43,8 @@ public final class HttpEndpoint implements McpEndpoint {
   }
 
   /**
-   * @param made creates the protocol, given the manager and a flag that says whether answers include structured data
+   * @param made creates the protocol, given the manager and a flag that says whether answers
+   *     include structured data
    */
   HttpEndpoint(BiFunction<AssistantService, Boolean, McpProtocol> made) {
     this.made = made;
@@ -117,7 +120,8 @@ public final class HttpEndpoint implements McpEndpoint {
   }
 
   /**
-   * Reports any mismatch between the headers and the message, because proxies may have used the headers for routing.
+   * Reports any mismatch between the headers and the message, because proxies may have used the
+   * headers for routing.
    */
   private static @Nullable String flaw(ClientMessage message, Map<String, String> headers) {
     String version = headers.get(VERSION);
@@ -136,7 +140,10 @@ public final class HttpEndpoint implements McpEndpoint {
     return same ? null : "Mcp-Method and Mcp-Name must match the message";
   }
 
-  /** Returns the HTTP status for an error, as defined by the protocol revision that has no handshake. */
+  /**
+   * Returns the HTTP status for an error, as defined by the protocol revision that has no
+   * handshake.
+   */
   private static int status(String answer) {
     Json.Obj error = JsonText.read(answer).asObject().get("error").asObject();
     int code = (int) error.integer("code", 0);

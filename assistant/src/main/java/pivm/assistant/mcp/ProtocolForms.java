@@ -13,7 +13,8 @@ import pivm.proxmox.json.Json;
 import pivm.proxmox.json.JsonText;
 
 /**
- * Converts tools and answers to the protocol's format. The SDK has separate types for clients with and without a handshake; this class is the source for both.
+ * Converts tools and answers to the protocol's format. The SDK has separate types for clients with
+ * and without a handshake; this class is the source for both.
  */
 record ProtocolForms(ToolCalls calls, ToolCatalog offer) {
 

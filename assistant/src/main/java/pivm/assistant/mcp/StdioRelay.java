@@ -43,7 +43,8 @@ final class StdioRelay implements StdioServer.Answerer {
   private final Consumer<String> notices;
 
   /**
-   * @param environment holds the server's address, the token and, for a self-signed certificate, its SHA-256 fingerprint
+   * @param environment holds the server's address, the token and, for a self-signed certificate,
+   *     its SHA-256 fingerprint
    * @param structured true if answers should also contain structured data
    * @param notices receives notifications before a response
    */
@@ -109,7 +110,8 @@ final class StdioRelay implements StdioServer.Answerer {
   }
 
   /**
-   * Returns the response to the message, and forwards notifications at once. Responses in other formats, such as those from proxies, are dropped.
+   * Returns the response to the message, and forwards notifications at once. Responses in other
+   * formats, such as those from proxies, are dropped.
    */
   private @Nullable String answer(HttpResponse<Stream<String>> reply) {
     boolean events =

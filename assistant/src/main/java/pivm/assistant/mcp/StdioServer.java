@@ -99,7 +99,10 @@ public final class StdioServer implements StreamServer {
     @Nullable String answer(ClientMessage message) throws IOException, InterruptedException;
   }
 
-  /** Reads one message per line. Each message is handled on its own thread, because some tools wait for people. */
+  /**
+   * Reads one message per line. Each message is handled on its own thread, because some tools wait
+   * for people.
+   */
   private static final class Lines {
     private final OutputStream out;
     private final Map<String, Thread> open = new ConcurrentHashMap<>();

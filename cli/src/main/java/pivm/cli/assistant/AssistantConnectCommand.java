@@ -75,7 +75,9 @@ public final class AssistantConnectCommand implements Command {
             "for gemini: create an extension here that can be used from any folder")
         .value("--server", "URL", "connect to a running pivm serve, with a separate token")
         .value(
-            "--user", "USER@REALM", "give the token this Proxmox user's permissions (default: yours)")
+            "--user",
+            "USER@REALM",
+            "give the token this Proxmox user's permissions (default: yours)")
         .value("--days", "N", "how many days the token is valid (default 30)")
         .connection();
   }

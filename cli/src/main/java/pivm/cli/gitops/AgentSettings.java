@@ -61,7 +61,9 @@ final class AgentSettings {
   private final String name;
   private final Path file;
 
-  /** @param name the name of the cluster, which doesn't have to exist yet */
+  /**
+   * @param name the name of the cluster, which doesn't have to exist yet
+   */
   AgentSettings(CommandCall call, ManagedClusters clusters, String name) {
     this.call = call;
     this.clusters = clusters;

@@ -45,15 +45,24 @@ public final class GitopsEnableCommand implements Command {
             "--folder",
             "DIR",
             "manifest folder in the repository (default: its root, or clusters/NAME)")
-        .value("--git-token", "WHERE", "token for reading the repository over https: file:PATH or env:NAME")
+        .value(
+            "--git-token",
+            "WHERE",
+            "token for reading the repository over https: file:PATH or env:NAME")
         .value(
             "--look-token",
             "WHERE",
             "read-only token; the main token is then only used for changes")
         .value("--signers", "FILE", "only apply commits signed with an ssh key in this file")
         .value("--keyring", "DIR", "only apply commits signed with a GPG key in this folder")
-        .value("--after", "NAMES", "only apply commits that succeeded on these clusters; none turns this off")
-        .value("--rest", "TIME", "with --after: how long to wait once a commit has succeeded there (default: 1h)")
+        .value(
+            "--after",
+            "NAMES",
+            "only apply commits that succeeded on these clusters; none turns this off")
+        .value(
+            "--rest",
+            "TIME",
+            "with --after: how long to wait once a commit has succeeded there (default: 1h)")
         .flag("-y --yes", "don't ask; required without a terminal")
         .connection();
   }

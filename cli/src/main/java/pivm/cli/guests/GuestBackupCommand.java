@@ -22,7 +22,10 @@ public final class GuestBackupCommand implements Command {
   public void declare(CommandOptions options) {
     options
         .parameters("GUEST", 1, Integer.MAX_VALUE, "VMIDs, ranges, names, tag:NAME or pool:NAME")
-        .value("--storage", "ID", "storage for the backup (default: where the guest's last backup is stored)");
+        .value(
+            "--storage",
+            "ID",
+            "storage for the backup (default: where the guest's last backup is stored)");
     ApplyFlow.declare(options).manifest();
   }
 

@@ -27,7 +27,10 @@ public final class GuestRestoreCommand implements Command {
     options
         .parameters("GUEST", 1, 1, "its VMID or name")
         .value("--backup", "VOLUME", "the backup (default: the latest)")
-        .value("--from", "DATE", "use the latest backup made on or before this date: 2026-12-24, yesterday, 3d")
+        .value(
+            "--from",
+            "DATE",
+            "use the latest backup made on or before this date: 2026-12-24, yesterday, 3d")
         .value("--as", "NEW", "restore a copy instead; give a free VMID, a name, or the word next")
         .value("--to", "NODE", "the node to restore it on (default: its current node)")
         .flag("--live", "start a VM while it is being restored; requires a Proxmox Backup Server")

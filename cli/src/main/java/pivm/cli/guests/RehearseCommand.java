@@ -42,7 +42,9 @@ public final class RehearseCommand implements Command {
             Integer.MAX_VALUE,
             "VMIDs, ranges, names, tag:NAME or pool:NAME (default: all)")
         .value(
-            "--share", "PERCENT", "only test this percentage of the guests, starting with those tested least recently")
+            "--share",
+            "PERCENT",
+            "only test this percentage of the guests, starting with those tested least recently")
         .value("--storage", "ID", "storage for the copies (default: the same as the originals)")
         .flag("--dry-run", "only show the plan")
         .flag("--last", "only show each guest's last result")

@@ -45,7 +45,8 @@ public final class SetupCommand implements Command {
             "--also", "PRIVILEGE", "add a privilege to the role; pivm doctor lists missing ones")
         .flag("--new-token", "replace the token; the old one stops working")
         .flag("--no-proxmox", "don't create a user, role and token")
-        .value("--serve", "HOST:PORT", "also serve the web page at this address, such as 0.0.0.0:8007")
+        .value(
+            "--serve", "HOST:PORT", "also serve the web page at this address, such as 0.0.0.0:8007")
         .flag("--enable-timers", "enable the timers that make changes")
         .flag("--upgrade", "only update units and scripts that an earlier version installed")
         .flag(

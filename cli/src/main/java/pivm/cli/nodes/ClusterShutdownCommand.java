@@ -18,7 +18,8 @@ final class ClusterShutdownCommand implements Command {
     options
         .flag("--dry-run", "only show the order and the expected duration")
         .flag(
-            "--unattended", "for UPS software: asks no questions, stops other runs and needs no quorum")
+            "--unattended",
+            "for UPS software: asks no questions, stops other runs and needs no quorum")
         .value(
             "--timeout",
             "SECONDS",

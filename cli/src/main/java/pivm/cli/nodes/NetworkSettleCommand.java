@@ -38,7 +38,10 @@ final class NetworkSettleCommand implements Command {
         .flag(
             "--confirm-when-reachable",
             "when reverting a confirmed change: confirm the revert automatically once the node is reachable")
-        .value("--seconds", "N", "when reverting a confirmed change: seconds allowed for confirming the revert");
+        .value(
+            "--seconds",
+            "N",
+            "when reverting a confirmed change: seconds allowed for confirming the revert");
     ApplyFlow.declare(options);
   }
 

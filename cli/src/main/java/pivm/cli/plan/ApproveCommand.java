@@ -34,10 +34,12 @@ public final class ApproveCommand implements Command {
   @Override
   public void declare(CommandOptions options) {
     options
-        .parameters(
-            "ID", 0, 1, "the plan's id, or its first characters; omit it to list approvals")
+        .parameters("ID", 0, 1, "the plan's id, or its first characters; omit it to list approvals")
         .value("--decline", "ID", "decline a plan; PIVM asks again only if the plan changes")
-        .value("--withdraw", "ID", "withdraw a decision to decline, or an approval that hasn't been used")
+        .value(
+            "--withdraw",
+            "ID",
+            "withdraw a decision to decline, or an approval that hasn't been used")
         .flag(
             Prompt.BACKUP_FIRST,
             "back up guests and disks before they are destroyed, without asking")

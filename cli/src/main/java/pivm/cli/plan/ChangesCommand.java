@@ -30,7 +30,8 @@ public final class ChangesCommand implements Command {
   @Override
   public void declare(CommandOptions options) {
     options
-        .parameters("GUEST", 0, Integer.MAX_VALUE, "only show these guests: VMIDs, ranges, names, tag:NAME")
+        .parameters(
+            "GUEST", 0, Integer.MAX_VALUE, "only show these guests: VMIDs, ranges, names, tag:NAME")
         .value(SINCE, "TIME", "24h (default), 7d, or a day such as 2026-12-17")
         .value("--by", "USER", "only changes by this user, including API tokens")
         .flag("--others", "leave out PIVM's own changes")

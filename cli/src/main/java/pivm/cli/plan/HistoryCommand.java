@@ -29,7 +29,8 @@ public final class HistoryCommand implements Command {
   @Override
   public void declare(CommandOptions options) {
     options
-        .parameters("RUN|GUEST", 0, 1, "a run (the last characters of its id are enough) or a guest")
+        .parameters(
+            "RUN|GUEST", 0, 1, "a run (the last characters of its id are enough) or a guest")
         .value("--by --actor", "WHO", "only runs by this person, timer or assistant")
         .value("--since", "TIME", "only runs since this time: 24h, 7d, or a day such as 2026-12-17")
         .allClusters()

@@ -12,7 +12,8 @@ public final class MannerOptions {
   /** Declares the options for an action on guests. */
   public static void declare(CommandOptions options) {
     options.flag(
-        ONE_BY_ONE, "change one guest at a time; stop at the first one that isn't healthy afterwards");
+        ONE_BY_ONE,
+        "change one guest at a time; stop at the first one that isn't healthy afterwards");
   }
 
   /** Declares the options for applying manifests. */

@@ -22,7 +22,9 @@ import pivm.server.manager.PageAddress;
  */
 final class TimerNotices {
 
-  /** @param summary the summary of the timer's run; null if nothing was run */
+  /**
+   * @param summary the summary of the timer's run; null if nothing was run
+   */
   static void tell(
       CommandCall call, ClusterManager manager, ApplyOutcome outcome, @Nullable RunSummary summary)
       throws InterruptedException {

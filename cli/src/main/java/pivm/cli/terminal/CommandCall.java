@@ -36,7 +36,9 @@ public final class CommandCall {
     this(shell, parsed, null);
   }
 
-  /** @param tables receives the result's tables, which are then not printed; null to print them */
+  /**
+   * @param tables receives the result's tables, which are then not printed; null to print them
+   */
   public CommandCall(
       CommandEnvironment shell, ParsedArguments parsed, @Nullable Consumer<TextTable> tables) {
     this.tables = tables;

@@ -22,7 +22,9 @@ public final class CommandOptions {
   private int least;
   private int most;
 
-  /** @param told true if the help should include the common options */
+  /**
+   * @param told true if the help should include the common options
+   */
   private CommandOptions(CommandSpec spec, boolean told) {
     this.spec = spec;
     this.told = told;
@@ -116,7 +118,9 @@ public final class CommandOptions {
   public CommandOptions connection() {
     common(
         valueSpec(
-            Workspace.CLUSTER, "NAME", "the cluster to use if there are several; pivm gitops status lists them"));
+            Workspace.CLUSTER,
+            "NAME",
+            "the cluster to use if there are several; pivm gitops status lists them"));
     common(
         valueSpec(
             "--endpoint",
@@ -154,7 +158,9 @@ public final class CommandOptions {
   public CommandOptions manifest() {
     common(
         valueSpec(
-            "--manifest", "PATH", "a manifest or a folder of manifests (default: the manifests in this folder)"));
+            "--manifest",
+            "PATH",
+            "a manifest or a folder of manifests (default: the manifests in this folder)"));
     return this;
   }
 

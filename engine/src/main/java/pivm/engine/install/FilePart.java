@@ -16,8 +16,8 @@ import java.util.zip.CRC32;
  * @param place its actual location; {@code path} is the one shown to users
  * @param written checksum of the text that set-up last wrote; empty if none. A file that was edited
  *     since is not changed
- * @param kept true if it belongs to the operator once it has been created; such a file is never overwritten, and
- *     remains after an uninstall
+ * @param kept true if it belongs to the operator once it has been created; such a file is never
+ *     overwritten, and remains after an uninstall
  */
 public record FilePart(
     Path place, String path, String text, String mode, String written, boolean kept)

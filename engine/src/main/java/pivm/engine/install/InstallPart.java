@@ -5,7 +5,8 @@ import java.io.IOException;
 /**
  * An object that set-up creates.
  *
- * <p>Checking and creating can be repeated at any time. If the process is killed while creating the object, the next check determines whether the object exists.
+ * <p>Checking and creating can be repeated at any time. If the process is killed while creating the
+ * object, the next check determines whether the object exists.
  */
 public interface InstallPart {
 
@@ -43,7 +44,8 @@ public interface InstallPart {
   }
 
   /**
-   * Returns true if the object belongs to the operator once it has been created. An uninstall only removes such an object when purging.
+   * Returns true if the object belongs to the operator once it has been created. An uninstall only
+   * removes such an object when purging.
    */
   default boolean kept() {
     return false;

@@ -69,7 +69,8 @@ public final class PartInstaller {
   }
 
   /**
-   * Carries out the planned actions. Each part is checked again just before its action is carried out.
+   * Carries out the planned actions. Each part is checked again just before its action is carried
+   * out.
    *
    * @param tell receives each action that changed something
    */

@@ -7,13 +7,15 @@ import java.util.SequencedMap;
 import pivm.engine.model.manifest.DesiredImages;
 
 /**
- * The Proxmox role of PIVM's user, which has the minimum privileges that PIVM needs, plus optional ones for some features.
+ * The Proxmox role of PIVM's user, which has the minimum privileges that PIVM needs, plus optional
+ * ones for some features.
  */
 public final class PivmRole {
   public static final String NAME = "PIVM";
 
   /**
-   * The privileges needed to create, change, snapshot, back up and destroy guests of both types, and to acquire the cluster lock, which is a resource pool.
+   * The privileges needed to create, change, snapshot, back up and destroy guests of both types,
+   * and to acquire the cluster lock, which is a resource pool.
    */
   public static final List<String> PRIVILEGES =
       List.of(
@@ -60,7 +62,9 @@ public final class PivmRole {
   }
 
   /**
-   * Returns the additional privileges for the declared images. The privilege to delete images is granted on individual storages instead, because on the whole cluster it would also allow changing storage definitions.
+   * Returns the additional privileges for the declared images. The privilege to delete images is
+   * granted on individual storages instead, because on the whole cluster it would also allow
+   * changing storage definitions.
    */
   public static List<String> forImages(DesiredImages declared) {
     return declared.images().isEmpty() ? List.of() : List.of("Sys.AccessNetwork");

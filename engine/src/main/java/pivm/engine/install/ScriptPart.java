@@ -9,8 +9,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Adds {@code --yes} to scripts that an earlier version installed, because without that option PIVM changes nothing when there is no terminal. The script belongs to the operator, so only lines that still
- * have their original text are changed.
+ * Adds {@code --yes} to scripts that an earlier version installed, because without that option PIVM
+ * changes nothing when there is no terminal. The script belongs to the operator, so only lines that
+ * still have their original text are changed.
  *
  * @param place its actual location; {@code path} is the one shown to users
  * @param text the current version of the script
@@ -37,7 +38,9 @@ public record ScriptPart(Path place, String path, String text) implements Instal
   public Look look() throws IOException {
     return !Files.exists(place) || Files.readString(place).equals(mended())
         ? Look.of(State.THERE)
-        : new Look(State.OTHER, "it runs pivm without --yes, so nothing is changed when a timer starts it");
+        : new Look(
+            State.OTHER,
+            "it runs pivm without --yes, so nothing is changed when a timer starts it");
   }
 
   private String mended() throws IOException {

@@ -15,7 +15,8 @@ public final class ServiceManager implements Systemd {
   }
 
   /**
-   * Returns this machine's service manager, or none if it wasn't booted with systemd (using the same check as sd_booted(3)).
+   * Returns this machine's service manager, or none if it wasn't booted with systemd (using the
+   * same check as sd_booted(3)).
    */
   public static Systemd here(CommandRunner commands) {
     return Files.isDirectory(Path.of("/run/systemd/system"))

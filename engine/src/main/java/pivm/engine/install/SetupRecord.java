@@ -17,8 +17,9 @@ import pivm.proxmox.json.Json;
 import pivm.proxmox.json.JsonText;
 
 /**
- * An append-only log of the objects that set-up created, with one JSON line written before each object is created and one after. If an object has only the first line, set-up was interrupted, and the object
- * may or may not exist.
+ * An append-only log of the objects that set-up created, with one JSON line written before each
+ * object is created and one after. If an object has only the first line, set-up was interrupted,
+ * and the object may or may not exist.
  */
 public final class SetupRecord {
   /** The file's name in the state folder. */

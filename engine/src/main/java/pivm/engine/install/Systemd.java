@@ -19,8 +19,8 @@ public interface Systemd {
   void stop(String unit) throws IOException;
 
   /**
-   * Returns a substitute for systems without a service manager, such as another root folder or some containers.
-   * Timers then run after the next boot.
+   * Returns a substitute for systems without a service manager, such as another root folder or some
+   * containers. Timers then run after the next boot.
    */
   static Systemd none() {
     return new Systemd() {

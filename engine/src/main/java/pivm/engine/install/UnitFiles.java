@@ -129,7 +129,9 @@ public final class UnitFiles {
 
   /**
    * Returns the unit's command. Jobs that change something wait for each other; read-only jobs
-   * don't wait. The process that acquires the lock is replaced by PIVM. As a result, stopping the unit signals only PIVM ({@code KillMode}), and the commands that PIVM is waiting for can finish.
+   * don't wait. The process that acquires the lock is replaced by PIVM. As a result, stopping the
+   * unit signals only PIVM ({@code KillMode}), and the commands that PIVM is waiting for can
+   * finish.
    */
   private String run(ScheduledJob job) {
     String command = InstallLayout.PROGRAM + " " + String.join(" ", job.command());
@@ -161,7 +163,8 @@ public final class UnitFiles {
 
   /**
    * Returns the exit codes that count as success. The checking job is expected to find differences.
-   * For a job that applies changes, it is normal that some changes have to wait for a restart or a node. Anything that can't be checked is reported by the checking job.
+   * For a job that applies changes, it is normal that some changes have to wait for a restart or a
+   * node. Anything that can't be checked is reported by the checking job.
    */
   private static String ended(ScheduledJob job) {
     return switch (job.confinement()) {
@@ -175,7 +178,10 @@ public final class UnitFiles {
     return path.substring(0, Math.max(1, path.lastIndexOf('/')));
   }
 
-  /** Systemd creates the folder if it is in one of systemd's standard locations; for any other folder, the unit only needs write access. */
+  /**
+   * Systemd creates the folder if it is in one of systemd's standard locations; for any other
+   * folder, the unit only needs write access.
+   */
   private static String folder(String setting, String place, String path, String mode) {
     return path.startsWith(place)
         ? setting + "=" + path.substring(place.length()) + "\n" + setting + "Mode=" + mode + "\n"

@@ -9,7 +9,8 @@ import pivm.engine.model.plan.RequiredPrivileges;
  *
  * @param <T> the declared resources
  * @param object the corresponding kind of object in plans, which provides the names
- * @param toSee the privileges that a user needs to see these resources in Proxmox, and therefore in a plan
+ * @param toSee the privileges that a user needs to see these resources in Proxmox, and therefore in
+ *     a plan
  * @param docs its page in the documentation: {@code docs/images.md}
  */
 public record ResourceKind<T>(
@@ -31,12 +32,18 @@ public record ResourceKind<T>(
     NEVER
   }
 
-  /** Returns the word that identifies the kind on the command line, in requests and in records: {@code images}. */
+  /**
+   * Returns the word that identifies the kind on the command line, in requests and in records:
+   * {@code images}.
+   */
   public String word() {
     return object.word();
   }
 
-  /** Returns the kind's name in the assistant tools, which is singular if there can be several entries: {@code image}. */
+  /**
+   * Returns the kind's name in the assistant tools, which is singular if there can be several
+   * entries: {@code image}.
+   */
   public String entry() {
     return object.entry();
   }

@@ -10,9 +10,15 @@ import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.HighAvailability;
 
-/** Determines which fields of an entry must change after an action, so that the next apply doesn't revert the action. */
+/**
+ * Determines which fields of an entry must change after an action, so that the next apply doesn't
+ * revert the action.
+ */
 public final class ActionFollowUp {
-  /** Returns the fields, in the form that users type, for each entry that declares a different value. */
+  /**
+   * Returns the fields, in the form that users type, for each entry that declares a different
+   * value.
+   */
   public static SortedMap<Integer, List<String>> fields(
       DesiredState entries, GuestActionPlanner action) {
     SortedMap<Integer, List<String>> fields = new TreeMap<>();

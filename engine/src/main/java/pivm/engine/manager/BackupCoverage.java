@@ -20,7 +20,8 @@ import pivm.proxmox.ProxmoxException;
 public final class BackupCoverage {
 
   /**
-   * Reads the state of all backups. The state is unknown if no API is available, for example when PIVM reads a copy of the cluster's files.
+   * Reads the state of all backups. The state is unknown if no API is available, for example when
+   * PIVM reads a copy of the cluster's files.
    */
   public static BackupStatus read(
       ClusterConnection connection, Store store, Inventory seen, Instant now) {
@@ -48,7 +49,10 @@ public final class BackupCoverage {
         manager.connection(), manager.around().store(), seen, manager.around().time().now());
   }
 
-  /** Sends a notification for each kind of gap. The backups aren't read if no notification would be sent. */
+  /**
+   * Sends a notification for each kind of gap. The backups aren't read if no notification would be
+   * sent.
+   */
   public static void notify(
       ClusterManager manager, Inventory seen, NoticeSender sender, String pages)
       throws InterruptedException {

@@ -74,7 +74,8 @@ public final class ClusterManager implements AutoCloseable {
   }
 
   /**
-   * Resolves words to guests. A word can be a VMID, a range, a name, {@code tag:NAME}, {@code pool:NAME}, {@code vlan:20}, an address, or a comma-separated list of these.
+   * Resolves words to guests. A word can be a VMID, a range, a name, {@code tag:NAME}, {@code
+   * pool:NAME}, {@code vlan:20}, an address, or a comma-separated list of these.
    *
    * @throws PivmException if a word matches no guest, or a name matches several
    */
@@ -116,7 +117,8 @@ public final class ClusterManager implements AutoCloseable {
   /**
    * Finds the run to undo.
    *
-   * @param words a run's id or the end of it, followed by guests. If no run is given, the last run that made changes is used. An incomplete undo is continued
+   * @param words a run's id or the end of it, followed by guests. If no run is given, the last run
+   *     that made changes is used. An incomplete undo is continued
    * @throws PivmException if the run doesn't exist
    */
   public Request.Undo undo(List<String> words) {
@@ -144,7 +146,8 @@ public final class ClusterManager implements AutoCloseable {
   }
 
   /**
-   * Plans everything that is declared, for display. Only guests that seem to have changed since an earlier observation are read again.
+   * Plans everything that is declared, for display. Only guests that seem to have changed since an
+   * earlier observation are read again.
    */
   public Proposal plan(Request.Reconcile request, EarlierObservation earlier)
       throws InterruptedException {
@@ -157,7 +160,8 @@ public final class ClusterManager implements AutoCloseable {
   }
 
   /**
-   * This variant reads the answers later, because PIVM only knows where they are stored once the cluster has responded.
+   * This variant reads the answers later, because PIVM only knows where they are stored once the
+   * cluster has responded.
    */
   private Proposal plan(
       Request request, Supplier<PlanApprovals> answers, @Nullable EarlierObservation earlier)
@@ -182,7 +186,8 @@ public final class ClusterManager implements AutoCloseable {
   }
 
   /**
-   * True if guests that a run changed still have to be checked, because the run was killed or the guests couldn't be read.
+   * True if guests that a run changed still have to be checked, because the run was killed or the
+   * guests couldn't be read.
    */
   public static boolean isUnsettled(Store store) {
     return !HealthWatch.of(store).isEmpty();
@@ -215,7 +220,9 @@ public final class ClusterManager implements AutoCloseable {
     return new RequestApplier(site, declared, parts(), planner(), this::plan);
   }
 
-  /** Returns the component that stores plans and records whether people approved or declined them. */
+  /**
+   * Returns the component that stores plans and records whether people approved or declined them.
+   */
   public PlanApprovals approvals() {
     return new PlanApprovals(around(), site);
   }
@@ -314,7 +321,10 @@ public final class ClusterManager implements AutoCloseable {
         .states(declared.guests(), inventory);
   }
 
-  /** Returns the images without listing the guests that use them, since finding those guests is slow. */
+  /**
+   * Returns the images without listing the guests that use them, since finding those guests is
+   * slow.
+   */
   public List<ImageState> images(Inventory inventory) throws InterruptedException {
     return parts()
         .images()

@@ -181,7 +181,8 @@ final class ClusterParts {
   }
 
   /**
-   * Identifies the manager that is changing the cluster from any machine. If there is none, identifies a run on this machine.
+   * Identifies the manager that is changing the cluster from any machine. If there is none,
+   * identifies a run on this machine.
    */
   @Nullable String changing() {
     String holder = lock.holder();
@@ -289,7 +290,8 @@ final class ClusterParts {
   }
 
   /**
-   * Returns the context for a request's run. After a restart, an update of everything is resumed as a whole.
+   * Returns the context for a request's run. After a restart, an update of everything is resumed as
+   * a whole.
    */
   PipelineContext around(Request request) {
     if (request.urgent()) {

@@ -42,7 +42,8 @@ record CollectionParts(Workspace site, Proxmox proxmox, SecretReader secrets) {
   }
 
   /**
-   * Compares only the backup jobs that the requested guests name. This is used for requests that cover guests but not jobs. Returns null if the guests name no jobs.
+   * Compares only the backup jobs that the requested guests name. This is used for requests that
+   * cover guests but not jobs. Returns null if the guests name no jobs.
    */
   @Nullable KindObserver jobsOfGuests(Request.Reconcile request, DeclaredResources declared) {
     boolean alone =

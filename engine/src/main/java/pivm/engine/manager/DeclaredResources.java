@@ -34,7 +34,9 @@ public final class DeclaredResources {
     this.site = site;
   }
 
-  /** Reuses the manifests that an earlier manager has parsed, as long as their text hasn't changed. */
+  /**
+   * Reuses the manifests that an earlier manager has parsed, as long as their text hasn't changed.
+   */
   public synchronized void startFrom(DeclaredResources other) {
     earlier = other.read();
   }

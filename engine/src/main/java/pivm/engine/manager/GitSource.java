@@ -9,7 +9,8 @@ import pivm.engine.workspace.Workspace;
 import pivm.proxmox.json.Json;
 
 /**
- * The repository that a cluster follows. While a cluster follows a repository, manifests from elsewhere can be planned but not applied, because the next commit would revert their changes.
+ * The repository that a cluster follows. While a cluster follows a repository, manifests from
+ * elsewhere can be planned but not applied, because the next commit would revert their changes.
  *
  * @param repository its display name: {@code infra/proxmox}
  * @param by the user who enabled it
@@ -37,7 +38,8 @@ public record GitSource(
   }
 
   /**
-   * Returns the commit whose manifests a workspace reads, or null if the workspace isn't one of the agent's copies. Each copy is named after its commit.
+   * Returns the commit whose manifests a workspace reads, or null if the workspace isn't one of the
+   * agent's copies. Each copy is named after its commit.
    */
   static @Nullable String commitOf(Workspace site) {
     String id = String.valueOf(site.directory().getFileName()).replaceFirst("-.*", "");

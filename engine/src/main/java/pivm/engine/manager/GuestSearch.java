@@ -17,7 +17,10 @@ import pivm.engine.observe.Observer;
 import pivm.engine.report.GuestAspect;
 import pivm.proxmox.Proxmox;
 
-/** Searches the guests of a cluster, for the guest lists shown on the command line and to assistants. */
+/**
+ * Searches the guests of a cluster, for the guest lists shown on the command line and to
+ * assistants.
+ */
 public record GuestSearch(ClusterManager manager) {
   /**
    * The guests that were found.

@@ -189,7 +189,8 @@ final class HealthRollback {
   }
 
   /**
-   * Returns guests whose rollback was interrupted or waits for the maintenance window. These rollbacks are continued later.
+   * Returns guests whose rollback was interrupted or waits for the maintenance window. These
+   * rollbacks are continued later.
    */
   private List<HealthWatch.Guest> back(String run, List<HealthWatch.Guest> ill, Runner runner)
       throws InterruptedException {
@@ -227,7 +228,9 @@ final class HealthRollback {
     return later;
   }
 
-  /** Approving a change also approves the restart that its rollback needs, as the question states. */
+  /**
+   * Approving a change also approves the restart that its rollback needs, as the question states.
+   */
   private Proposal approved(Proposal back) {
     Instant now = back.planned().request().now();
     List<Answer> approvals = new ArrayList<>(back.planned().request().approvals());

@@ -51,7 +51,10 @@ public record HealthWatch(String plan, Instant since, List<Guest> guests) {
     return all.stream().map(one -> RecordCodec.COMMON.read(HealthWatch.class, one)).toList();
   }
 
-  /** If a guest has become healthy again in the meantime, the record of its earlier change is dropped. */
+  /**
+   * If a guest has become healthy again in the meantime, the record of its earlier change is
+   * dropped.
+   */
   void keep(Store store) {
     Set<Integer> here = health().keySet();
     store.change(

@@ -46,7 +46,8 @@ final class ImageFinder {
   }
 
   /**
-   * Finds an image on a storage. If there is none, finds one that can be downloaded from Proxmox's list of container templates or from the distribution.
+   * Finds an image on a storage. If there is none, finds one that can be downloaded from Proxmox's
+   * list of container templates or from the distribution.
    *
    * @param word the beginning of its file name, or the whole volume id
    * @throws PivmException if there is none

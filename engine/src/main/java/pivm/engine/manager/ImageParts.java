@@ -39,7 +39,8 @@ final class ImageParts {
   }
 
   /**
-   * Creates an observer that compares either all images or only those that the requested guests need; returns null if there are no such images.
+   * Creates an observer that compares either all images or only those that the requested guests
+   * need; returns null if there are no such images.
    */
   @Nullable KindObserver observer(Request.Reconcile request, DeclaredResources declared) {
     DesiredImages images =

@@ -15,7 +15,10 @@ import pivm.engine.rails.move.Evacuation;
 import pivm.engine.rails.move.StayingGuests;
 import pivm.engine.report.DateText;
 
-/** Predicts the effects of emptying a node or returning it to service, so that users can make their choices beforehand. */
+/**
+ * Predicts the effects of emptying a node or returning it to service, so that users can make their
+ * choices beforehand.
+ */
 public final class MaintenanceRequests {
   private final ClusterParts parts;
   private final DeclaredResources declared;
@@ -41,7 +44,10 @@ public final class MaintenanceRequests {
         : parts.maintenance().emptying(terms, request.reason());
   }
 
-  /** Returns the guests that a node update can't move and for which the user hasn't made a choice yet. */
+  /**
+   * Returns the guests that a node update can't move and for which the user hasn't made a choice
+   * yet.
+   */
   public List<Evacuation.Fate> undecided(Request.UpdateHosts request) {
     HostUpdate update = hostUpdate(request);
     return update.undecided(
@@ -76,7 +82,8 @@ public final class MaintenanceRequests {
   }
 
   /**
-   * Any run for a node cancels the maintenance scheduled for that node, which would otherwise start later without asking.
+   * Any run for a node cancels the maintenance scheduled for that node, which would otherwise start
+   * later without asking.
    */
   PlanRenewal unscheduling(String node) {
     return agreed -> {

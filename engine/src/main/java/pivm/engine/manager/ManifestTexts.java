@@ -45,7 +45,8 @@ import pivm.proxmox.json.Json;
  * The manifests of a folder with changes applied. All other text is preserved, and nothing is
  * written before {@link #write}.
  *
- * <p>{@link #apply} is the only way to apply a {@link ManifestChange}, whether to the folder itself, to the copy that a plan is made from, or to the manifests of a commit.
+ * <p>{@link #apply} is the only way to apply a {@link ManifestChange}, whether to the folder
+ * itself, to the copy that a plan is made from, or to the manifests of a commit.
  */
 public final class ManifestTexts {
   private static final String NETWORKS = "{ \"nodes\": {} }\n";
@@ -86,7 +87,8 @@ public final class ManifestTexts {
   }
 
   /**
-   * Applies changes to the manifest folder and writes them, making sure that no other process edits the folder at the same time.
+   * Applies changes to the manifest folder and writes them, making sure that no other process edits
+   * the folder at the same time.
    *
    * @return the files that were written
    * @throws PivmException if a change is refused; nothing is written then

@@ -46,7 +46,8 @@ public record NetworkParts(
   private static final Duration ANSWER = Duration.ofSeconds(5);
 
   /**
-   * Pings the default router first. If the router doesn't answer pings, it is enough that it has an entry in the ARP table.
+   * Pings the default router first. If the router doesn't answer pings, it is enough that it has an
+   * entry in the ARP table.
    */
   private static final String OUTSIDE =
       """
@@ -131,7 +132,8 @@ public record NetworkParts(
   }
 
   /**
-   * Checks other nodes by opening a new ssh connection, and checks this node by testing its connection to the network.
+   * Checks other nodes by opening a new ssh connection, and checks this node by testing its
+   * connection to the network.
    */
   private static ReachabilityCheck byShell(ClusterConnection connection, NodeShell shell) {
     NodeAccess here = connection.node();

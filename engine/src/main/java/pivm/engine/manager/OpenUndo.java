@@ -4,7 +4,8 @@ import pivm.engine.store.Store;
 import pivm.proxmox.json.Json;
 
 /**
- * Keeps a record of an undo until it is complete, which includes updating the manifests. If the process was killed before it wrote the manifests, the journal alone would show a successful run.
+ * Keeps a record of an undo until it is complete, which includes updating the manifests. If the
+ * process was killed before it wrote the manifests, the journal alone would show a successful run.
  */
 final class OpenUndo {
   private static final String DOCUMENT = "undo";

@@ -23,7 +23,10 @@ public final class PatchRenewal implements PlanRenewal {
   private final Planning planning;
   private final Consumer<SortedSet<Integer>> told;
 
-  /** Plans and reviews the updates of prepared containers, reusing the answers given for the previous plan. */
+  /**
+   * Plans and reviews the updates of prepared containers, reusing the answers given for the
+   * previous plan.
+   */
   @FunctionalInterface
   public interface Planning {
     PlanningResult plan(Prepared prepared, PlanningResult agreed) throws InterruptedException;

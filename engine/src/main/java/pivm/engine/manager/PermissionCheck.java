@@ -75,7 +75,8 @@ public final class PermissionCheck {
   }
 
   /**
-   * Returns the steps that an answer covers. An answer about a guest's restart also covers every other step for that guest.
+   * Returns the steps that an answer covers. An answer about a guest's restart also covers every
+   * other step for that guest.
    */
   public static Collection<String> steps(Plan plan, Question question) {
     QuestionBinding about = question.binding();

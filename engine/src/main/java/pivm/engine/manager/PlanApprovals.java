@@ -74,7 +74,8 @@ public final class PlanApprovals {
   }
 
   /**
-   * Approves a plan as it was shown, for its next run. The approval also covers any permanent permissions in the manifests that the plan relies on.
+   * Approves a plan as it was shown, for its next run. The approval also covers any permanent
+   * permissions in the manifests that the plan relies on.
    *
    * @param answers must include the questions for which a guest's name is typed; all others are
    *     approved by this call
@@ -99,7 +100,8 @@ public final class PlanApprovals {
    * Approves questions in advance. Every approval is recorded here, including those for the next
    * maintenance window.
    *
-   * @param answers must cover at least the questions that require typing a guest's name; each answer can request a backup or wait for the window
+   * @param answers must cover at least the questions that require typing a guest's name; each
+   *     answer can request a backup or wait for the window
    * @param at the time from which the approval is valid
    * @throws IllegalArgumentException if the actor is not a person, or such an answer is missing
    */
@@ -127,7 +129,8 @@ public final class PlanApprovals {
   public void approveOmissions(SortedSet<Integer> vmids) {
     if (!(around.actor() instanceof Actor.Human)) {
       throw new IllegalArgumentException(
-          around.actor().label() + " cannot approve removing what entries leave out: only a person can");
+          around.actor().label()
+              + " cannot approve removing what entries leave out: only a person can");
     }
     new DeclaredStore(around.store()).takeWhole(vmids);
   }
@@ -208,7 +211,8 @@ public final class PlanApprovals {
   }
 
   /**
-   * Approvals are only used up right before the run. The wait for the run can take hours, and users may change their minds in that time.
+   * Approvals are only used up right before the run. The wait for the run can take hours, and users
+   * may change their minds in that time.
    */
   void use(PlanningResult planned) {
     List<Answer> now = store.approvals();

@@ -21,7 +21,8 @@ import pivm.proxmox.json.Json;
  * @param resolved the assistant's request with all defaults filled in, so that it means the same
  *     later; for others the {@link #request}
  * @param by the actor who requested it
- * @param user the user whose Proxmox permissions apply to an assistant; empty if PIVM's own permissions apply
+ * @param user the user whose Proxmox permissions apply to an assistant; empty if PIVM's own
+ *     permissions apply
  * @param directory the folder in which PIVM was called
  * @param options that name manifests
  * @param person the user who approved it for an assistant; empty if it isn't approved

@@ -48,7 +48,8 @@ public record PlanRecords(Store store) {
   private static final Duration LATELY = Duration.ofHours(1);
 
   /**
-   * Stores a plan that was made by a user, a timer or git. An earlier plan with the same id is replaced, and expired plans are deleted.
+   * Stores a plan that was made by a user, a timer or git. An earlier plan with the same id is
+   * replaced, and expired plans are deleted.
    */
   void keep(PlanRecord plan, Instant now) {
     store.change(
@@ -67,7 +68,8 @@ public record PlanRecords(Store store) {
   }
 
   /**
-   * Finds a plan made by a user, a timer or git, using its id or an unambiguous prefix; returns null if the plan has expired.
+   * Finds a plan made by a user, a timer or git, using its id or an unambiguous prefix; returns
+   * null if the plan has expired.
    */
   public @Nullable PlanRecord kept(String id) {
     List<Json.Obj> found =
@@ -251,7 +253,10 @@ public record PlanRecords(Store store) {
     return lately(store.read(BEGUN), now).size();
   }
 
-  /** Stores the result of a run. If the same plan has been requested again in the meantime, it stays open. */
+  /**
+   * Stores the result of a run. If the same plan has been requested again in the meantime, it stays
+   * open.
+   */
   public void end(PlanRecord begun, State state, String run, String told) {
     change(
         begun.id(),

@@ -45,7 +45,10 @@ import pivm.proxmox.GuestType;
 public record RehearsalPlanning(
     PipelineContext around, DesiredState desired, RehearsalSettings settings) {
 
-  /** Guests that were rehearsed within this period count towards the requested share, since every node may run its own timer. */
+  /**
+   * Guests that were rehearsed within this period count towards the requested share, since every
+   * node may run its own timer.
+   */
   private static final Duration LATELY = Duration.ofHours(12);
 
   /**

@@ -213,7 +213,8 @@ public sealed interface Request {
    * Tests backups on temporary copies, and removes copies left by earlier runs.
    *
    * @param vmids selected guests; empty for all
-   * @param share the percentage of these guests to test, starting with those that have waited longest
+   * @param share the percentage of these guests to test, starting with those that have waited
+   *     longest
    * @param storage for the copies; null for the usual one
    */
   record Rehearse(SortedSet<Integer> vmids, int share, @Nullable String storage)
@@ -224,7 +225,8 @@ public sealed interface Request {
   }
 
   /**
-   * Tests the changes that the manifests require, using copies of the guests that are restored from backups.
+   * Tests the changes that the manifests require, using copies of the guests that are restored from
+   * backups.
    *
    * @param vmids selected guests; empty for all
    * @param upgrades true to upgrade the packages of containers too

@@ -75,7 +75,8 @@ record RequestApplier(
   }
 
   /**
-   * Leaves interrupted runs and their guests' health checks to the next run, since both can take a long time.
+   * Leaves interrupted runs and their guests' health checks to the next run, since both can take a
+   * long time.
    */
   private ApplyOutcome urgently(Request request, ApplyClient face) throws InterruptedException {
     var answers = new PlanApprovals(parts.around(request), site);
@@ -86,7 +87,10 @@ record RequestApplier(
     }
   }
 
-  /** Records that the guests have just been verified, so that any difference found later must come from a later change. */
+  /**
+   * Records that the guests have just been verified, so that any difference found later must come
+   * from a later change.
+   */
   private void looked(Request request, PlanningResult verified) {
     if (!(request instanceof Request.Reconcile reconcile)
         || !reconcile.resources().contains(ResourceKinds.GUESTS)) {

@@ -194,7 +194,10 @@ final class RequestPlanner {
     return new UpdateRequests(parts, declared, site, pipeline, answers);
   }
 
-  /** An error in a manifest must not prevent shutting the cluster down during a power cut, or starting it again afterwards. */
+  /**
+   * An error in a manifest must not prevent shutting the cluster down during a power cut, or
+   * starting it again afterwards.
+   */
   private Proposal power(Request request, PlanApprovals answers, Function<DesiredState, Plan> make)
       throws InterruptedException {
     DesiredState entries = NO_GUESTS;

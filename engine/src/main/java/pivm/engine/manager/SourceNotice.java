@@ -11,7 +11,8 @@ import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.json.Json;
 
 /**
- * Publishes the repository that a cluster follows in the comment of an empty resource pool, where managers on other machines can read it. Nodes use the cluster file system instead.
+ * Publishes the repository that a cluster follows in the comment of an empty resource pool, where
+ * managers on other machines can read it. Nodes use the cluster file system instead.
  */
 final class SourceNotice {
   private static final String POOL = "pivm-source";

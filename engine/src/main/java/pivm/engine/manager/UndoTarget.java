@@ -90,7 +90,10 @@ final class UndoTarget {
         null);
   }
 
-  /** Returns the request of an incomplete undo, so that it can be continued; null if the run isn't an incomplete undo. */
+  /**
+   * Returns the request of an incomplete undo, so that it can be continued; null if the run isn't
+   * an incomplete undo.
+   */
   private Request.@Nullable Undo begun(Run run) {
     return isWhole(run) ? null : undone(run);
   }

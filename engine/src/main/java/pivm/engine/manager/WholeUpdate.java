@@ -19,13 +19,17 @@ import pivm.proxmox.json.Json;
  * The update of guests and nodes in one run. Guests are upgraded first, then the nodes. Containers
  * that weren't already restarted by a move are restarted last.
  *
- * <p>Only its start time is stored. The results recorded for guests and nodes since that time show what remains to be done.
+ * <p>Only its start time is stored. The results recorded for guests and nodes since that time show
+ * what remains to be done.
  */
 public record WholeUpdate(Store store, ContainerPatching patching, HostUpdate hosts) {
   private static final String DOCUMENT = "updates/all";
   private static final int NODES = ContainerPatching.LAST_RESTARTS - 1;
 
-  /** Returns the time at which the last such update was started from this machine; null if there was none. */
+  /**
+   * Returns the time at which the last such update was started from this machine; null if there was
+   * none.
+   */
   public @Nullable Instant began() {
     String began = store.read(DOCUMENT).asObject().text("began");
     return began == null ? null : Instant.parse(began);

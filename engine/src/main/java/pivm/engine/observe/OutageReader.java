@@ -72,7 +72,8 @@ public final class OutageReader {
         .forEach(node ->
             unread.add(
                 new UnreadPart(
-                    "guests on " + node, "the node doesn't report the power state of every guest")));
+                    "guests on " + node,
+                    "the node doesn't report the power state of every guest")));
     var images = new TreeSet<String>();
     var mappings = new TreeSet<String>();
     for (ObservedGuest guest : inventory.guests().values()) {

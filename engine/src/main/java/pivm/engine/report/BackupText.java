@@ -44,7 +44,8 @@ public record BackupText(DateText dates) {
   }
 
   /**
-   * Returns one sentence, without a full stop, for each kind of gap and for anything that is unknown. The list is empty if all is well.
+   * Returns one sentence, without a full stop, for each kind of gap and for anything that is
+   * unknown. The list is empty if all is well.
    */
   public static List<String> gaps(BackupStatus status) {
     List<String> gaps = new ArrayList<>();

@@ -11,7 +11,9 @@ import pivm.engine.model.plan.WorkDescription.Trait;
 import pivm.engine.report.PlanReport.StepLine;
 import pivm.proxmox.GuestType;
 
-/** Describes how a change affects the users of a guest or other object, using one word and a symbol. */
+/**
+ * Describes how a change affects the users of a guest or other object, using one word and a symbol.
+ */
 public enum ChangeImpact {
   DESTROYED(PlanSign.DESTROYS, "destroyed"),
   RECREATED(PlanSign.DESTROYS, "re-created"),

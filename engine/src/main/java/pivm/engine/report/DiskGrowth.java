@@ -57,7 +57,8 @@ public record DiskGrowth(ObservedGuest guest, FileSystemUse full, List<GuestDisk
   }
 
   /**
-   * Returns the request that enlarges the disk, followed by instructions for enlarging the file system.
+   * Returns the request that enlarges the disk, followed by instructions for enlarging the file
+   * system.
    *
    * @param request the command or tool to which the field is appended
    */
@@ -125,7 +126,9 @@ public record DiskGrowth(ObservedGuest guest, FileSystemUse full, List<GuestDisk
                 DATA.matcher(one.getKey()).matches() && one.getValue().contains("cloudinit"));
   }
 
-  /** In a manifest, the first disk has its own field; the other disks are declared in the options. */
+  /**
+   * In a manifest, the first disk has its own field; the other disks are declared in the options.
+   */
   private static String field(GuestDisk disk) {
     boolean first = disk.key().equals("rootfs") || disk.key().equals("scsi0");
     return (first ? "storage=" : "options." + disk.key() + "=") + larger(disk);

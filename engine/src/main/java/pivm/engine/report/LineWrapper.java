@@ -4,8 +4,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Wraps text at spaces or, failing that, after commas. Text without either, such as an id, path or number,
- * is never broken even if it is too long, so that it can be copied.
+ * Wraps text at spaces or, failing that, after commas. Text without either, such as an id, path or
+ * number, is never broken even if it is too long, so that it can be copied.
  */
 final class LineWrapper {
 
@@ -53,7 +53,8 @@ final class LineWrapper {
   }
 
   /**
-   * Returns the position of the last line break that fits, or of the next one if none fits; -1 if the text can't be wrapped.
+   * Returns the position of the last line break that fits, or of the next one if none fits; -1 if
+   * the text can't be wrapped.
    */
   private static int end(String text, int room) {
     int space = text.lastIndexOf(' ', room);

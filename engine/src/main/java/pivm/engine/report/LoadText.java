@@ -31,7 +31,8 @@ public record LoadText(DateText dates, UnaryOperator<String> path) {
 
   /**
    * Returns full file systems and current shortages, the worst first: {@code Waits for its disk 40
-   * % of the time since 09:10; pve-1 waits for disks 45 % of the time.} If there are none, the text says so and names the most recent shortage.
+   * % of the time since 09:10; pve-1 waits for disks 45 % of the time.} If there are none, the text
+   * says so and names the most recent shortage.
    */
   public String summary(GuestLoad load) {
     List<String> sentences = new ArrayList<>();
@@ -62,7 +63,10 @@ public record LoadText(DateText dates, UnaryOperator<String> path) {
     return String.join(" ", sentences);
   }
 
-  /** Returns a node's current shortages and the tasks that may be causing them. If there are none, returns the most recent shortage. */
+  /**
+   * Returns a node's current shortages and the tasks that may be causing them. If there are none,
+   * returns the most recent shortage.
+   */
   public String summary(NodeLoad load) {
     LoadSeries series = load.series();
     if (series == null) {
@@ -95,7 +99,8 @@ public record LoadText(DateText dates, UnaryOperator<String> path) {
   }
 
   /**
-   * Returns the resources that a node is waiting for, formatted for a table column: {@code disks 45 %, CPU 30 %}; empty if it waits for nothing, {@code ?} if that is unknown.
+   * Returns the resources that a node is waiting for, formatted for a table column: {@code disks 45
+   * %, CPU 30 %}; empty if it waits for nothing, {@code ?} if that is unknown.
    */
   public static String waits(@Nullable NodeLoad load) {
     LoadSeries series = load == null ? null : load.series();

@@ -138,7 +138,8 @@ final class LossText {
   }
 
   /**
-   * @param informative true if the start of the sentence is worth showing even when no services are listed
+   * @param informative true if the start of the sentence is worth showing even when no services are
+   *     listed
    */
   private void running(String start, boolean informative) {
     if (check.power() == PowerState.STOPPED) {

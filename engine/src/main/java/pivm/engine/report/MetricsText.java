@@ -61,7 +61,10 @@ public final class MetricsText {
     gauge(
         "pivm_guests_in_sync", "Guests that match their manifest", Math.max(0, declared - differ));
     gauge("pivm_guests_differ", "Guests that differ from their manifest", differ);
-    gauge("pivm_guests_waiting", "Guests whose changes are waiting for a restart", plan.waiting().size());
+    gauge(
+        "pivm_guests_waiting",
+        "Guests whose changes are waiting for a restart",
+        plan.waiting().size());
     gauge("pivm_guests_undeclared", "Guests not in any manifest", plan.foreign().size());
     gauge(
         "pivm_unseen",

@@ -58,7 +58,8 @@ public record OutageText(DateText dates) {
   }
 
   /**
-   * Describes the worst outage, meaning the one that leaves the most guests down even though they are set up to come back. Returns null if there is no such outage.
+   * Describes the worst outage, meaning the one that leaves the most guests down even though they
+   * are set up to come back. Returns null if there is no such outage.
    */
   public static @Nullable String risk(OutageForecast forecast) {
     return forecast.all().stream()

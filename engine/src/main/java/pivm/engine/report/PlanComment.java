@@ -75,7 +75,10 @@ public final class PlanComment {
     }
   }
 
-  /** Adds the remaining free memory of each affected node, taken from the memory rail's last message. */
+  /**
+   * Adds the remaining free memory of each affected node, taken from the memory rail's last
+   * message.
+   */
   private static void memory(PlanReport report, List<String> lines) {
     Map<String, String> nodes = new TreeMap<>();
     for (Verdict verdict : report.verdicts()) {

@@ -66,7 +66,10 @@ final class PlanHeadline {
     return words.isEmpty() ? "The plan" : PlanWords.listed(words);
   }
 
-  /** Removes duplicates, which occur because a node or guest has one line for its change and another for each obstacle. */
+  /**
+   * Removes duplicates, which occur because a node or guest has one line for its change and another
+   * for each obstacle.
+   */
   private static Collection<PlanSubject> distinct(Stream<PlanLine> changes) {
     Map<Object, PlanSubject> things = new LinkedHashMap<>();
     changes

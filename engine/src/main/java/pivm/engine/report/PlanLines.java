@@ -330,7 +330,8 @@ final class PlanLines {
   }
 
   /**
-   * Describes a guest's protection, but only where it matters: for changes that can't be undone, and for changes that wait for a backup.
+   * Describes a guest's protection, but only where it matters: for changes that can't be undone,
+   * and for changes that wait for a backup.
    */
   private List<String> protection(List<StepLine> steps) {
     return steps.stream().map(step -> protection.get(step.id())).filter(Objects::nonNull).toList();
@@ -386,7 +387,10 @@ final class PlanLines {
         List.of());
   }
 
-  /** Formats a sentence. If it ends with a command, the full stop is omitted so that the command can be copied. */
+  /**
+   * Formats a sentence. If it ends with a command, the full stop is omitted so that the command can
+   * be copied.
+   */
   private String sentence(String message) {
     String sentence = dates.moments(LossText.sentence(message));
     return RailRemarks.endsWithCommand(message)

@@ -174,7 +174,8 @@ public record PlanReport(
   }
 
   /**
-   * Removes from a message the command that grants a single permission, if another command grants all missing permissions at once.
+   * Removes from a message the command that grants a single permission, if another command grants
+   * all missing permissions at once.
    */
   String said(String sentence) {
     return grant.isEmpty() ? sentence : sentence.replaceFirst("(?s); grant (?:it|them): .*", ".");
@@ -194,7 +195,9 @@ public record PlanReport(
         .count();
   }
 
-  /** Returns the declared guests that no longer exist, about which the user has to make a decision. */
+  /**
+   * Returns the declared guests that no longer exist, about which the user has to make a decision.
+   */
   public List<Change> gone() {
     return changes.stream().filter(change -> change.action() == ChangeAction.GONE).toList();
   }

@@ -1,7 +1,8 @@
 package pivm.engine.report;
 
 /**
- * The sign in front of a line of a plan. It has the same meaning as the word next to it, and helps readers who only skim the plan.
+ * The sign in front of a line of a plan. It has the same meaning as the word next to it, and helps
+ * readers who only skim the plan.
  */
 public enum PlanSign {
   ADDS("+"),

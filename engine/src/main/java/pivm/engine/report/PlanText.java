@@ -55,12 +55,16 @@ public final class PlanText {
     return of(new PlanText(report, screen, true, Category.FREE.title()), applied);
   }
 
-  /** Formats a plan that will be applied after a merge; approvals are only requested at that point. */
+  /**
+   * Formats a plan that will be applied after a merge; approvals are only requested at that point.
+   */
   public static String ofMerge(PlanReport report, OutputMedium screen) {
     return of(new PlanText(report, screen, false, Category.FREE.title()), null);
   }
 
-  /** Formats a plan that another user or program made and that the reader has to approve in full. */
+  /**
+   * Formats a plan that another user or program made and that the reader has to approve in full.
+   */
   public static String ofAnother(PlanReport report, OutputMedium screen) {
     return of(new PlanText(report, screen, true, "Changes"), null);
   }

@@ -9,7 +9,8 @@ import pivm.engine.rails.VerdictDetail;
 import pivm.engine.report.PlanReport.StepLine;
 
 /**
- * Collects the safety rails' additional remarks about changes that need approval, such as consequences and missing information.
+ * Collects the safety rails' additional remarks about changes that need approval, such as
+ * consequences and missing information.
  */
 final class RailRemarks {
   private static final Pattern COMMAND =

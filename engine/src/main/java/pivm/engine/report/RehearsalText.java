@@ -48,7 +48,8 @@ public final class RehearsalText {
   }
 
   /**
-   * Describes the result of testing a change on a copy, as the end of a sentence that starts with the guest's name.
+   * Describes the result of testing a change on a copy, as the end of a sentence that starts with
+   * the guest's name.
    */
   public static String trial(RehearsalResult result) {
     return switch (result.outcome()) {

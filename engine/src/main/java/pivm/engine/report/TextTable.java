@@ -29,7 +29,8 @@ public record TextTable(
   }
 
   /**
-   * Joins tables, and adds a first column that holds each table's name. If a table lacks a column, its cells in that column are empty.
+   * Joins tables, and adds a first column that holds each table's name. If a table lacks a column,
+   * its cells in that column are empty.
    */
   public static TextTable joined(String title, Map<String, TextTable> tables) {
     TextTable names = of(title).whole(title).build();

@@ -6,7 +6,8 @@ import java.util.regex.Pattern;
 /** Wraps text to the width of a terminal, but never inside a command to be copied. */
 public final class WrappedText {
   /**
-   * Matches commands: everything after "Next:", and node commands that follow a colon. Within a sentence, only a command's first words are matched.
+   * Matches commands: everything after "Next:", and node commands that follow a colon. Within a
+   * sentence, only a command's first words are matched.
    */
   private static final Pattern COMMAND =
       Pattern.compile(

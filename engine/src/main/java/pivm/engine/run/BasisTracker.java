@@ -19,8 +19,8 @@ import pivm.proxmox.config.GuestConfig;
 
 /**
  * Tracks the expected state of each guest: the state that the plan is based on, plus the changes
- * made by this run. A step isn't sent if the guest differs from this state, so that other people's edits are never
- * overwritten.
+ * made by this run. A step isn't sent if the guest differs from this state, so that other people's
+ * edits are never overwritten.
  */
 final class BasisTracker {
 
@@ -212,8 +212,9 @@ final class BasisTracker {
   }
 
   /**
-   * Updates the expected state of a guest that was also changed by a step for another guest. If the guest
-   * was not read since planning, only a hash of its config is known, and a hash can't be updated. In that case, only the power state is compared.
+   * Updates the expected state of a guest that was also changed by a step for another guest. If the
+   * guest was not read since planning, only a hash of its config is known, and a hash can't be
+   * updated. In that case, only the power state is compared.
    */
   private static Expected and(Expected now, Operation.Call operation) {
     return switch (now) {

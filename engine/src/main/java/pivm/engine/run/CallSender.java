@@ -28,11 +28,15 @@ import pivm.proxmox.ProxmoxMessages;
 import pivm.proxmox.Upid;
 import pivm.proxmox.config.GuestConfig;
 
-/** Sends a step's API call once and determines the result. A journal entry is written before the call. */
+/**
+ * Sends a step's API call once and determines the result. A journal entry is written before the
+ * call.
+ */
 final class CallSender {
 
   /**
-   * The error that Proxmox returns if someone else started the guest first (QemuServer.pm, API2/LXC/Status.pm).
+   * The error that Proxmox returns if someone else started the guest first (QemuServer.pm,
+   * API2/LXC/Status.pm).
    */
   private static final String RUNS = "already running";
 
@@ -164,7 +168,8 @@ final class CallSender {
   }
 
   /**
-   * Returns true if the call only sent a request to the HA manager. The task's type shows this. If the connection can't identify the task, the answer is derived from the guest.
+   * Returns true if the call only sent a request to the HA manager. The task's type shows this. If
+   * the connection can't identify the task, the answer is derived from the guest.
    */
   private static boolean onlyAsked(Sending sending) {
     Upid upid = sending.flight().upid();
@@ -358,7 +363,8 @@ final class CallSender {
   }
 
   /**
-   * The object belongs to this run only if one of the run's tasks created it, in an earlier attempt that was interrupted or whose answer was lost.
+   * The object belongs to this run only if one of the run's tasks created it, in an earlier attempt
+   * that was interrupted or whose answer was lost.
    */
   private StepAttempt exists(Sending sending, String message) {
     if (!sending.life().sentBefore()) {

@@ -235,7 +235,10 @@ public final class Executor {
               .because(StepOmission.DEPENDENT);
     }
 
-    /** After a journal error or an internal error, waits for the running steps and starts no new ones. */
+    /**
+     * After a journal error or an internal error, waits for the running steps and starts no new
+     * ones.
+     */
     private void letOthersEnd(Step first) {
       context.stop().ask();
       schedule.ended(first, false);

@@ -10,8 +10,8 @@ import pivm.engine.rails.Verdict;
 public interface StepGuard {
 
   /**
-   * Checks a step against current readings. Resources for an accepted step (such as memory on a node)
-   * stay reserved until {@link #ended}.
+   * Checks a step against current readings. Resources for an accepted step (such as memory on a
+   * node) stay reserved until {@link #ended}.
    *
    * @param node the node on which the step will run
    * @param guest its current state; null if it doesn't exist
@@ -22,7 +22,10 @@ public interface StepGuard {
   /** Releases the resources of an accepted step. */
   void ended(Step step, boolean done);
 
-  /** Returns a guard that accepts every step. It is meant for runs whose plan was reviewed a moment ago and has no further steps. */
+  /**
+   * Returns a guard that accepts every step. It is meant for runs whose plan was reviewed a moment
+   * ago and has no further steps.
+   */
   static StepGuard admitting() {
     return new StepGuard() {
       @Override

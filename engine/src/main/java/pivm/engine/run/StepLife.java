@@ -6,7 +6,10 @@ import pivm.engine.model.plan.Step;
 /** Counts the attempts of a step; used by one thread. */
 final class StepLife {
 
-  /** The maximum number of times that someone else may migrate the guest before this counts as a failed attempt. */
+  /**
+   * The maximum number of times that someone else may migrate the guest before this counts as a
+   * failed attempt.
+   */
   private static final int MOVES = 10;
 
   private final Step step;

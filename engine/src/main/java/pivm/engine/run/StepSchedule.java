@@ -14,8 +14,9 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.model.plan.Step;
 
 /**
- * Selects the next step to start. This class is pure and is used by one thread. If several steps are ready, they start in the plan's order. Steps of one guest never run at the same time, and neither do steps that share a lane.
- * Earlier stages go first.
+ * Selects the next step to start. This class is pure and is used by one thread. If several steps
+ * are ready, they start in the plan's order. Steps of one guest never run at the same time, and
+ * neither do steps that share a lane. Earlier stages go first.
  */
 final class StepSchedule {
 
@@ -102,7 +103,8 @@ final class StepSchedule {
   }
 
   /**
-   * Returns how many steps may run concurrently in a lane. This is the number after the last {@code #} in the lane's name, or one by default.
+   * Returns how many steps may run concurrently in a lane. This is the number after the last {@code
+   * #} in the lane's name, or one by default.
    */
   private static int room(String lane) {
     int mark = lane.lastIndexOf('#');

@@ -20,7 +20,8 @@ public final class FileStores {
   private static final int DIGITS = 16;
 
   /**
-   * Returns the store of a cluster, and migrates the data that earlier versions kept in one place for all clusters.
+   * Returns the store of a cluster, and migrates the data that earlier versions kept in one place
+   * for all clusters.
    *
    * @param identity a fingerprint in hexadecimal digits
    */

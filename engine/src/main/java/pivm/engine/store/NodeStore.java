@@ -13,11 +13,14 @@ import org.jspecify.annotations.Nullable;
 import pivm.proxmox.json.Json;
 
 /**
- * The store of a manager on a node. The data that a manager on another node needs in order to take over is in
- * the cluster file system; everything else, and the full journals, are on the node itself.
+ * The store of a manager on a node. The data that a manager on another node needs in order to take
+ * over is in the cluster file system; everything else, and the full journals, are on the node
+ * itself.
  *
- * <p>The cluster file system supports files of up to 1 MiB. It sends every write to all nodes, and each node writes the whole file to its disk (pve-cluster, {@code src/pmxcfs/memdb.c memdb_pwrite}).
- * Therefore it contains only an extract of each journal, and only until the run has ended.
+ * <p>The cluster file system supports files of up to 1 MiB. It sends every write to all nodes, and
+ * each node writes the whole file to its disk (pve-cluster, {@code src/pmxcfs/memdb.c
+ * memdb_pwrite}). Therefore it contains only an extract of each journal, and only until the run has
+ * ended.
  */
 public final class NodeStore implements Store {
   private static final Set<String> SHARED =
@@ -87,7 +90,8 @@ public final class NodeStore implements Store {
   }
 
   /**
-   * For a run that was started on another node, returns the extract of its journal. If this node ended the run, the extract includes the entry for its end.
+   * For a run that was started on another node, returns the extract of its journal. If this node
+   * ended the run, the extract includes the entry for its end.
    */
   @Override
   public String journal(String name) {

@@ -41,7 +41,10 @@ public final class OwnerOnly {
     }
   }
 
-  /** Reads a file. Tolerates a character that was only partly written because the process was killed. */
+  /**
+   * Reads a file. Tolerates a character that was only partly written because the process was
+   * killed.
+   */
   static String text(Path file) throws IOException {
     return new String(Files.readAllBytes(file), StandardCharsets.UTF_8);
   }

@@ -137,7 +137,9 @@ public record RecordCodec(
     return new RecordCodec(names, all, spellings);
   }
 
-  /** Returns a copy with additional spellings, which replace earlier spellings for the same types. */
+  /**
+   * Returns a copy with additional spellings, which replace earlier spellings for the same types.
+   */
   public RecordCodec with(Spelling<?>... more) {
     return new RecordCodec(
         names, flat, Stream.concat(Stream.of(more), spellings.stream()).toList());

@@ -14,7 +14,9 @@ import org.jspecify.annotations.Nullable;
 import pivm.proxmox.json.JsonText;
 
 /**
- * Migrates data from versions that kept the state of all clusters together. Each cluster gets a copy of the data, except for the runs that name another cluster. This way no hold is lost; an unnecessary hold ends when the guest's manifest entry next changes.
+ * Migrates data from versions that kept the state of all clusters together. Each cluster gets a
+ * copy of the data, except for the runs that name another cluster. This way no hold is lost; an
+ * unnecessary hold ends when the guest's manifest entry next changes.
  */
 final class SharedRecords {
   private static final String RUNS = "runs";
@@ -112,7 +114,8 @@ final class SharedRecords {
   }
 
   /**
-   * Downloads can be gigabytes in size, so they are moved to the first cluster's folder; other clusters download them again.
+   * Downloads can be gigabytes in size, so they are moved to the first cluster's folder; other
+   * clusters download them again.
    */
   private static void takeDownloads(Path from, Path to) throws IOException {
     if (Files.isDirectory(from)) {

@@ -24,8 +24,8 @@ public interface Store {
   Json read(String document);
 
   /**
-   * Changes a document atomically, even if the power fails. Concurrent changes are applied
-   * one after the other, and none is lost.
+   * Changes a document atomically, even if the power fails. Concurrent changes are applied one
+   * after the other, and none is lost.
    *
    * @param change receives the result of {@link #read}; nothing is written if it returns an equal
    *     value

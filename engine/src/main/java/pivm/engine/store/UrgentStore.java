@@ -8,7 +8,8 @@ import org.jspecify.annotations.Nullable;
 import pivm.proxmox.json.Json;
 
 /**
- * The store for a run that must not be delayed, either by another run on this machine or by a cluster file system that can't be written without quorum.
+ * The store for a run that must not be delayed, either by another run on this machine or by a
+ * cluster file system that can't be written without quorum.
  */
 public final class UrgentStore implements Store {
   private final Store store;
@@ -28,7 +29,10 @@ public final class UrgentStore implements Store {
     return store.read(document);
   }
 
-  /** The node's local copy of a document is read as well, and the next change shares its content with the cluster again. */
+  /**
+   * The node's local copy of a document is read as well, and the next change shares its content
+   * with the cluster again.
+   */
   @Override
   public void change(String document, UnaryOperator<Json> change) {
     try {

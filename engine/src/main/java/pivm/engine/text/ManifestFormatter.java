@@ -8,7 +8,8 @@ import pivm.proxmox.json.JsonText;
 
 /**
  * Formats manifests: two spaces per level, one line for each field of an entry, short values on one
- * line, and no trailing commas. Preserves order, spelling, comments and single blank lines. Short entries that are on one line stay on one line.
+ * line, and no trailing commas. Preserves order, spelling, comments and single blank lines. Short
+ * entries that are on one line stay on one line.
  */
 public final class ManifestFormatter {
   private static final int WIDTH = 100;

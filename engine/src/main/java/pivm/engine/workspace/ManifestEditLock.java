@@ -19,7 +19,10 @@ public final class ManifestEditLock {
   /** Threads of one process can't share a file lock, so they synchronise on this object. */
   private static final Object TURN = new Object();
 
-  /** Reads and edits manifests, and replaces them using {@link SafeFile#replace}. It may be run more than once. */
+  /**
+   * Reads and edits manifests, and replaces them using {@link SafeFile#replace}. It may be run more
+   * than once.
+   */
   @FunctionalInterface
   public interface Edit<T extends @Nullable Object> {
     T run() throws IOException;

@@ -52,7 +52,8 @@ public final class ManifestFile<T> {
   }
 
   /**
-   * Finds the manifest of a kind, for commands that only use that kind. In this case, {@code --manifest} names the file.
+   * Finds the manifest of a kind, for commands that only use that kind. In this case, {@code
+   * --manifest} names the file.
    *
    * @throws PivmException if a named file doesn't exist, or another user can write it
    */
@@ -61,7 +62,8 @@ public final class ManifestFile<T> {
   }
 
   /**
-   * Finds the manifests of all kinds. If {@code --manifest} names a file or folder, only the manifests in it are returned.
+   * Finds the manifests of all kinds. If {@code --manifest} names a file or folder, only the
+   * manifests in it are returned.
    *
    * @throws PivmException if a named file does not exist, or another user can write it
    */

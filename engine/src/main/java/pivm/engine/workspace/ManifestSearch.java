@@ -111,7 +111,8 @@ record ManifestSearch(Workspace site, ResourceKind<?> kind, boolean alone) {
   }
 
   /**
-   * If a file's kind isn't clear from its content, the file belongs to the requested kind if only one was requested, and to guests otherwise.
+   * If a file's kind isn't clear from its content, the file belongs to the requested kind if only
+   * one was requested, and to guests otherwise.
    */
   private boolean isMine(Path file) {
     ResourceKind<?> found = recognized(file);

@@ -74,7 +74,8 @@ final class SettingsFile {
   }
 
   /**
-   * Returns the file that the user named. Otherwise, returns the nearest one in the current folder or its parents, or failing that, PIVM's own.
+   * Returns the file that the user named. Otherwise, returns the nearest one in the current folder
+   * or its parents, or failing that, PIVM's own.
    */
   private static @Nullable Path file(Workspace site) {
     String named = site.option("--variables");

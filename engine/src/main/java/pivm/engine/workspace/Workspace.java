@@ -82,7 +82,8 @@ public final class Workspace {
   }
 
   /**
-   * Returns a command for the user to run next, with this cluster selected: {@code pivm plan --cluster berlin}.
+   * Returns a command for the user to run next, with this cluster selected: {@code pivm plan
+   * --cluster berlin}.
    */
   public String command(String words) {
     String cluster = option(CLUSTER);

@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.store.OwnerOnly;
 
 /**
- * Ensures that only one agent on a machine works at a time: either the service or the web page's agent.
- * When that process ends, the next agent continues.
+ * Ensures that only one agent on a machine works at a time: either the service or the web page's
+ * agent. When that process ends, the next agent continues.
  */
 final class AgentLock implements AutoCloseable {
   private final Path file;

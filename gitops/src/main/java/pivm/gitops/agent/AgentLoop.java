@@ -110,7 +110,9 @@ public final class AgentLoop {
   }
 
   /**
-   * Waits for the next check or a wake-up signal. Any user can send a signal, and each check sends requests to the forge. So the first signal takes effect immediately, but further signals are delayed for longer and longer.
+   * Waits for the next check or a wake-up signal. Any user can send a signal, and each check sends
+   * requests to the forge. So the first signal takes effect immediately, but further signals are
+   * delayed for longer and longer.
    */
   private void pause(ShutdownSignal ending, Duration whole, BooleanSupplier hinted)
       throws InterruptedException {
@@ -198,7 +200,9 @@ public final class AgentLoop {
     return same;
   }
 
-  /** If the report fails, for example because the disk is full, it is repeated after the next check. */
+  /**
+   * If the report fails, for example because the disk is full, it is repeated after the next check.
+   */
   private boolean tell(SyncStatus status) {
     try {
       tell.accept(status);

@@ -16,7 +16,8 @@ import pivm.proxmox.json.Json;
  * The agent's state between its checks.
  *
  * @param applied the commit whose manifests are in force; null before the first
- * @param accepted a commit that a person has accepted, although it isn't a descendant of the applied one
+ * @param accepted a commit that a person has accepted, although it isn't a descendant of the
+ *     applied one
  * @param seen the newest commit at the last check
  * @param left the part of the applied commit that is still to be done
  * @param tries the number of attempts to apply that part
@@ -90,7 +91,8 @@ public record AgentState(
   }
 
   /**
-   * Stores the result of a check, preserving anything that a person set while the check was running.
+   * Stores the result of a check, preserving anything that a person set while the check was
+   * running.
    *
    * @param before the state at the start of the check
    */
@@ -126,7 +128,10 @@ public record AgentState(
     return tries == 0 || tried.isAfter(now) || !tried.plus(pause).isAfter(now);
   }
 
-  /** Returns a copy whose status describes an obstacle that prevents a check or keeps the newest commit from being applied. */
+  /**
+   * Returns a copy whose status describes an obstacle that prevents a check or keeps the newest
+   * commit from being applied.
+   */
   AgentState with(SyncStatus other) {
     return new AgentState(
         applied,
@@ -189,7 +194,10 @@ public record AgentState(
         isWhole(rest, result) ? reaching(commit, now) : reached);
   }
 
-  /** Returns the state after a commit that changes nothing on this cluster. The waiting periods between rings keep running. */
+  /**
+   * Returns the state after a commit that changes nothing on this cluster. The waiting periods
+   * between rings keep running.
+   */
   AgentState untouched(String commit, SyncStatus result, Instant now) {
     AgentState after = applied(commit, Left.NOTHING, result, now);
     Instant since = reached.isEmpty() ? now : reached.getLast().since();

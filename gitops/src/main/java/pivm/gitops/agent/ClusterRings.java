@@ -27,7 +27,8 @@ import pivm.gitops.git.RepositoryMirror;
 import pivm.proxmox.ProxmoxException;
 
 /**
- * The clusters that receive a change before this cluster does. On each of them, the change must be applied, the affected guests must work, and a waiting period must have passed.
+ * The clusters that receive a change before this cluster does. On each of them, the change must be
+ * applied, the affected guests must work, and a waiting period must have passed.
  *
  * @param before those clusters
  * @param rest the waiting time after a commit
@@ -145,7 +146,10 @@ record ClusterRings(List<ManagedCluster> before, Duration rest, String version) 
     }
   }
 
-  /** Finds the newest commit, no later than the given one, whose waiting period has passed on the other cluster. */
+  /**
+   * Finds the newest commit, no later than the given one, whose waiting period has passed on the
+   * other cluster.
+   */
   private @Nullable Commit passed(
       AgentState state, Commit most, RepositoryMirror mirror, Instant now)
       throws InterruptedException {
@@ -176,7 +180,10 @@ record ClusterRings(List<ManagedCluster> before, Duration rest, String version) 
             + new DateText(ZoneId.systemDefault(), now, false).moment(last.since().plus(rest));
   }
 
-  /** Returns the reason why the change must not spread any further. A guest may only turn out to be broken after a while. */
+  /**
+   * Returns the reason why the change must not spread any further. A guest may only turn out to be
+   * broken after a while.
+   */
   private String ill(Instant now) throws InterruptedException {
     for (ManagedCluster ring : before) {
       var caller = new ManagerCaller(new Actor.Timer("rings"), version, NetworkConfirmation.NOBODY);

@@ -9,8 +9,8 @@ import pivm.gitops.git.GitException;
 import pivm.gitops.git.RepositoryMirror;
 
 /**
- * Checks a commit before it is applied: it must be a descendant of the applied commit, have an allowed signature,
- * and still contain manifests.
+ * Checks a commit before it is applied: it must be a descendant of the applied commit, have an
+ * allowed signature, and still contain manifests.
  */
 final class CommitChecks {
   private final RepositorySettings repository;

@@ -56,7 +56,8 @@ record CommitRun(
   }
 
   /**
-   * Finds the errors in a commit's manifests that only show up when the manifests are compared with the cluster.
+   * Finds the errors in a commit's manifests that only show up when the manifests are compared with
+   * the cluster.
    *
    * @param before the manifests of the applied commit; null for none
    * @return null if there is no error and the cluster could be read, otherwise the state while the
@@ -205,7 +206,8 @@ record CommitRun(
   }
 
   /**
-   * Applies approved changes separately. Changes that are added later may trigger a question about all changes together, and that question must not delay the approved ones.
+   * Applies approved changes separately. Changes that are added later may trigger a question about
+   * all changes together, and that question must not delay the approved ones.
    */
   private void approvedFirst(ClusterManager manager, CommitDifference delta, ShutdownSignal ending)
       throws InterruptedException {

@@ -59,7 +59,9 @@ record CommitTree(Commit commit, Path folder, Workspace site) {
   }
 
   /**
-   * This variant is for the previous commit, and returns null if that commit can't be read. A newer version of PIVM may find an error in the previous commit, and that error must not block the commit that corrects it.
+   * This variant is for the previous commit, and returns null if that commit can't be read. A newer
+   * version of PIVM may find an error in the previous commit, and that error must not block the
+   * commit that corrects it.
    */
   @Nullable DesiredState declaredIfSound() {
     try {

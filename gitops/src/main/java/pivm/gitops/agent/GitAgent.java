@@ -149,7 +149,10 @@ public final class GitAgent {
             .typed(" To go on: " + settings.command("gitops resume")));
   }
 
-  /** Handles the newest commit or, if other clusters come first, the newest commit that works on those clusters. */
+  /**
+   * Handles the newest commit or, if other clusters come first, the newest commit that works on
+   * those clusters.
+   */
   private AgentState through(
       Commit head, AgentState state, CommitChecks checks, ShutdownSignal ending)
       throws GitException, InterruptedException {
@@ -214,7 +217,8 @@ public final class GitAgent {
     } catch (CommitRefusal refusal) {
       return rest(state, checks, ending).besides(refusal.status(time.now()));
     } catch (IOException unwritable) {
-      throw new UncheckedIOException("the folder that holds the commits' manifests can't be used", unwritable);
+      throw new UncheckedIOException(
+          "the folder that holds the commits' manifests can't be used", unwritable);
     }
   }
 
@@ -241,7 +245,8 @@ public final class GitAgent {
   }
 
   /**
-   * Continues with the applied commit. Applies its remaining part if that is due or was approved, and checks for manual changes.
+   * Continues with the applied commit. Applies its remaining part if that is due or was approved,
+   * and checks for manual changes.
    */
   private AgentState rest(AgentState state, CommitChecks checks, ShutdownSignal ending)
       throws GitException, InterruptedException {
@@ -274,7 +279,10 @@ public final class GitAgent {
     }
   }
 
-  /** Returns true if a person has applied something in the meantime, possibly the remaining part of the commit. */
+  /**
+   * Returns true if a person has applied something in the meantime, possibly the remaining part of
+   * the commit.
+   */
   private boolean worked(AgentState state) {
     for (Run last : new History(store).latestFirst()) {
       JournalRecord.RunStarted start = last.started();

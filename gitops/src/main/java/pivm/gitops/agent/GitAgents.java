@@ -19,8 +19,8 @@ import pivm.gitops.cluster.ManagedCluster;
 import pivm.proxmox.TimeSource;
 
 /**
- * Runs the agents for all git-following clusters that this machine manages. Each has its own thread, so that an
- * unreachable or busy cluster doesn't delay the others.
+ * Runs the agents for all git-following clusters that this machine manages. Each has its own
+ * thread, so that an unreachable or busy cluster doesn't delay the others.
  */
 public final class GitAgents {
   /** Interval for detecting new clusters and changed settings. */

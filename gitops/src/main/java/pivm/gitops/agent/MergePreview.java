@@ -111,7 +111,9 @@ public record MergePreview(
     }
   }
 
-  /** Tests the changes that a merge would make to the given guests, using copies of those guests. */
+  /**
+   * Tests the changes that a merge would make to the given guests, using copies of those guests.
+   */
   public TrialReport tryOut(Commit after, SortedSet<Integer> guests)
       throws GitException, InterruptedException {
     try (ClusterManager manager = ClusterManager.open(tree(after).site(), caller(after))) {
@@ -125,8 +127,9 @@ public record MergePreview(
   }
 
   /**
-   * Plans the guest changes in a commit whose author has no write access. The commit's untrusted text triggers no
-   * requests: it is compared only with data about guests that were declared before.
+   * Plans the guest changes in a commit whose author has no write access. The commit's untrusted
+   * text triggers no requests: it is compared only with data about guests that were declared
+   * before.
    */
   public @Nullable PlanningResult planOfStranger(Commit before, Commit after)
       throws GitException, InterruptedException {
@@ -211,7 +214,8 @@ public record MergePreview(
       } catch (CommitRefusal wrong) {
         throw wrong.failure();
       } catch (IOException unreadable) {
-        throw new UncheckedIOException("the folder that holds the commits' manifests can't be used", unreadable);
+        throw new UncheckedIOException(
+            "the folder that holds the commits' manifests can't be used", unreadable);
       }
     }
   }

@@ -5,7 +5,10 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.run.follow.StopSignal;
 
-/** Asks an agent to stop. A waiting agent stops immediately; an agent in the middle of a run stops gracefully. */
+/**
+ * Asks an agent to stop. A waiting agent stops immediately; an agent in the middle of a run stops
+ * gracefully.
+ */
 public final class ShutdownSignal {
   private boolean asked;
   private @Nullable StopSignal run;

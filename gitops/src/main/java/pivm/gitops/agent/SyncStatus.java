@@ -26,7 +26,10 @@ public record SyncStatus(
     DIFFERS,
     /** The commit is waiting for the maintenance window. */
     SCHEDULED,
-    /** A safety rail, a lock or the maintenance window is delaying part of the commit; PIVM will try again. */
+    /**
+     * A safety rail, a lock or the maintenance window is delaying part of the commit; PIVM will try
+     * again.
+     */
     WAITS,
     /** Part of the commit failed; PIVM will try again. */
     FAILED,

@@ -10,7 +10,10 @@ import pivm.engine.run.follow.StopSignal;
 import pivm.engine.run.progress.RunEvent;
 import pivm.engine.run.progress.RunEventListener;
 
-/** Applies changes when no user is present. Changes that need no approval are made, and the others wait. */
+/**
+ * Applies changes when no user is present. Changes that need no approval are made, and the others
+ * wait.
+ */
 record UnattendedClient(ShutdownSignal ending, RunEventListener told) implements ApplyClient {
 
   @Override

@@ -8,7 +8,10 @@ import java.time.Instant;
 import pivm.engine.store.OwnerOnly;
 import pivm.engine.workspace.Workspace;
 
-/** Wakes the agent, whichever process on this machine it runs in. The signal carries no data, so anyone may send one. */
+/**
+ * Wakes the agent, whichever process on this machine it runs in. The signal carries no data, so
+ * anyone may send one.
+ */
 public final class WakeUpSignal {
   private final Path file;
 

@@ -41,7 +41,10 @@ public record ManagedCluster(String name, boolean alone, Workspace settings) {
     return alone ? text : name + ": " + text;
   }
 
-  /** Opens its store. This works without a connection as long as the cluster has been reached before. */
+  /**
+   * Opens its store. This works without a connection as long as the cluster has been reached
+   * before.
+   */
   public Store store() {
     String identity = identity();
     return identity.isEmpty() ? reach() : ClusterConnection.remembered(settings, identity);

@@ -178,7 +178,8 @@ public final class ManagedClusters {
   }
 
   /**
-   * Returns the cluster that the local settings also refer to. If they don't name a cluster, returns the only one. Returns null if there is no such cluster.
+   * Returns the cluster that the local settings also refer to. If they don't name a cluster,
+   * returns the only one. Returns null if there is no such cluster.
    *
    * @throws PivmException if several match
    */
@@ -226,7 +227,9 @@ public final class ManagedClusters {
             new PivmException(
                 ExitCode.WRONG_USAGE,
                 List.of(
-                    "There is no cluster " + name + " that follows git and is managed from this machine.",
+                    "There is no cluster "
+                        + name
+                        + " that follows git and is managed from this machine.",
                     all.isEmpty() ? "No cluster does." : "There are: " + names(all)),
                 null));
   }

@@ -46,7 +46,8 @@ public interface Forge {
   RepositoryAddress address();
 
   /**
-   * Explains how this token could change a branch without a person's approval; returns null if it can't.
+   * Explains how this token could change a branch without a person's approval; returns null if it
+   * can't.
    *
    * @throws GitException also if it can't open pull requests at all
    */

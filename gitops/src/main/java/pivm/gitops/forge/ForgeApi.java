@@ -35,7 +35,10 @@ final class ForgeApi {
   private static final int MOST_PAGES = 20;
   private static final DateTimeFormatter CLOCK = DateTimeFormatter.ofPattern("HH:mm");
 
-  /** The time at which each server's rate limit ends, keyed by address. Clients that ignore the limit are banned. */
+  /**
+   * The time at which each server's rate limit ends, keyed by address. Clients that ignore the
+   * limit are banned.
+   */
   private static final Map<String, Instant> PAUSES = new ConcurrentHashMap<>();
 
   private static final Duration UNKNOWN_PAUSE = Duration.ofMinutes(1);
@@ -45,7 +48,8 @@ final class ForgeApi {
   private final Map<String, String> headers;
 
   /**
-   * All forges share one HTTP client, because each client starts threads and reads the certificate authorities.
+   * All forges share one HTTP client, because each client starts threads and reads the certificate
+   * authorities.
    */
   private static final class Shared {
     static final HttpClient CLIENT =

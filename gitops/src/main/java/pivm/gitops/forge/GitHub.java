@@ -64,7 +64,8 @@ final class GitHub extends PullForge {
   }
 
   /**
-   * Returns true if a ruleset of the repository or its organization requires approval for this login's changes.
+   * Returns true if a ruleset of the repository or its organization requires approval for this
+   * login's changes.
    */
   private boolean ruled(String branch) throws GitException, InterruptedException {
     for (Json.Obj rule : rules(branch)) {

@@ -31,7 +31,10 @@ public final class FileHistory {
 
   private final Map<String, Origin> origins = new HashMap<>();
 
-  /** Caches the last few versions that were read, because all fields of an entry need the same versions. */
+  /**
+   * Caches the last few versions that were read, because all fields of an entry need the same
+   * versions.
+   */
   private final Map<Version, GitCommand.Result> texts = new HashMap<>();
 
   /** A version of the file. */
@@ -277,7 +280,10 @@ public final class FileHistory {
         read(git, List.of("log", "-1", "--no-show-signature", RepositoryMirror.FORM, id, "--")));
   }
 
-  /** Finds the merge that added a commit to the branch; null if it was committed directly to the branch. */
+  /**
+   * Finds the merge that added a commit to the branch; null if it was committed directly to the
+   * branch.
+   */
   private @Nullable Commit merge(String id) throws GitException, InterruptedException {
     Set<String> later =
         new HashSet<>(

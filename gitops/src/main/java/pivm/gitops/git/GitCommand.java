@@ -73,7 +73,8 @@ final class GitCommand {
   }
 
   /**
-   * Reads the repository of a working folder. Git locates the repository, and refuses to use one that belongs to another user, because its settings could run commands.
+   * Reads the repository of a working folder. Git locates the repository, and refuses to use one
+   * that belongs to another user, because its settings could run commands.
    */
   static GitCommand in(Path folder) {
     return new GitCommand(

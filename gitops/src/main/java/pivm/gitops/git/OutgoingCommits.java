@@ -16,7 +16,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Creates commits in a copy of a repository, and pushes them to separate branches. It doesn't use the same login as reading does.
+ * Creates commits in a copy of a repository, and pushes them to separate branches. It doesn't use
+ * the same login as reading does.
  *
  * @param address to push to
  * @param access the credentials
@@ -125,7 +126,8 @@ public record OutgoingCommits(
 
   /**
    * Returns true if this login has write access to a branch. It tries an atomic push that no server
-   * can accept, since one of its two branches would be inside the other. Servers check access before they reject such a push.
+   * can accept, since one of its two branches would be inside the other. Servers check access
+   * before they reject such a push.
    *
    * @param head the newest commit of the branch
    * @throws GitException also if the server rejects the login

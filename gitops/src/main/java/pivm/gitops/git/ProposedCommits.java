@@ -75,7 +75,8 @@ public record ProposedCommits(Path file) {
   }
 
   /**
-   * Adds the users who requested the changes in a commit. A forge either merges a proposal or creates a new commit with the same patch.
+   * Adds the users who requested the changes in a commit. A forge either merges a proposal or
+   * creates a new commit with the same patch.
    *
    * @param earlier the previous commit of the branch; null for the first parent
    */

@@ -75,7 +75,9 @@ public record RepositoryAddress(String text, String protocol, String host, int p
     return protocol.startsWith("http");
   }
 
-  /** Returns the server's name in the format of ssh's {@code known_hosts} file: {@code [HOST]:PORT}. */
+  /**
+   * Returns the server's name in the format of ssh's {@code known_hosts} file: {@code [HOST]:PORT}.
+   */
   public String knownHost() {
     return port == 0 || port == 22 ? host : "[" + host + "]:" + port;
   }

@@ -53,7 +53,8 @@ public record ApprovalNeed(Needs needs, String why) {
           "options.description");
 
   /**
-   * The fields of an existing guest that an assistant may set without approval. Fields that could cut the guest off are excluded, as are changes that can't be undone, such as a larger disk.
+   * The fields of an existing guest that an assistant may set without approval. Fields that could
+   * cut the guest off are excluded, as are changes that can't be undone, such as a larger disk.
    */
   private static final Set<String> OF_EXISTING =
       Set.of(
@@ -66,7 +67,10 @@ public record ApprovalNeed(Needs needs, String why) {
           "options.tags",
           "options.description");
 
-  /** The tasks that only need a person's approval if a safety rail asks for it. All others always need approval. */
+  /**
+   * The tasks that only need a person's approval if a safety rail asks for it. All others always
+   * need approval.
+   */
   private static final Set<String> USUAL_TASKS =
       Set.of(
           "update",
@@ -131,8 +135,8 @@ public record ApprovalNeed(Needs needs, String why) {
   }
 
   /**
-   * Returns true if the plan would now destroy more than a person approved, so that a new approval is
-   * needed.
+   * Returns true if the plan would now destroy more than a person approved, so that a new approval
+   * is needed.
    */
   public static boolean outgrown(PlanDraft draft, PlanRecord kept) {
     return kept.approved() && asks(draft);
@@ -185,7 +189,8 @@ public record ApprovalNeed(Needs needs, String why) {
   }
 
   /**
-   * Returns the reason why a person has to approve the plan even though no safety rail requires it; null if there is no such reason.
+   * Returns the reason why a person has to approve the plan even though no safety rail requires it;
+   * null if there is no such reason.
    */
   private static @Nullable String person(
       AssistantPolicy policy,
@@ -229,7 +234,9 @@ public record ApprovalNeed(Needs needs, String why) {
         : null;
   }
 
-  /** Returns true if the plan undoes a run, unless an assistant applied that run without approval. */
+  /**
+   * Returns true if the plan undoes a run, unless an assistant applied that run without approval.
+   */
   private static boolean undoesPeople(Json.Obj resolved, PlanRecords records) {
     return resolved.text("task", "").equals("undo")
         && records.all().stream()

@@ -24,8 +24,8 @@ import pivm.engine.store.RecordCodec;
 import pivm.proxmox.json.Json;
 
 /**
- * Limits the objects that assistants may change, regardless of any approval. An empty set means
- * no limit. If pools or tags are given, only guests may be changed, unless kinds are given too.
+ * Limits the objects that assistants may change, regardless of any approval. An empty set means no
+ * limit. If pools or tags are given, only guests may be changed, unless kinds are given too.
  *
  * @param kinds as in the tools: {@code guest}, {@code image}, {@code network}, {@code
  *     container_updates}, {@code host_updates}
@@ -123,7 +123,8 @@ public record AssistantLimits(
   }
 
   /**
-   * Returns the declared object if it exceeds the limits and stands for a node, all guests or all nodes.
+   * Returns the declared object if it exceeds the limits and stands for a node, all guests or all
+   * nodes.
    */
   private @Nullable String wide(String kind, String id) {
     String node = id.replaceFirst("/.*", "");
@@ -142,7 +143,8 @@ public record AssistantLimits(
   }
 
   /**
-   * A guest's declared values count even if there is nothing to do now, since they will be applied later.
+   * A guest's declared values count even if there is nothing to do now, since they will be applied
+   * later.
    */
   private @Nullable String declared(Json.Obj resolved, PlanningResult planned) {
     for (Json.Obj change : resolved.get("changes").objects()) {

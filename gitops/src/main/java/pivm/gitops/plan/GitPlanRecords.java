@@ -23,7 +23,8 @@ import pivm.proxmox.json.Json;
 import pivm.proxmox.json.JsonText;
 
 /**
- * Turns requests of assistants into proposals, on clusters that follow git. People then merge the proposals in git.
+ * Turns requests of assistants into proposals, on clusters that follow git. People then merge the
+ * proposals in git.
  *
  * @param settings of the git agent
  */

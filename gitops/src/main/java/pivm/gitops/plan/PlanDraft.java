@@ -36,7 +36,8 @@ import pivm.proxmox.json.Json;
 import pivm.proxmox.json.JsonText;
 
 /**
- * Shows what an assistant's request would do right now. It holds a copy of the manifests with the changes applied, and the plan for that copy. Nothing is changed yet.
+ * Shows what an assistant's request would do right now. It holds a copy of the manifests with the
+ * changes applied, and the plan for that copy. Nothing is changed yet.
  */
 public final class PlanDraft implements AutoCloseable {
   private static final int DIGITS = 6;
@@ -123,7 +124,10 @@ public final class PlanDraft implements AutoCloseable {
     proposal = request == null ? null : manager.plan(request);
   }
 
-  /** Returns true if the plan is unchanged, meaning that it still makes the same changes to the same guests. */
+  /**
+   * Returns true if the plan is unchanged, meaning that it still makes the same changes to the same
+   * guests.
+   */
   public boolean isStill(PlanRecord kept) {
     Proposal planned = proposal;
     // Earlier versions bound every plan to the whole configuration of its guests.
@@ -142,7 +146,8 @@ public final class PlanDraft implements AutoCloseable {
   }
 
   /**
-   * Returns an id that stays the same as long as the plan makes the same changes for the same client.
+   * Returns an id that stays the same as long as the plan makes the same changes for the same
+   * client.
    *
    * @param by the assistant
    * @param user the user whose rights it has; empty for PIVM's own

@@ -11,7 +11,10 @@ import pivm.engine.manager.PlanRecords;
 import pivm.engine.report.PrintableText;
 import pivm.proxmox.json.Json;
 
-/** The objects and fields that a plan changes. A newer plan for the same objects and fields replaces an older plan. */
+/**
+ * The objects and fields that a plan changes. A newer plan for the same objects and fields replaces
+ * an older plan.
+ */
 public final class PlanTopic {
   /** The fields that identify new guests, since their VMIDs can differ from plan to plan. */
   private static final String NAMING = "(service|hostname|type)=.*";

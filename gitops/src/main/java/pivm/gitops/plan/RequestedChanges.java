@@ -13,7 +13,9 @@ import pivm.engine.model.plan.NetworkOperation;
 import pivm.proxmox.json.Json;
 
 /**
- * Compares a request with its plan. The plan can do more than was requested, because the whole guest is reset to its entry. Conversely, the manifests can contain changes that the plan doesn't make yet.
+ * Compares a request with its plan. The plan can do more than was requested, because the whole
+ * guest is reset to its entry. Conversely, the manifests can contain changes that the plan doesn't
+ * make yet.
  */
 public final class RequestedChanges {
   private static final String GUEST = "guest";

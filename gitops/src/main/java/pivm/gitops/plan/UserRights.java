@@ -16,8 +16,8 @@ import pivm.proxmox.Proxmox;
 import pivm.proxmox.json.Json;
 
 /**
- * The rights of a Proxmox user on whose behalf an assistant works, or who approves its plans.
- * In both cases, nothing is allowed that the user couldn't do directly.
+ * The rights of a Proxmox user on whose behalf an assistant works, or who approves its plans. In
+ * both cases, nothing is allowed that the user couldn't do directly.
  *
  * @param user {@code ops@pve}
  */
@@ -29,8 +29,8 @@ public record UserRights(String user, AccessRights rights) {
   }
 
   /**
-   * Returns the reason why the person who approved a plan no longer has the rights for it; null if they still do.
-   * People who approve on this machine's command line need no Proxmox account.
+   * Returns the reason why the person who approved a plan no longer has the rights for it; null if
+   * they still do. People who approve on this machine's command line need no Proxmox account.
    */
   public static @Nullable String lost(
       PlanRecord kept, PlanDraft draft, Proxmox proxmox, Instant now) {

@@ -9,8 +9,8 @@ import pivm.engine.rails.Actor;
 import pivm.engine.rails.Hold;
 
 /**
- * Guests that a person has changed so that they no longer match git. The agent leaves them alone until the change is
- * merged.
+ * Guests that a person has changed so that they no longer match git. The agent leaves them alone
+ * until the change is merged.
  *
  * @param entries empty if none of the guests is declared
  * @param done {@code shut down}, {@code moved to pve-2}

@@ -125,7 +125,10 @@ record MergeEffects(
     planned.plan().steps().stream().filter(Step::onGuest).forEach(step -> guests.add(step.vmid()));
     if (guests.isEmpty()) {
       return new Answer(
-          true, true, plan.status(), plan.text() + "\nNo guests would change, so nothing was tested.\n");
+          true,
+          true,
+          plan.status(),
+          plan.text() + "\nNo guests would change, so nothing was tested.\n");
     }
     try {
       TrialReport report = cluster.tryOut(merged, guests);

@@ -25,7 +25,8 @@ final class OpenProposals {
   private static final Pattern ANSWER = Pattern.compile("(?m)^\\*\\*(.{1,200})\\*\\*$");
 
   /**
-   * Reads the forge's pull requests if PIVM can log in to the forge; otherwise reads PIVM's own branches.
+   * Reads the forge's pull requests if PIVM can log in to the forge; otherwise reads PIVM's own
+   * branches.
    */
   static List<Open> of(MergePreview foresight) throws GitException, InterruptedException {
     Commit newest = foresight.newest();

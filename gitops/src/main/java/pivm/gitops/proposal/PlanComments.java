@@ -34,16 +34,23 @@ import pivm.gitops.proposal.MergeEffects.Answer;
 import pivm.proxmox.TimeSource;
 
 /**
- * Posts the effect of a merge on each open pull request, and updates the comment when the pull request or its target branch changes. It polls the forge, so no webhook is needed.
+ * Posts the effect of a merge on each open pull request, and updates the comment when the pull
+ * request or its target branch changes. It polls the forge, so no webhook is needed.
  */
 public final class PlanComments {
-  /** The maximum number of plans in one pass; the remaining pull requests are handled in later passes. */
+  /**
+   * The maximum number of plans in one pass; the remaining pull requests are handled in later
+   * passes.
+   */
   private static final int MOST_PLANS = 5;
 
   /** The delay before a pull request is planned again if a cluster was unreachable. */
   private static final Duration AWAY = Duration.ofMinutes(10);
 
-  /** The maximum number of times that PIVM restores the same comment after other users have edited it. */
+  /**
+   * The maximum number of times that PIVM restores the same comment after other users have edited
+   * it.
+   */
   private static final int MOST_REPAIRS = 5;
 
   private static final int MOST_KNOWN = 1_000;
@@ -61,7 +68,10 @@ public final class PlanComments {
   private final TimeSource time;
   private final Map<String, Integer> said = new HashMap<>();
 
-  /** The time at which each pull request will be planned again, for those where a cluster was unreachable. */
+  /**
+   * The time at which each pull request will be planned again, for those where a cluster was
+   * unreachable.
+   */
   private final Map<String, Instant> again = new HashMap<>();
 
   /** Open requests that need no comment, so that the forge isn't asked about them each time. */
@@ -157,8 +167,9 @@ public final class PlanComments {
   }
 
   /**
-   * Returns true if neither the pull request nor its target branch has changed since the last check found nothing to comment on. The
-   * result expires, because some forges don't list edited comments as changes.
+   * Returns true if neither the pull request nor its target branch has changed since the last check
+   * found nothing to comment on. The result expires, because some forges don't list edited comments
+   * as changes.
    */
   private boolean isSettled(String place, Pull pull, Commit base) {
     Settled known = settled.get(place + pull.number());
@@ -295,7 +306,10 @@ public final class PlanComments {
       }
     }
 
-    /** The request for a plan has to name the commit, since the pull request's author can replace the commit at any time. */
+    /**
+     * The request for a plan has to name the commit, since the pull request's author can replace
+     * the commit at any time.
+     */
     private boolean asked(List<Comment> comments, Pull pull, String verb)
         throws GitException, InterruptedException {
       for (Comment comment : comments) {

@@ -82,7 +82,10 @@ public interface Proposals {
    */
   GuestReasons.@Nullable Origin commit(String id) throws InterruptedException;
 
-  /** Returns the address of a commit on the forge; empty if the repository doesn't seem to be on a forge. */
+  /**
+   * Returns the address of a commit on the forge; empty if the repository doesn't seem to be on a
+   * forge.
+   */
   String commitPage(String id);
 
   /** Returns the proposals that are waiting to be merged, the newest first. */

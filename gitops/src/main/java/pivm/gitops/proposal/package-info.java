@@ -1,4 +1,7 @@
-/** Proposes changes to manifests. The changes are made, planned, and then pushed as branches for people to merge. */
+/**
+ * Proposes changes to manifests. The changes are made, planned, and then pushed as branches for
+ * people to merge.
+ */
 @NullMarked
 package pivm.gitops.proposal;
 

@@ -18,7 +18,10 @@ import pivm.gitops.git.Commit;
 import pivm.gitops.git.FileHistory;
 import pivm.gitops.git.GitException;
 
-/** Reads the commits that changed the manifests, from the followed repository or, if there is none, from the manifest folder. */
+/**
+ * Reads the commits that changed the manifests, from the followed repository or, if there is none,
+ * from the manifest folder.
+ */
 public final class ManifestCommits {
   private static final Pattern VMID = Pattern.compile("\"vmid\"\\s*:\\s*\"?(\\d{3,9})");
   private static final Pattern FIELD = Pattern.compile("\"([a-z][a-z0-9_]{0,23})\"\\s*:");
@@ -38,7 +41,10 @@ public final class ManifestCommits {
     return history == null ? List.of() : history.commits(since);
   }
 
-  /** Returns the names of the fields that a commit changes, by VMID. Fields that don't belong to a guest are listed under 0. */
+  /**
+   * Returns the names of the fields that a commit changes, by VMID. Fields that don't belong to a
+   * guest are listed under 0.
+   */
   public static SortedMap<Integer, SortedSet<String>> fields(Workspace site, Commit commit)
       throws GitException, InterruptedException {
     FileHistory history = history(site);

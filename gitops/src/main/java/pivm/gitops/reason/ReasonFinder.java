@@ -68,7 +68,9 @@ public final class ReasonFinder {
     return read(manager, vmid).find(field.isEmpty() ? List.of() : List.of(field), true);
   }
 
-  /** Finds the reasons for several fields, in the order given. Proxmox's records are read only once. */
+  /**
+   * Finds the reasons for several fields, in the order given. Proxmox's records are read only once.
+   */
   public static GuestReasons of(ClusterManager manager, int vmid, List<String> fields)
       throws InterruptedException {
     return read(manager, vmid).find(fields, false);

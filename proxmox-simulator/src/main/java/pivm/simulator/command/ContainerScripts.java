@@ -16,8 +16,8 @@ import pivm.simulator.state.UpgradeScript;
 
 /**
  * {@code pct exec} and {@code qm guest exec}. Simulated guests have no shell: PIVM's scripts are
- * recognised by their name and arguments, and get the answer that a real system would give. For any other
- * command, the answer is "not found".
+ * recognised by their name and arguments, and get the answer that a real system would give. For any
+ * other command, the answer is "not found".
  */
 final class ContainerScripts {
   private static final String PATCH = "pivm-patch";

@@ -95,7 +95,10 @@ public final class NodeShell {
     return FAILED;
   }
 
-  /** Returns the number of words that make up the name of the disk import command, or 0 for any other command. */
+  /**
+   * Returns the number of words that make up the name of the disk import command, or 0 for any
+   * other command.
+   */
   private static int importWords(List<String> words) {
     return words.getFirst().equals("importdisk")
         ? 1

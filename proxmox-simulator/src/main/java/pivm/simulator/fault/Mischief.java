@@ -72,8 +72,8 @@ public final class Mischief {
   }
 
   /**
-   * After Proxmox has reported that a start timed out, the guest's process keeps running for a while.
-   * Use it together with a {@link Fault.FailTask}.
+   * After Proxmox has reported that a start timed out, the guest's process keeps running for a
+   * while. Use it together with a {@link Fault.FailTask}.
    */
   public static Fault lingers(int vmid, Duration length) {
     return new Fault.Change(

@@ -14,7 +14,8 @@ import pivm.simulator.json.Doc;
 import pivm.simulator.state.ApiError;
 
 /**
- * Manages faults that are injected into a running cluster from outside and last until they are explicitly ended. They show how scripts, safety rails and alerts react to an outage.
+ * Manages faults that are injected into a running cluster from outside and last until they are
+ * explicitly ended. They show how scripts, safety rails and alerts react to an outage.
  */
 public final class Rehearsal {
   /** The path of the fault API, separate from the Proxmox API. */
@@ -57,7 +58,10 @@ public final class Rehearsal {
     return cut ? SimResponse.lost(false) : cluster.apply(request);
   }
 
-  /** Returns true if the node that receives the requests is off, in which case no request is answered. */
+  /**
+   * Returns true if the node that receives the requests is off, in which case no request is
+   * answered.
+   */
   private boolean isEntryOff() {
     String entry = simulated.with(cluster -> cluster.nodes().iterator().next().name());
     return standing.values().stream()

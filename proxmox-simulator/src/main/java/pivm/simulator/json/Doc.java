@@ -23,7 +23,10 @@ public final class Doc {
     return this;
   }
 
-  /** Sets a member unless the value is null, because Proxmox omits optional members that have no value. */
+  /**
+   * Sets a member unless the value is null, because Proxmox omits optional members that have no
+   * value.
+   */
   public Doc putIfPresent(String name, @Nullable Object value) {
     return value == null ? this : put(name, value);
   }

@@ -31,7 +31,8 @@ public final class JsonOut {
   }
 
   /**
-   * Writes JSON with sorted members and three-space indentation, as {@code pvesh --output-format json-pretty} does.
+   * Writes JSON with sorted members and three-space indentation, as {@code pvesh --output-format
+   * json-pretty} does.
    */
   public static String writePretty(@Nullable Object value) {
     var json = new JsonOut(true, true);

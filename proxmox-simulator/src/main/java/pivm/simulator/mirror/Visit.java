@@ -13,7 +13,10 @@ import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Handles a connection to the mirror: reads one request, sends one answer and closes the connection. */
+/**
+ * Handles a connection to the mirror: reads one request, sends one answer and closes the
+ * connection.
+ */
 final class Visit {
   private static final Pattern RANGE = Pattern.compile("bytes=(\\d+)-");
   private static final int PIECE = 1 << 16;

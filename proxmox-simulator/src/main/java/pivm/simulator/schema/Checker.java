@@ -41,7 +41,8 @@ public final class Checker {
   }
 
   /**
-   * Converts repeated form fields to a list in a single string, or the reverse, depending on the parameter's type, because a form can't distinguish the two (pve-common, src/PVE/RESTHandler.pm,
+   * Converts repeated form fields to a list in a single string, or the reverse, depending on the
+   * parameter's type, because a form can't distinguish the two (pve-common, src/PVE/RESTHandler.pm,
    * normalize_legacy_param_formats).
    */
   public static void normalize(Method method, Map<String, Object> values) {

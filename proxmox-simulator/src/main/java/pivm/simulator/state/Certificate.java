@@ -42,7 +42,10 @@ public final class Certificate {
   private static final DateTimeFormatter TIME =
       DateTimeFormatter.ofPattern("yyyyMMddHHmmss'Z'").withZone(ZoneOffset.UTC);
 
-  /** Tests use a shorter key, because signing with a full-length key would take a third of their CPU time. */
+  /**
+   * Tests use a shorter key, because signing with a full-length key would take a third of their CPU
+   * time.
+   */
   private static final int KEY_BITS = Integer.getInteger("pivm.simulator.keyBits", 2048);
 
   private static @Nullable KeyPair key;

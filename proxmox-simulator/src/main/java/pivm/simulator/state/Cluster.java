@@ -306,8 +306,9 @@ public final class Cluster {
   }
 
   /**
-   * Controls whether guests have a complete operating system, which configures its network and, in a VM,
-   * reacts to a shutdown and to the removal of devices. Containers always react to a shutdown.
+   * Controls whether guests have a complete operating system, which configures its network and, in
+   * a VM, reacts to a shutdown and to the removal of devices. Containers always react to a
+   * shutdown.
    */
   public void guestsCooperate(boolean on) {
     guestsCooperate = on;

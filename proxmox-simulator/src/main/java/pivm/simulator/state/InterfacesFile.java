@@ -17,7 +17,8 @@ import pivm.simulator.json.Doc;
  * src/PVE/Network/Interfaces.pm).
  *
  * @param interfaces by name
- * @param lines unknown lines that Proxmox preserves; the number determines which interface each line follows
+ * @param lines unknown lines that Proxmox preserves; the number determines which interface each
+ *     line follows
  */
 public record InterfacesFile(Map<String, Doc> interfaces, List<Line> lines) {
   private static final Pattern START =

@@ -174,7 +174,8 @@ public final class Node {
   }
 
   /**
-   * Returns true if the node's last statistics are still used, as they are for up to five minutes after it goes offline.
+   * Returns true if the node's last statistics are still used, as they are for up to five minutes
+   * after it goes offline.
    */
   public boolean isFresh() {
     return online || clock.getAsLong() - offlineSince < 300_000;

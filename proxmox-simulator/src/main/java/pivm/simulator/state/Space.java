@@ -9,7 +9,10 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** The space of a storage. A shared storage has one space for all nodes; any other storage has one per node. */
+/**
+ * The space of a storage. A shared storage has one space for all nodes; any other storage has one
+ * per node.
+ */
 public final class Space {
   private final TreeMap<String, Volume> volumes = new TreeMap<>();
   private final Map<Integer, List<Volume>> byOwner = new HashMap<>();

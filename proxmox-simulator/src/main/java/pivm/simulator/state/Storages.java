@@ -201,7 +201,10 @@ public final class Storages {
     storage.space(node).remove(volume);
   }
 
-  /** Returns the volumes, from all of a node's storages, whose names show that they belong to a guest. */
+  /**
+   * Returns the volumes, from all of a node's storages, whose names show that they belong to a
+   * guest.
+   */
   public List<Volume> ownedBy(String node, int vmid) {
     List<Volume> owned = new ArrayList<>();
     for (var storage : storages.values()) {

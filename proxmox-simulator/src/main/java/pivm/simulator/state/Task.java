@@ -136,7 +136,10 @@ public final class Task {
         });
   }
 
-  /** Adds a cleanup action that runs when the task ends for any reason. The actions run in reverse order. */
+  /**
+   * Adds a cleanup action that runs when the task ends for any reason. The actions run in reverse
+   * order.
+   */
   public void onEnd(Runnable cleanup) {
     cleanups.add(cleanup);
   }

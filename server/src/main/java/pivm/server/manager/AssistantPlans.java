@@ -39,7 +39,9 @@ import pivm.server.service.LoggedInUser;
 import pivm.server.service.RequestResult;
 
 /**
- * Shows the plans of AI assistants to the people who approve or decline them. Each plan is recomputed before it is shown and again before it is approved, so that an approval covers exactly what was shown.
+ * Shows the plans of AI assistants to the people who approve or decline them. Each plan is
+ * recomputed before it is shown and again before it is approved, so that an approval covers exactly
+ * what was shown.
  */
 record AssistantPlans(ManagerFactory managers, String version) {
   private static final int DIGITS = 12;
@@ -79,7 +81,8 @@ record AssistantPlans(ManagerFactory managers, String version) {
   }
 
   /**
-   * True if a person may see a plan. This requires permission to see every guest that the plan affects, or all guests if it affects none.
+   * True if a person may see a plan. This requires permission to see every guest that the plan
+   * affects, or all guests if it affects none.
    */
   static boolean sees(AccessRights rights, PlanRecord kept) {
     if (rights.hasBelow("/vms", "VM.Audit")) {
@@ -194,7 +197,10 @@ record AssistantPlans(ManagerFactory managers, String version) {
         : new PlanFilter(proposal.planned(), person.rights()).text(against);
   }
 
-  /** Returns an identifier for the displayed plan that stays the same as long as its changes and data losses do. */
+  /**
+   * Returns an identifier for the displayed plan that stays the same as long as its changes and
+   * data losses do.
+   */
   private static String seen(PlanDraft draft, PlanRecord kept) {
     Proposal proposal = draft.proposal();
     List<Question> questions =

@@ -40,7 +40,10 @@ final class Assistants {
         policy.stopped() ? "All are stopped." : may, policy.stopped(), asked);
   }
 
-  /** Stopping assistants is harmless, so anyone may do it; resuming them needs the same permissions as a run. */
+  /**
+   * Stopping assistants is harmless, so anyone may do it; resuming them needs the same permissions
+   * as a run.
+   */
   static RequestResult stop(Store store, AccessRights rights, boolean stopped) {
     if (!stopped && !rights.has(PATH, PRIVILEGE)) {
       throw new AccessRefused(

@@ -89,7 +89,10 @@ record BackupsApi(ClusterCache latest) {
     RehearsalResult result = guest == null ? null : guest.rehearsal();
     if (guest == null || result == null) {
       throw new AccessRefused(
-          false, "Guest " + vmid + " hasn't been rehearsed, or you don't have permission to see its backups.");
+          false,
+          "Guest "
+              + vmid
+              + " hasn't been rehearsed, or you don't have permission to see its backups.");
     }
     RehearsedCopy copy = result.copy();
     ObservedGuest left = copy == null ? null : view.planned().inventory().guest(copy.vmid());

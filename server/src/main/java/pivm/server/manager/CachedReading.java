@@ -107,7 +107,10 @@ final class CachedReading<T> {
     }
   }
 
-  /** Waits for the reading in progress; returns null if there is still no value after the given time. */
+  /**
+   * Waits for the reading in progress; returns null if there is still no value after the given
+   * time.
+   */
   @Nullable T awaited(Duration patience) {
     Reading<T> now;
     synchronized (this) {

@@ -43,7 +43,8 @@ import pivm.server.service.ServiceUnavailable;
 import pivm.server.service.UpdatesView;
 
 /**
- * Implements the web page's API for one cluster. It only shows and does what the user's Proxmox permissions allow.
+ * Implements the web page's API for one cluster. It only shows and does what the user's Proxmox
+ * permissions allow.
  */
 public final class ClusterApi implements ClusterService, AutoCloseable {
   private final String version;
@@ -110,7 +111,10 @@ public final class ClusterApi implements ClusterService, AutoCloseable {
     return new ClusterWelcome(name(), version, latest.lasting("realms", UserLookup::realms));
   }
 
-  /** The name is read separately, so that a login doesn't wait for an observation of the whole cluster. */
+  /**
+   * The name is read separately, so that a login doesn't wait for an observation of the whole
+   * cluster.
+   */
   private String name() {
     if (!neighbours.name().isEmpty()) {
       return neighbours.name();

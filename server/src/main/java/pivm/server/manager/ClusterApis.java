@@ -41,7 +41,10 @@ public final class ClusterApis implements AutoCloseable {
     this.time = time;
   }
 
-  /** Replaces the list of clusters. Clusters that were already listed keep their APIs and cached data. */
+  /**
+   * Replaces the list of clusters. Clusters that were already listed keep their APIs and cached
+   * data.
+   */
   public void keep(Map<String, Place> clusters) {
     List<ClusterApi> left = new ArrayList<>();
     synchronized (this) {
@@ -77,9 +80,7 @@ public final class ClusterApis implements AutoCloseable {
     return desks.get(name);
   }
 
-  /**
-   * Returns the page services by cluster name; the name is empty if there is only one cluster.
-   */
+  /** Returns the page services by cluster name; the name is empty if there is only one cluster. */
   public synchronized Map<String, ClusterService> services() {
     Map<String, ClusterService> services = new LinkedHashMap<>();
     desks.forEach((name, desk) -> services.put(desks.size() == 1 ? "" : name, desk));

@@ -30,7 +30,8 @@ import pivm.server.service.ChangeCounter;
 import pivm.server.service.PastMoment;
 
 /**
- * Caches the latest readings of the cluster, in particular the plan for all declarations. All pages share the cache, so the number of open pages doesn't affect the load on the cluster.
+ * Caches the latest readings of the cluster, in particular the plan for all declarations. All pages
+ * share the cache, so the number of open pages doesn't affect the load on the cluster.
  */
 final class ClusterCache {
   static final Duration FRESH = Duration.ofSeconds(20);
@@ -88,7 +89,8 @@ final class ClusterCache {
    * @param commit the commit whose manifests were used; empty if the cluster follows no repository
    * @param place the cluster's address
    * @param next the changes to be made next
-   * @param whole the last observation that read every guest; later observations only read what has changed since then
+   * @param whole the last observation that read every guest; later observations only read what has
+   *     changed since then
    */
   record View(
       Proposal proposal,
@@ -119,7 +121,8 @@ final class ClusterCache {
   }
 
   /**
-   * Compares all declarations with the cluster. In a large cluster this takes seconds, so it is done less often and runs for at most 5% of the time that pages are open.
+   * Compares all declarations with the cluster. In a large cluster this takes seconds, so it is
+   * done less often and runs for at most 5% of the time that pages are open.
    */
   View view() {
     pulse.feel();
@@ -225,7 +228,8 @@ final class ClusterCache {
   }
 
   /**
-   * Returns the current value; null if there is none yet. An outdated value is refreshed in the background, after which open pages are updated.
+   * Returns the current value; null if there is none yet. An outdated value is refreshed in the
+   * background, after which open pages are updated.
    */
   <T> @Nullable T meanwhile(Object key, Duration fresh, Reading<T> reading) {
     CachedReading<T> look = look(key);
@@ -256,9 +260,7 @@ final class ClusterCache {
     return look(ALL);
   }
 
-  /**
-   * Reads and plans all declarations, and updates open pages if the result has changed.
-   */
+  /** Reads and plans all declarations, and updates open pages if the result has changed. */
   private View lookAtAll() throws InterruptedException {
     CachedReading<View> look = all();
     View before = look.value();
@@ -270,9 +272,7 @@ final class ClusterCache {
     return view;
   }
 
-  /**
-   * Returns the last observation if only later changes need reading; null to read all guests.
-   */
+  /** Returns the last observation if only later changes need reading; null to read all guests. */
   private @Nullable EarlierObservation earlier(CachedReading<View> look, View before) {
     Inventory inventory = before.planned().inventory();
     boolean changed = !isCurrent(look, before, USABLE);

@@ -22,7 +22,8 @@ import pivm.proxmox.json.Json;
 import pivm.server.service.ServiceUnavailable;
 
 /**
- * Regularly sends a cheap request to check that a cluster is reachable, so that an outage is noticed before a page has to wait for a full observation.
+ * Regularly sends a cheap request to check that a cluster is reachable, so that an outage is
+ * noticed before a page has to wait for a full observation.
  */
 final class ClusterProbe {
   private static final Duration EACH = Duration.ofSeconds(20);

@@ -10,7 +10,9 @@ import pivm.engine.model.inventory.ObservedGuest;
 import pivm.server.service.Overview.Fact;
 import pivm.server.service.Overview.NodeView;
 
-/** Lists, for one user, the risks that {@code pivm status} reports but the headline doesn't mention. */
+/**
+ * Lists, for one user, the risks that {@code pivm status} reports but the headline doesn't mention.
+ */
 record ClusterRisks(GuestOverview fleet, AccessRights rights) {
   List<Fact> all() {
     ClusterCache.View view = fleet.view();

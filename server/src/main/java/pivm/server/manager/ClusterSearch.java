@@ -152,7 +152,10 @@ final class ClusterSearch {
             || guest.tags().contains(word);
   }
 
-  /** Returns the addresses in the guests' configurations and, in small clusters, also the addresses that the guests report. */
+  /**
+   * Returns the addresses in the guests' configurations and, in small clusters, also the addresses
+   * that the guests report.
+   */
   private SortedMap<Integer, List<String>> addresses(GuestOverview fleet) {
     Collection<ObservedGuest> guests = fleet.view().planned().inventory().guests().values();
     return latest.look(

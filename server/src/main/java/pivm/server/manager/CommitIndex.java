@@ -68,7 +68,8 @@ final class CommitIndex {
   }
 
   /**
-   * Returns the commits that cause the upcoming changes, by VMID. Guests with an open question are looked up first; guests that haven't been looked up yet or exceed the limit are omitted.
+   * Returns the commits that cause the upcoming changes, by VMID. Guests with an open question are
+   * looked up first; guests that haven't been looked up yet or exceed the limit are omitted.
    */
   Map<Integer, List<Origin>> requesting(ClusterCache.View view) {
     PlanningResult planned = view.next().planned();

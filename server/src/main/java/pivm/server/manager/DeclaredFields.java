@@ -20,7 +20,10 @@ import pivm.server.service.EditView.Field;
 final class DeclaredFields {
   private static final String OPTIONS = "options.";
 
-  /** The fields that people change most often; other fields are listed after them if the entry sets them. */
+  /**
+   * The fields that people change most often; other fields are listed after them if the entry sets
+   * them.
+   */
   private static final List<String> CONTAINER =
       List.of("hostname", "state", "memory", "swap", "cores", "storage", "net0");
 
@@ -84,7 +87,10 @@ final class DeclaredFields {
     return field != null && field.shape() instanceof FieldShape.Key ? key : OPTIONS + key;
   }
 
-  /** True if a page may change this field; other fields can only be changed by editing the manifests. */
+  /**
+   * True if a page may change this field; other fields can only be changed by editing the
+   * manifests.
+   */
   static boolean may(String name) {
     if (name.startsWith(OPTIONS)) {
       return name.matches("options\\.[a-z][a-z0-9_]*") && !NEVER.matcher(name).matches();

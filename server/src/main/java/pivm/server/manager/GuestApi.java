@@ -114,7 +114,8 @@ final class GuestApi implements GuestService {
         FieldReasons.of(latest, index.commits(), view, line, fields, rights),
         GuestFields.left(details.guest(), entry),
         declared(entry),
-        // While a commit is still being applied, the differences it causes don't count as manual changes.
+        // While a commit is still being applied, the differences it causes don't count as manual
+        // changes.
         AgentState.of(view.store()).left().guests().contains(vmid) ? null : fleet.since().get(vmid),
         fleet.by().getOrDefault(vmid, ""),
         notes(

@@ -77,7 +77,8 @@ record GuestOverview(
         .forEach((vmid, state) -> states.putIfAbsent(vmid, state));
     Map<Integer, String> why = why(view);
     var next = ScheduledChanges.of(view).guests();
-    // The cluster differs from a commit until the maintenance window opens; that is not a manual change.
+    // The cluster differs from a commit until the maintenance window opens; that is not a manual
+    // change.
     states.replaceAll((vmid, state) ->
         state == GuestState.DIFFERS && next.contains(vmid)
             ? GuestState.SCHEDULED
@@ -200,7 +201,9 @@ record GuestOverview(
         List.copyOf(guest.tags()));
   }
 
-  /** True if a user may see a guest. Objects that don't belong to a guest are visible to everyone. */
+  /**
+   * True if a user may see a guest. Objects that don't belong to a guest are visible to everyone.
+   */
   static boolean sees(AccessRights rights, int vmid) {
     return vmid == 0 || rights.has("/vms/" + vmid, AUDIT);
   }
@@ -231,7 +234,10 @@ record GuestOverview(
     return nodes(rights, guests, guest -> new Pile(guest.state(), false, guest.memory(), 1));
   }
 
-  /** Returns the nodes with all guests that the user may see, separating the matches from the other guests. */
+  /**
+   * Returns the nodes with all guests that the user may see, separating the matches from the other
+   * guests.
+   */
   List<NodeView> found(AccessRights rights, Set<Integer> found) {
     return nodes(
         rights,

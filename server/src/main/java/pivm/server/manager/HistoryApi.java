@@ -98,7 +98,8 @@ final class HistoryApi {
     @Nullable String own = view.planned().request().identity();
     List<Manual> manual = new ArrayList<>();
     for (ActivityEntry deed : activity.deeds()) {
-      // Changes made with a token count as PIVM's own, but changes made by root could come from anyone.
+      // Changes made with a token count as PIVM's own, but changes made by root could come from
+      // anyone.
       boolean ours =
           past.had(deed.task()) || (own != null && own.contains("!") && own.equals(deed.by()));
       Matcher guest = GUEST.matcher(deed.about());
@@ -113,7 +114,9 @@ final class HistoryApi {
     return manual;
   }
 
-  /** Returns the maintenance windows from the start of the displayed period until the end of today. */
+  /**
+   * Returns the maintenance windows from the start of the displayed period until the end of today.
+   */
   static List<Span> windows(RailPolicy.@Nullable MaintenanceWindow window, Instant now) {
     Collection<Span> spans = new ArrayList<>();
     if (window == null) {

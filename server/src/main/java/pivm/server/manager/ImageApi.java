@@ -51,7 +51,10 @@ final class ImageApi implements ManagedKinds.Source {
             .toList();
   }
 
-  /** Returns the declared images, but not the guests that use them, since that would require reading every configuration. */
+  /**
+   * Returns the declared images, but not the guests that use them, since that would require reading
+   * every configuration.
+   */
   static List<Image> declared(ClusterManager manager, Inventory inventory, AccessRights rights)
       throws InterruptedException {
     return manager.declared().of(ResourceKinds.IMAGES).images().isEmpty()

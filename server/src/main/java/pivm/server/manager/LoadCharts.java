@@ -48,7 +48,8 @@ final class LoadCharts {
   }
 
   /**
-   * Omits whatever the user isn't allowed to see: the node's load, or the file systems that a VM's guest agent reports.
+   * Omits whatever the user isn't allowed to see: the node's load, or the file systems that a VM's
+   * guest agent reports.
    */
   static GuestLoad visible(GuestLoad load, ObservedGuest guest, AccessRights rights) {
     String path = "/vms/" + guest.vmid();
@@ -185,7 +186,10 @@ final class LoadCharts {
     return charts;
   }
 
-  /** I/O pressure is always shown; memory and CPU pressure are only shown if they were high during the day. */
+  /**
+   * I/O pressure is always shown; memory and CPU pressure are only shown if they were high during
+   * the day.
+   */
   private List<Chart> waits(String disks) {
     Set<LoadFigure> figures = new LinkedHashSet<>();
     series.shortages().forEach(one -> figures.add(one.figure()));

@@ -25,7 +25,10 @@ import pivm.server.service.ServiceUnavailable;
 
 /** Starts scheduled maintenances when their window has opened. */
 final class MaintenanceTimer implements AutoCloseable {
-  /** This interval is also the head start given to a command that is waiting for the same maintenance. */
+  /**
+   * This interval is also the head start given to a command that is waiting for the same
+   * maintenance.
+   */
   private static final Duration TICK = Duration.ofSeconds(30);
 
   private final ClusterCache latest;
@@ -69,7 +72,8 @@ final class MaintenanceTimer implements AutoCloseable {
   }
 
   /**
-   * Starts a maintenance that is due. If the cluster is busy or unreachable, the next tick tries again.
+   * Starts a maintenance that is due. If the cluster is busy or unreachable, the next tick tries
+   * again.
    */
   void tick() {
     try {

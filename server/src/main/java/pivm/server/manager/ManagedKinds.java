@@ -29,7 +29,8 @@ record ManagedKinds(List<Source> kinds) {
   /**
    * Omits the kinds of resource for which nothing is declared or visible to the user.
    *
-   * @param run the last run, which causes the summaries to be reread when it changes; null if there is none
+   * @param run the last run, which causes the summaries to be reread when it changes; null if there
+   *     is none
    */
   List<Fact> facts(
       ClusterCache.View view, AccessRights rights, @Nullable RunLine run, SideReadings side) {

@@ -180,7 +180,10 @@ final class NetworkApi implements ManagedKinds.Source {
     return List.of(subject.split(" ")).contains(node);
   }
 
-  /** The blocked state takes precedence over waiting for approval, because an approval wouldn't help. */
+  /**
+   * The blocked state takes precedence over waiting for approval, because an approval wouldn't
+   * help.
+   */
   private static GuestState state(String node, PlanReport report) {
     if (!unseen(node, report).isEmpty()) {
       return GuestState.UNKNOWN;

@@ -81,7 +81,8 @@ record NextChanges(
   /**
    * Returns the steps that no commit requests.
    *
-   * @param kinds the kinds of resource besides guests that a commit changes; for all remaining kinds, only objects that guests need are downloaded
+   * @param kinds the kinds of resource besides guests that a commit changes; for all remaining
+   *     kinds, only objects that guests need are downloaded
    */
   private static SortedSet<String> others(Plan plan, SortedSet<Integer> manual, Set<String> kinds) {
     var others = new TreeSet<String>();

@@ -5,7 +5,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One of several clusters. Users of shared realms don't have to log in twice: their home cluster verifies their identity, and this cluster determines their permissions.
+ * One of several clusters. Users of shared realms don't have to log in twice: their home cluster
+ * verifies their identity, and this cluster determines their permissions.
  *
  * @param name the cluster's name; empty if there is only one cluster
  * @param realms the realms whose users have the same identity on all clusters that share the realm
@@ -21,7 +22,8 @@ record OtherClusters(
   }
 
   /**
-   * True if the settings of both clusters say that the user has the same identity here as on their home cluster.
+   * True if the settings of both clusters say that the user has the same identity here as on their
+   * home cluster.
    */
   boolean shares(String user, ClusterApi home) {
     String realm = user.substring(user.indexOf('@') + 1);

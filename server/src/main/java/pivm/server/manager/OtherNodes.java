@@ -49,7 +49,10 @@ record OtherNodes(PlanSheet sheet, AccessRights rights) {
     return moves;
   }
 
-  /** Counts the guest's memory as reserved on the target node, so that all suggested moves fit at the same time. */
+  /**
+   * Counts the guest's memory as reserved on the target node, so that all suggested moves fit at
+   * the same time.
+   */
   private @Nullable Move move(int vmid, Map<String, Long> promised, boolean proposes) {
     PlanningResult planned = sheet.planned();
     Inventory seen = planned.inventory();

@@ -41,7 +41,10 @@ import pivm.server.service.RunView;
  */
 record OverviewBuilder(
     GuestOverview fleet, RunIndex past, AccessRights rights, @Nullable PastMoment asOf) {
-  /** Above this number, nodes or guests are summarized, because a long list of names is hard to read. */
+  /**
+   * Above this number, nodes or guests are summarized, because a long list of names is hard to
+   * read.
+   */
   private static final int MOST_NODES = 12;
 
   private static final int MOST_GUESTS = 1500;
@@ -50,7 +53,10 @@ record OverviewBuilder(
 
   private static final int MOST_DRIFTS = 10;
 
-  /** The agent states that are already conveyed by the title, the commit and the list of waiting changes. */
+  /**
+   * The agent states that are already conveyed by the title, the commit and the list of waiting
+   * changes.
+   */
   private static final Set<SyncStatus.State> SHOWN =
       EnumSet.of(
           SyncStatus.State.APPLIED,
@@ -87,7 +93,8 @@ record OverviewBuilder(
         git != null && told ? git.details() : List.of(),
         git == null
             ? null
-            // The status contains guest names and counts, so it is only shown to users who can see all guests.
+            // The status contains guest names and counts, so it is only shown to users who can see
+            // all guests.
             : sight.whole()
                 ? git(git, AgentState.of(view.store()).applied())
                 : "This cluster follows git.",
@@ -123,7 +130,8 @@ record OverviewBuilder(
   }
 
   /**
-   * Returns the messages, most severe first. If there are none, returns a single message saying that everything is in sync.
+   * Returns the messages, most severe first. If there are none, returns a single message saying
+   * that everything is in sync.
    */
   ClusterHeadline headline() {
     ClusterCache.View view = fleet.view();
@@ -193,7 +201,8 @@ record OverviewBuilder(
   }
 
   /**
-   * Summarizes the state for users who can only see some guests. The other guests are neither shown nor reported as healthy.
+   * Summarizes the state for users who can only see some guests. The other guests are neither shown
+   * nor reported as healthy.
    */
   private static String standing(List<GuestLine> seen) {
     long scheduled = seen.stream().filter(guest -> guest.state() == GuestState.SCHEDULED).count();
@@ -243,7 +252,8 @@ record OverviewBuilder(
   }
 
   /**
-   * Lists the parts that couldn't be read, except offline nodes and their guests, which the title already mentions.
+   * Lists the parts that couldn't be read, except offline nodes and their guests, which the title
+   * already mentions.
    */
   private static List<String> unseen(Inventory seen) {
     Set<String> told = new HashSet<>();

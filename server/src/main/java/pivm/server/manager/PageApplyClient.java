@@ -18,7 +18,8 @@ import pivm.engine.run.progress.RunEvent;
 /**
  * Applies the selection that a person has made on a page.
  *
- * @param against called when the run starts; returns the reason why the user is no longer permitted to apply the selection, or empty if they still are
+ * @param against called when the run starts; returns the reason why the user is no longer permitted
+ *     to apply the selection, or empty if they still are
  * @param afterwards runs after a successful run, before another one may start
  */
 record PageApplyClient(

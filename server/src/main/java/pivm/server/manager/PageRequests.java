@@ -75,7 +75,9 @@ final class PageRequests {
     }
   }
 
-  /** Returns the backup that a request names; null for none. The backup must belong to the guest. */
+  /**
+   * Returns the backup that a request names; null for none. The backup must belong to the guest.
+   */
   private static @Nullable String backup(PageRequest request) {
     if (request.verb().detail() != PageRequest.Detail.BACKUP || request.detail().isEmpty()) {
       return null;
@@ -206,7 +208,10 @@ final class PageRequests {
     return request.object().matches("\\d{3,9}") ? Integer.parseInt(request.object()) : 0;
   }
 
-  /** True if git declares a different power state, so the guest must be held to keep the requested state. */
+  /**
+   * True if git declares a different power state, so the guest must be held to keep the requested
+   * state.
+   */
   static boolean against(PageRequest request, @Nullable DesiredGuest entry) {
     DesiredGuest.Power power =
         request(request) instanceof Request.Act(_, var action, _) ? action.power() : null;

@@ -44,7 +44,10 @@ final class PastRuns {
     return start;
   }
 
-  /** An undo also changes the guests' manifest entries, so it requires permission to propose such changes. */
+  /**
+   * An undo also changes the guests' manifest entries, so it requires permission to propose such
+   * changes.
+   */
   static boolean mayUndo(Run run, AccessRights rights) {
     RunChanges changes = RunChanges.of(run);
     return run.ended() != null

@@ -265,7 +265,8 @@ final class PlanApi implements PlanService {
   }
 
   /**
-   * True if the form approves a question. If a guest would lose data, the user must have typed its name.
+   * True if the form approves a question. If a guest would lose data, the user must have typed its
+   * name.
    */
   private static boolean isGiven(Submission said, Question asked) {
     return !asked.takesName() || asked.isApprovedBy(said.typed());

@@ -17,8 +17,8 @@ import pivm.engine.rails.review.Rails;
 import pivm.engine.report.PlanGroup;
 
 /**
- * Filters a plan by its reader's rights. Every view of a plan passes through this filter, so it contains only
- * guests that the reader may see, and its messages mention no others.
+ * Filters a plan by its reader's rights. Every view of a plan passes through this filter, so it
+ * contains only guests that the reader may see, and its messages mention no others.
  */
 final class PlanFilter {
   private static final String OTHER = "another guest";

@@ -54,7 +54,10 @@ record PlanSelection(
     return new PlanSelection(done, others, answers);
   }
 
-  /** Identifies the changes to a guest. A new guest's node is ignored, because every plan chooses it afresh. */
+  /**
+   * Identifies the changes to a guest. A new guest's node is ignored, because every plan chooses it
+   * afresh.
+   */
   private static String done(PlanningResult planned, int vmid) {
     if (planned.inventory().guest(vmid) == null) {
       return "new";
@@ -120,7 +123,8 @@ record PlanSelection(
   }
 
   /**
-   * Returns the answers to the questions of a plan that is reduced to the selection. Because the user selected each guest, the number of simultaneous changes counts as approved too.
+   * Returns the answers to the questions of a plan that is reduced to the selection. Because the
+   * user selected each guest, the number of simultaneous changes counts as approved too.
    */
   List<Answer> given(PlanningResult chosen) {
     var given = new ArrayList<Answer>();

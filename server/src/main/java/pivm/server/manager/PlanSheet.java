@@ -173,7 +173,10 @@ final class PlanSheet {
     };
   }
 
-  /** Returns the category of a part. Changes that have been answered are listed together, whatever their group. */
+  /**
+   * Returns the category of a part. Changes that have been answered are listed together, whatever
+   * their group.
+   */
   private static Category category(Kind kind, PlanGroup group) {
     return switch (kind) {
       case ASKS, APPROVED, DECLINED -> Category.APPROVAL;
@@ -286,7 +289,10 @@ final class PlanSheet {
     return rooms(steps);
   }
 
-  /** Returns how much memory the steps take up or release on each node, where the change is large enough to show. */
+  /**
+   * Returns how much memory the steps take up or release on each node, where the change is large
+   * enough to show.
+   */
   private List<Room> rooms(Set<String> steps) {
     SortedMap<String, Long> more = new TreeMap<>();
     for (Step step : planned.plan().steps()) {

@@ -133,7 +133,10 @@ record PlanViews(
         .toList();
   }
 
-  /** True if at least part of the plan can be applied. A network change can only be applied as a whole. */
+  /**
+   * True if at least part of the plan can be applied. A network change can only be applied as a
+   * whole.
+   */
   private boolean runs() {
     List<PlanReport.StepLine> steps = sheet.report().steps();
     long blocked = steps.stream().filter(one -> one.standing() == Standing.BLOCKED).count();

@@ -52,7 +52,10 @@ final class ProposalApi implements ProposalService {
   private final ClusterIndex index;
   private volatile @Nullable Proposals proposals;
 
-  /** The effect of merging each branch. It is kept here because only a forge can store it with the proposal. */
+  /**
+   * The effect of merging each branch. It is kept here because only a forge can store it with the
+   * proposal.
+   */
   private final Map<String, String> plans = new ConcurrentHashMap<>();
 
   ProposalApi(UserLookup visitors, ClusterCache latest, ClusterIndex index) {
@@ -352,9 +355,7 @@ final class ProposalApi implements ProposalService {
     return plans.getOrDefault(merging.replaceFirst("^.* (?:origin/)?", ""), "");
   }
 
-  /**
-   * A title may name any guest, so users who can't see all guests only get their own proposals.
-   */
+  /** A title may name any guest, so users who can't see all guests only get their own proposals. */
   @Override
   public ProposalsView all(LoggedInUser visitor) {
     AccessRights rights = visitors.rights(visitor);

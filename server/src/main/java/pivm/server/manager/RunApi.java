@@ -48,7 +48,8 @@ record RunApi(
     }
     RunView theirs = view.only(vmid -> GuestOverview.sees(rights, vmid));
     int seen = theirs.steps().size();
-    // The title of a past run names all its guests, so the user needs permission to see all of them.
+    // The title of a past run names all its guests, so the user needs permission to see all of
+    // them.
     if (current ? seen == 0 && !view.steps().isEmpty() : seen < view.steps().size()) {
       throw new AccessRefused(
           false, "There is no run " + id + ", or you don't have permission to see it.");

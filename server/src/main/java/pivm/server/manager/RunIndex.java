@@ -105,7 +105,9 @@ record RunIndex(List<Entry> entries) {
         (int) vmids.stream().filter(vmid -> vmid != 0).count());
   }
 
-  /** Summarizes a run. For a run that hasn't ended, lists its changes except those that it skips. */
+  /**
+   * Summarizes a run. For a run that hasn't ended, lists its changes except those that it skips.
+   */
   static String what(Run run, List<String> changes) {
     if (run.ended() != null) {
       return CompletedWork.of(run, changes);
@@ -119,7 +121,9 @@ record RunIndex(List<Entry> entries) {
         changes.stream().filter(one -> !leftOut.contains(PastChanges.vmid(one))).toList());
   }
 
-  /** Even if a run skipped some guests, it counts as done for each guest whose steps all succeeded. */
+  /**
+   * Even if a run skipped some guests, it counts as done for each guest whose steps all succeeded.
+   */
   private static Result result(Run run, Set<Integer> vmids) {
     Result all = result(run.ended());
     List<Run.StepRecord> open =

@@ -38,7 +38,8 @@ final class RunStarter {
   /**
    * A run to be started.
    *
-   * @param hold the hold that keeps the change from being reset to git; null if git declares the same state
+   * @param hold the hold that keeps the change from being reset to git; null if git declares the
+   *     same state
    * @param against see {@link PageApplyClient#against}
    */
   record Order(

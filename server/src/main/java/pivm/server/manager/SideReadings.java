@@ -11,10 +11,14 @@ import pivm.server.service.ChangeCounter;
 import pivm.server.service.ServiceUnavailable;
 
 /**
- * Reads a page's secondary content in the background. The previous value is kept until a new one is available, so that parts of an open page don't vanish after each change.
+ * Reads a page's secondary content in the background. The previous value is kept until a new one is
+ * available, so that parts of an open page don't vanish after each change.
  */
 final class SideReadings {
-  /** This wait is long enough for a small cluster, so that a page is complete on first load even without JavaScript. */
+  /**
+   * This wait is long enough for a small cluster, so that a page is complete on first load even
+   * without JavaScript.
+   */
   private static final Duration FIRST = Duration.ofMillis(600);
 
   private static final int MOST = 200;
@@ -36,7 +40,8 @@ final class SideReadings {
   /**
    * Returns the last value; null if there is none yet.
    *
-   * @param basis the data that the value depends on; the value is reread when this changes, or after ten minutes
+   * @param basis the data that the value depends on; the value is reread when this changes, or
+   *     after ten minutes
    */
   <T> @Nullable T last(
       ClusterCache.View view, Object key, Object basis, ClusterCache.Reading<T> source) {

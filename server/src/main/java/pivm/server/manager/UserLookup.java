@@ -263,7 +263,9 @@ final class UserLookup {
     }
   }
 
-  /** The user's home cluster verifies their identity, and this cluster determines their permissions. */
+  /**
+   * The user's home cluster verifies their identity, and this cluster determines their permissions.
+   */
   private AccessRights askForOther(LoggedInUser visitor) {
     ClusterApi home = neighbours.others().apply(visitor.home());
     if (home == null || !neighbours.shares(visitor.user(), home)) {

@@ -29,7 +29,10 @@ record WaitingChanges(GuestOverview fleet, AccessRights rights) {
   private static final Set<Category> GOES_ON =
       EnumSet.of(Category.FREE, Category.APPROVED, Category.LEFT);
 
-  /** Returns the changes that the user can approve or, if there are none, the changes that others must approve. */
+  /**
+   * Returns the changes that the user can approve or, if there are none, the changes that others
+   * must approve.
+   */
   List<PlanGroup.Line> asked() {
     List<Question> mine = PlanApi.answerable(fleet.view(), rights);
     return lines(groups(), mine.isEmpty() ? PlanApi.questions(fleet.view(), rights) : mine);

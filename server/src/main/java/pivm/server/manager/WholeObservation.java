@@ -7,7 +7,10 @@ import java.time.Instant;
 record WholeObservation(Instant began, Duration took) {
   private static final int REST = 20;
 
-  /** Returns how long this observation can be reused, chosen so that reading takes up 5% of the time. */
+  /**
+   * Returns how long this observation can be reused, chosen so that reading takes up 5% of the
+   * time.
+   */
   Duration rest(Duration least, Duration most) {
     return Duration.ofMillis(Math.clamp(took.toMillis() * REST, least.toMillis(), most.toMillis()));
   }

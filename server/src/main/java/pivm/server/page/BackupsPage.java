@@ -116,8 +116,10 @@ public final class BackupsPage {
         switch (gap.kind()) {
           case FAILED_REHEARSAL ->
               List.of("Didn’t come back", "The last rehearsal of their backups failed.");
-          case NO_JOB -> List.of("Not in any backup job", "No backup job makes new backups of these guests.");
-          case OVERDUE -> List.of("Too old", "Their backup job should have made a newer backup by now.");
+          case NO_JOB ->
+              List.of("Not in any backup job", "No backup job makes new backups of these guests.");
+          case OVERDUE ->
+              List.of("Too old", "Their backup job should have made a newer backup by now.");
           case NO_BACKUP_YET ->
               List.of("No backup yet", "They are in a job, but it hasn’t backed them up.");
           case UNPROVEN -> List.of("Never proven", "Their backups have never passed a rehearsal.");

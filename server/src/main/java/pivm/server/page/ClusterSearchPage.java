@@ -15,7 +15,8 @@ public final class ClusterSearchPage {
   /**
    * The answer of one cluster.
    *
-   * @param unreachable true if the cluster is unreachable and the answer comes from its last observation
+   * @param unreachable true if the cluster is unreachable and the answer comes from its last
+   *     observation
    */
   public record Searched(SearchResult result, boolean unreachable) {}
 
@@ -51,10 +52,14 @@ public final class ClusterSearchPage {
     List<Hit> shown = hits.subList(0, Math.min(ROWS, hits.size()));
     int number = found.values().stream().mapToInt(one -> one.result().number()).sum();
     if (!silent.isEmpty()) {
-      notes.add("These clusters didn’t respond and weren’t searched: " + String.join(", ", silent) + ".");
+      notes.add(
+          "These clusters didn’t respond and weren’t searched: " + String.join(", ", silent) + ".");
     }
     if (!closed.isEmpty()) {
-      notes.add("These clusters weren’t searched because you are not logged in to them: " + String.join(", ", closed) + ".");
+      notes.add(
+          "These clusters weren’t searched because you are not logged in to them: "
+              + String.join(", ", closed)
+              + ".");
     }
     if (shown.size() < number) {
       notes.add(

@@ -7,7 +7,8 @@ import pivm.engine.report.GuestState;
 import pivm.server.service.StateCount;
 
 /**
- * Shows the number of guests in each state. It serves both as the map's legend and as the list's filter.
+ * Shows the number of guests in each state. It serves both as the map's legend and as the list's
+ * filter.
  */
 final class GuestBalance {
 

@@ -52,7 +52,9 @@ final class GuestPacking {
     }
   }
 
-  /** Returns the GiB per row: one sixteenth of the largest node's memory, rounded to a power of two. */
+  /**
+   * Returns the GiB per row: one sixteenth of the largest node's memory, rounded to a power of two.
+   */
   static double row(double largest) {
     return Math.pow(2, Math.rint(Math.log(Math.max(largest, 1) / 16) / Math.log(2)));
   }

@@ -56,7 +56,8 @@ final class Icons {
   }
 
   /**
-   * Draws the numbered marker of a change. Its shape shows the effect: a circle for harmless changes, a diamond for interruptions and a square for data loss.
+   * Draws the numbered marker of a change. Its shape shows the effect: a circle for harmless
+   * changes, a diamond for interruptions and a square for data loss.
    *
    * @param tone {@code calm}, {@code stirs}, {@code loses}, {@code stuck}
    */

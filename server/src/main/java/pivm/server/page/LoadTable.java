@@ -7,7 +7,10 @@ import pivm.server.service.LoadView.Chart;
 import pivm.server.service.LoadView.Mark;
 import pivm.server.service.LoadView.Span;
 
-/** Shows the load of a guest or node, with one row per metric and charts for the last hour, day and week. */
+/**
+ * Shows the load of a guest or node, with one row per metric and charts for the last hour, day and
+ * week.
+ */
 final class LoadTable {
   private static final int WIDTH = 300;
   private static final int HEIGHT = 46;

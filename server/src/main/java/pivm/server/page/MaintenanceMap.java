@@ -8,7 +8,10 @@ import pivm.server.service.GuestLine;
 import pivm.server.service.MaintenanceView;
 import pivm.server.service.MaintenanceView.GuestFate;
 
-/** Draws the guests that leave or return to a node, at both their current and their future locations. */
+/**
+ * Draws the guests that leave or return to a node, at both their current and their future
+ * locations.
+ */
 final class MaintenanceMap {
   private static final Html LEGEND =
       Html.of(

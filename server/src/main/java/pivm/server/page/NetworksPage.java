@@ -129,7 +129,10 @@ public final class NetworksPage {
     return Math.max(0, Duration.between(Instant.now(), open.until()).toSeconds());
   }
 
-  /** The page on which a new network must be confirmed before time runs out. The countdown works without JavaScript. */
+  /**
+   * The page on which a new network must be confirmed before time runs out. The countdown works
+   * without JavaScript.
+   */
   public static Html confirm(String node, @Nullable Unconfirmed open, PageFrame frame) {
     if (open == null) {
       return Html.of(
@@ -169,7 +172,10 @@ public final class NetworksPage {
         Math.max(1, seconds));
   }
 
-  /** Contains one label for each second of the countdown; each label is only visible during its second. */
+  /**
+   * Contains one label for each second of the countdown; each label is only visible during its
+   * second.
+   */
   private static Html clock(long seconds) {
     var texts = new StringBuilder();
     for (long at = seconds; at >= 0; at--) {

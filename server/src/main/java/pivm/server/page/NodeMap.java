@@ -91,7 +91,9 @@ final class NodeMap {
     return nodes <= MOST_IN_ROW ? nodes : Math.ceilDiv(nodes, 2);
   }
 
-  /** The memory of the largest node in GiB. If the user may not see it, a typical size is assumed. */
+  /**
+   * The memory of the largest node in GiB. If the user may not see it, a typical size is assumed.
+   */
   private static double largest(List<NodeView> nodes) {
     double known = nodes.stream().mapToDouble(node -> MemoryText.gib(node.total())).max().orElse(0);
     return known > 0 ? known : USUAL;

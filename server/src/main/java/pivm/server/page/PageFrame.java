@@ -82,7 +82,10 @@ public record PageFrame(
         .markup();
   }
 
-  /** A network change that is about to be reverted is shown at the top of every page except its confirmation page. */
+  /**
+   * A network change that is about to be reverted is shown at the top of every page except its
+   * confirmation page.
+   */
   private Html urgent(String path) {
     Unconfirmed open = banner.urgent();
     return open == null || path.isEmpty()

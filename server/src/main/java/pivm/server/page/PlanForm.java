@@ -59,7 +59,8 @@ final class PlanForm {
   }
 
   /**
-   * Changes that wait for the maintenance window are applied during that window, unless the user chooses to apply them now.
+   * Changes that wait for the maintenance window are applied during that window, unless the user
+   * chooses to apply them now.
    */
   private static Html buttons(PlanView plan) {
     String approve = plan.request().isAll() ? "Approve" : plan.request().verb().title();

@@ -213,7 +213,10 @@ public final class PlanPage {
         room.node(), room.before(), room.after());
   }
 
-  /** Lists the guests that were changed manually. They are left alone regardless of what the user approves. */
+  /**
+   * Lists the guests that were changed manually. They are left alone regardless of what the user
+   * approves.
+   */
   private static Html manual(Overview seen) {
     return seen.drifts().isEmpty()
         ? Html.NONE
@@ -294,7 +297,10 @@ public final class PlanPage {
     return Html.all(groups);
   }
 
-  /** Draws the map with the same numbers as the list of changes. The map is omitted if there are thousands of guests. */
+  /**
+   * Draws the map with the same numbers as the list of changes. The map is omitted if there are
+   * thousands of guests.
+   */
   private static Html map(PlanView plan, Overview seen) {
     Map<Integer, Pin> pins = new HashMap<>();
     int number = 1;

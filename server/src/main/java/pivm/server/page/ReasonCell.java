@@ -12,7 +12,8 @@ import pivm.server.service.ReasonsView.Setter;
 import pivm.server.service.ReasonsView.Why;
 
 /**
- * Explains one of a guest's values by showing who changed it manually, and which commit and run set it.
+ * Explains one of a guest's values by showing who changed it manually, and which commit and run set
+ * it.
  *
  * @param why null if it isn't known
  */
@@ -75,7 +76,8 @@ record ReasonCell(GuestView seen, Field field, @Nullable Why why) {
   }
 
   /**
-   * If a value differs from a fully applied commit, it was changed manually, even if there is no record of the change.
+   * If a value differs from a fully applied commit, it was changed manually, even if there is no
+   * record of the change.
    */
   private @Nullable Editor editor() {
     if (why != null && why.manual() != null) {

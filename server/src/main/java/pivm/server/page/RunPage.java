@@ -139,7 +139,8 @@ public final class RunPage {
   }
 
   /**
-   * Lists the guests with their status. A guest is done when all of its steps are done; otherwise it takes the status of its worst step.
+   * Lists the guests with their status. A guest is done when all of its steps are done; otherwise
+   * it takes the status of its worst step.
    */
   private static Html guests(List<StepView> steps) {
     Map<String, List<StepView>> guests = new LinkedHashMap<>();

@@ -5,7 +5,8 @@ import java.util.List;
 import pivm.server.service.Overview.NodeView;
 
 /**
- * Draws a cluster as a row of nodes. Each node's height represents its memory, and its fill level shows how much is allocated.
+ * Draws a cluster as a row of nodes. Each node's height represents its memory, and its fill level
+ * shows how much is allocated.
  */
 final class Skyline {
 

@@ -33,7 +33,8 @@ public record AssistantPlan(
    * @param start how the plan starts once it is approved
    * @param questions the consequences to approve
    * @param lost names of guests whose data would be lost; the approver types them
-   * @param backup the backup offered for the data that would be lost; null if nothing is lost, or a backup is made anyway
+   * @param backup the backup offered for the data that would be lost; null if nothing is lost, or a
+   *     backup is made anyway
    * @param seen identifies this effect, so that only what was shown is approved
    * @param against the reason why this user may not approve the plan; empty if they may
    */

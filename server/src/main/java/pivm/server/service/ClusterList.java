@@ -5,7 +5,10 @@ import java.util.List;
 /** The clusters that pages can show. */
 public interface ClusterList {
 
-  /** The names of the clusters. If there is only one cluster, its name is empty, since there is nothing to choose. */
+  /**
+   * The names of the clusters. If there is only one cluster, its name is empty, since there is
+   * nothing to choose.
+   */
   List<String> names();
 
   ClusterService of(String name);

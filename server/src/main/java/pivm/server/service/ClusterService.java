@@ -6,7 +6,8 @@ import java.util.List;
  * The operations of the web page on one cluster. Each call needs the user's own Proxmox ticket and
  * has that user's permissions.
  *
- * <p>Related operations are grouped in separate interfaces, each returned by a method without parameters. Calls to those interfaces reach the manager in the same way.
+ * <p>Related operations are grouped in separate interfaces, each returned by a method without
+ * parameters. Calls to those interfaces reach the manager in the same way.
  */
 public interface ClusterService {
 

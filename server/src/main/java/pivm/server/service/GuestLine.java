@@ -43,7 +43,9 @@ public record GuestLine(
     this(vmid, type, name, node, memory, running, unseen, state, why, tags, false);
   }
 
-  /** Returns the address of its page; a guest that doesn't exist yet only appears on the plan page. */
+  /**
+   * Returns the address of its page; a guest that doesn't exist yet only appears on the plan page.
+   */
   public String path() {
     return planned ? "/plan" : "/guests/" + vmid;
   }

@@ -23,7 +23,8 @@ public record LoadView(
    * A larger disk for a full file system.
    *
    * @param field the field in the guest's entry; empty if the user can't change it on the page
-   * @param note the effect on the file system; if there is no field, this also includes the command to run
+   * @param note the effect on the file system; if there is no field, this also includes the command
+   *     to run
    */
   public record Growth(String disk, String field, String value, String note) {}
 

@@ -12,7 +12,8 @@ public interface MaintenanceService {
   /**
    * Approves the request and starts its run, or schedules it for the window.
    *
-   * @param moving the guests that were shown as moving; if any other guest would have to move, nothing is done
+   * @param moving the guests that were shown as moving; if any other guest would have to move,
+   *     nothing is done
    */
   RequestResult begin(LoggedInUser visitor, PageRequest request, SortedSet<Integer> moving);
 

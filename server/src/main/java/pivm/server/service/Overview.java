@@ -19,7 +19,8 @@ import pivm.engine.report.GuestState;
  * @param states number of guests in each state
  * @param guests empty if there are too many to show each one on the map; {@link NodeView#piles}
  *     counts them then
- * @param waits changes that are waiting for an action or a later time, starting with those that need a person
+ * @param waits changes that are waiting for an action or a later time, starting with those that
+ *     need a person
  * @param drifts guests that differ from git, latest difference first
  * @param tags most frequent tags first
  * @param checked the time of the observation
@@ -73,7 +74,10 @@ public record Overview(
       long allocated,
       int reserve,
       List<Pile> piles) {
-    /** Returns the memory that is still available to guests; negative if they already use part of the reserve. */
+    /**
+     * Returns the memory that is still available to guests; negative if they already use part of
+     * the reserve.
+     */
     public long room() {
       return total * (100 - reserve) / 100 - allocated;
     }

@@ -29,7 +29,8 @@ public record PageRequest(Verb verb, String object, String detail) {
   }
 
   /**
-   * The actions of the page. Apart from {@link #APPLY} and {@link #UNDO}, they have the same names as the engine's actions.
+   * The actions of the page. Apart from {@link #APPLY} and {@link #UNDO}, they have the same names
+   * as the engine's actions.
    */
   public enum Verb {
     /** Applies what is declared, for one guest or for all. */

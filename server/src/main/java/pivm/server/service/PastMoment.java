@@ -7,7 +7,8 @@ import org.jspecify.annotations.Nullable;
  * The age of displayed data that is not current.
  *
  * @param seen time of the last observation
- * @param away the time at which the cluster became unreachable; null if the data is only being refreshed
+ * @param away the time at which the cluster became unreachable; null if the data is only being
+ *     refreshed
  * @param why the reason why it is unreachable; empty if it is reachable
  */
 public record PastMoment(Instant seen, @Nullable Instant away, String why) {}

@@ -14,8 +14,8 @@ public interface PlanService {
    *
    * @param plan the id of the plan; if the plan has changed, nothing is approved
    * @param answers changes whose questions have no answer are left out
-   * @param rest true to also apply all changes that need no approval; this always happens for a request
-   *     about a single object
+   * @param rest true to also apply all changes that need no approval; this always happens for a
+   *     request about a single object
    * @return the page of the run, or the reason why none was started
    */
   RequestResult apply(
@@ -30,7 +30,8 @@ public interface PlanService {
       LoggedInUser visitor, PageRequest request, String plan, List<Submission> answers);
 
   /**
-   * Declines questions of the full plan. They are only asked again if the planned change is different.
+   * Declines questions of the full plan. They are only asked again if the planned change is
+   * different.
    *
    * @param questions their ids; empty for all that the user may answer
    */
@@ -43,7 +44,8 @@ public interface PlanService {
    * An answer to a question, as submitted by the page. Questions without an answer are left out.
    *
    * @param question its id on the page
-   * @param when when to apply the change: now or, for a restart, also in the next maintenance window or later
+   * @param when when to apply the change: now or, for a restart, also in the next maintenance
+   *     window or later
    * @param typed the name that the user typed to approve a loss of data
    * @param backup true if a backup is made before anything is destroyed
    */

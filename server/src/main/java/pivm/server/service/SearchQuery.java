@@ -6,8 +6,8 @@ import pivm.engine.report.GuestState;
 /**
  * A search for guests.
  *
- * @param words search terms, all of which must match: parts of a name, the start of a VMID or an address, a tag, a node,
- *     or {@code node:NAME} and {@code tag:NAME}; empty for everything
+ * @param words search terms, all of which must match: parts of a name, the start of a VMID or an
+ *     address, a tag, a node, or {@code node:NAME} and {@code tag:NAME}; empty for everything
  * @param state of the guests; null for all
  * @param page starts at 1
  */

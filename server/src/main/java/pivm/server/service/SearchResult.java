@@ -10,7 +10,8 @@ import java.util.List;
  * @param page of {@code pages}
  * @param guests the guests on that page, starting with those that need attention
  * @param nodes names of matching nodes
- * @param map the nodes with their matching and non-matching guests; empty if all matches are on one node
+ * @param map the nodes with their matching and non-matching guests; empty if all matches are on one
+ *     node
  * @param others other matches: images, proposals
  */
 public record SearchResult(

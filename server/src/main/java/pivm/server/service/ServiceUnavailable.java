@@ -1,6 +1,8 @@
 package pivm.server.service;
 
-/** Thrown when the cluster or the manager doesn't answer. The message is a sentence for the user. */
+/**
+ * Thrown when the cluster or the manager doesn't answer. The message is a sentence for the user.
+ */
 public final class ServiceUnavailable extends IllegalStateException {
 
   public ServiceUnavailable(String sentence) {

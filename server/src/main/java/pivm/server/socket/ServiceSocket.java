@@ -31,7 +31,8 @@ import pivm.server.service.AccessRefused;
 import pivm.server.service.ServiceUnavailable;
 
 /**
- * Serves an interface on a Unix socket. Each call and each answer is one line of JSON, and each connection carries one call.
+ * Serves an interface on a Unix socket. Each call and each answer is one line of JSON, and each
+ * connection carries one call.
  */
 public final class ServiceSocket implements AutoCloseable {
   private static final int MOST_CALLS = 512;

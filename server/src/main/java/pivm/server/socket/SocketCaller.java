@@ -26,7 +26,10 @@ public final class SocketCaller implements InvocationHandler {
   private final Path path;
   private final String name;
 
-  /** The prefix for method names: empty for the service itself, or a value such as {@code plans.} for one of its parts. */
+  /**
+   * The prefix for method names: empty for the service itself, or a value such as {@code plans.}
+   * for one of its parts.
+   */
   private final String part;
 
   private SocketCaller(Path path, String name, String part) {

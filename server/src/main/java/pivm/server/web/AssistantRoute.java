@@ -99,7 +99,8 @@ final class AssistantRoute {
       }
     } catch (AccessRefused refused) {
       response.getHeaders().put("WWW-Authenticate", "Bearer");
-      // The reply is sent before the rest of the request is read, to make sure that the client receives it.
+      // The reply is sent before the rest of the request is read, to make sure that the client
+      // receives it.
       var heard = Callback.from(() -> hearOut(request, callback), callback::failed);
       write(response, heard, HttpStatus.UNAUTHORIZED_401, "");
     } catch (IllegalStateException away) {

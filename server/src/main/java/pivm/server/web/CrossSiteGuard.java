@@ -10,7 +10,8 @@ import org.eclipse.jetty.server.Response;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Rejects requests that originate from other websites, whether through forms, frames or foreign host names that resolve to this server.
+ * Rejects requests that originate from other websites, whether through forms, frames or foreign
+ * host names that resolve to this server.
  *
  * @param hosts accepted host names in lower case; IP addresses and {@code localhost} are always
  *     accepted

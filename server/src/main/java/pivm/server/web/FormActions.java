@@ -122,7 +122,8 @@ record FormActions(ClusterService service) {
                   case "window" -> Answer.When.WINDOW;
                   case "later" -> Answer.When.LATER;
                   default ->
-                      throw new AccessRefused(false, "Choose when the guest should restart. Nothing was done.");
+                      throw new AccessRefused(
+                          false, "Choose when the guest should restart. Nothing was done.");
                 };
             answers.add(new Submission(name.substring(RESTART.length()), when, "", false));
           }

@@ -43,7 +43,8 @@ record FormData(Map<String, List<String>> fields) {
   }
 
   /**
-   * Reads the rest of a request that isn't needed. Otherwise the connection would be closed while the sender is still writing, and the sender would never receive the answer.
+   * Reads the rest of a request that isn't needed. Otherwise the connection would be closed while
+   * the sender is still writing, and the sender would never receive the answer.
    */
   static void skipRest(Request request) throws IOException {
     InputStream body = Content.Source.asInputStream(request);

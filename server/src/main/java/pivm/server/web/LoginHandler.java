@@ -73,7 +73,8 @@ final class LoginHandler {
     if (session != null) {
       return session;
     }
-    // With several clusters, it isn't clear which cluster issued the cookie, and it must not be sent to the wrong one.
+    // With several clusters, it isn't clear which cluster issued the cookie, and it must not be
+    // sent to the wrong one.
     String ticket = base.isEmpty() ? cookie(request, PROXMOX) : null;
     String decoded = ticket == null ? "" : FormData.of("t=" + ticket).text("t");
     String[] parts = decoded.split(":", 3);
@@ -207,7 +208,10 @@ final class LoginHandler {
     return path.matches("/(?!login\\b)[\\w.-]+(/[\\w.-]+)*(\\?[\\w.=&%+:-]*)?") ? path : "/";
   }
 
-  /** User names from a directory may contain an @, so the part after it only counts as a realm if that realm is known. */
+  /**
+   * User names from a directory may contain an @, so the part after it only counts as a realm if
+   * that realm is known.
+   */
   private String whole(String typed, String realm) {
     boolean named =
         realm.isEmpty()

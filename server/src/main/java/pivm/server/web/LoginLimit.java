@@ -33,7 +33,8 @@ final class LoginLimit {
   private final Map<Key, Tries> tries = new Newest<>();
 
   /**
-   * Records which users have logged in from which address. Other users' failed attempts from that address don't affect them.
+   * Records which users have logged in from which address. Other users' failed attempts from that
+   * address don't affect them.
    */
   private final Map<Key, Boolean> welcome = new Newest<>();
 
@@ -100,7 +101,8 @@ final class LoginLimit {
   }
 
   /**
-   * Records that an attempt didn't show whether the password is correct, because a second factor is required or Proxmox is unreachable.
+   * Records that an attempt didn't show whether the password is correct, because a second factor is
+   * required or Proxmox is unreachable.
    */
   synchronized void undecided(String name, String address) {
     Key one = key(name, address);

@@ -43,7 +43,8 @@ record MaintenanceForms(ClusterService service) {
   }
 
   /**
-   * Each guest's choice is sent in the field {@code shutdown-VMID} as yes, no or move; the field {@code stay} holds a list of guests.
+   * Each guest's choice is sent in the field {@code shutdown-VMID} as yes, no or move; the field
+   * {@code stay} holds a list of guests.
    */
   RequestResult take(String path, FormData form, LoggedInUser visitor) {
     Matcher parts = parts(path);

@@ -4,7 +4,10 @@ import java.util.List;
 import org.eclipse.jetty.server.Request;
 import pivm.server.web.LoginSessions.Session;
 
-/** Gives access to logins on other clusters. Each cluster's manager decides which of those logins it accepts. */
+/**
+ * Gives access to logins on other clusters. Each cluster's manager decides which of those logins it
+ * accepts.
+ */
 interface OtherClusterLogins {
 
   /** Returns the sender's sessions. */

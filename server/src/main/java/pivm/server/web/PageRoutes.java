@@ -282,7 +282,10 @@ final class PageRoutes extends Handler.Abstract {
     return entrance;
   }
 
-  /** Asks the cluster on behalf of the request's sender; returns empty if the sender isn't logged in here. */
+  /**
+   * Asks the cluster on behalf of the request's sender; returns empty if the sender isn't logged in
+   * here.
+   */
   <T> Optional<T> ask(Request request, BiFunction<ClusterService, LoggedInUser, T> question) {
     try {
       return Optional.ofNullable(entrance.sender(request))

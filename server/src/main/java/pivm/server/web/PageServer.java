@@ -53,7 +53,8 @@ public final class PageServer implements AutoCloseable {
   /**
    * Starts the server.
    *
-   * @param keys the certificate with its key; null for plain HTTP, which is only served to this machine
+   * @param keys the certificate with its key; null for plain HTTP, which is only served to this
+   *     machine
    * @param names host names in addition to those in the certificate
    */
   public static PageServer start(

@@ -38,7 +38,8 @@ public final class PemKeys {
 
   /**
    * @param text the certificates, starting with the server's own, and its key
-   * @throws GeneralSecurityException if there is no usable certificate, or the key doesn't match it, which happens briefly during a renewal
+   * @throws GeneralSecurityException if there is no usable certificate, or the key doesn't match
+   *     it, which happens briefly during a renewal
    */
   public static KeyStore read(String text) throws GeneralSecurityException, IOException {
     List<? extends Certificate> chain =

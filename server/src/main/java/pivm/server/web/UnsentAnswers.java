@@ -13,7 +13,9 @@ import org.jspecify.annotations.Nullable;
 import pivm.proxmox.TimeSource;
 
 /**
- * Keeps answers that were submitted after the session expired until the user logs in again. They are only returned to the browser that sent them, so that nobody can prefill a form for someone else.
+ * Keeps answers that were submitted after the session expired until the user logs in again. They
+ * are only returned to the browser that sent them, so that nobody can prefill a form for someone
+ * else.
  */
 final class UnsentAnswers {
   private static final String COOKIE = "pivm-unsent";

@@ -14,7 +14,10 @@ import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.Finding;
 import pivm.engine.model.manifest.Setting;
 
-/** Combines the guests listed in a backup job's entry with the guests whose own entries name the job. */
+/**
+ * Combines the guests listed in a backup job's entry with the guests whose own entries name the
+ * job.
+ */
 public final class BackupJobMembers {
 
   /** Returns the guests that name a job, grouped by the job's id. */
@@ -70,7 +73,10 @@ public final class BackupJobMembers {
         .orElse(null);
   }
 
-  /** Returns the entries of all jobs that are declared or named, each with its complete selection of guests. */
+  /**
+   * Returns the entries of all jobs that are declared or named, each with its complete selection of
+   * guests.
+   */
   static SortedMap<String, DesiredObject> complete(
       SortedMap<String, DesiredObject> declared, DesiredState guests, ObjectFacts facts) {
     SortedMap<String, List<DesiredGuest>> named = named(guests);

@@ -21,7 +21,8 @@ import pivm.proxmox.schema.ApiTable;
 /**
  * A row of {@link ClusterCollections}: a collection of objects that Proxmox lists, creates, changes
  * and removes. Its fields and their types are the parameters in {@code api-calls.tsv}; the row adds
- * the facts that the API's schema lacks. The setters for these facts are only called from the table.
+ * the facts that the API's schema lacks. The setters for these facts are only called from the
+ * table.
  */
 public final class ClusterCollection {
 
@@ -38,7 +39,8 @@ public final class ClusterCollection {
   /**
    * A field that Proxmox never returns.
    *
-   * @param used determines from the other fields whether an object has this secret; used for imports
+   * @param used determines from the other fields whether an object has this secret; used for
+   *     imports
    * @param sentWith the secret is sent again whenever one of these fields changes
    */
   record Secret(Predicate<Json.Obj> used, List<String> sentWith) {}
@@ -108,9 +110,7 @@ public final class ClusterCollection {
     return this;
   }
 
-  /**
-   * Sets the pattern for the ids of new objects. Existing ids may predate Proxmox's rule.
-   */
+  /** Sets the pattern for the ids of new objects. Existing ids may predate Proxmox's rule. */
   ClusterCollection newIds(String pattern) {
     newIds = pattern;
     return this;
@@ -169,7 +169,8 @@ public final class ClusterCollection {
   }
 
   /**
-   * Declares that a field holds the id of another object. That object is created first, and can't be removed while the field refers to it.
+   * Declares that a field holds the id of another object. That object is created first, and can't
+   * be removed while the field refers to it.
    */
   ClusterCollection refers(String name, ClusterCollection other) {
     references.put(name, other);
@@ -185,7 +186,10 @@ public final class ClusterCollection {
     return kind;
   }
 
-  /** Returns the collection's word on the command line, which is also the name of its manifest: {@code backup-jobs}. */
+  /**
+   * Returns the collection's word on the command line, which is also the name of its manifest:
+   * {@code backup-jobs}.
+   */
   public String word() {
     return kind.word();
   }
@@ -203,7 +207,10 @@ public final class ClusterCollection {
     return kind.noun() + " " + id;
   }
 
-  /** True if a plan's subject refers to one of this collection's objects, or to the whole collection. */
+  /**
+   * True if a plan's subject refers to one of this collection's objects, or to the whole
+   * collection.
+   */
   public boolean isSubject(String subject) {
     return subject.startsWith(kind.noun() + " ") || subject.equals(kind.noun() + "s");
   }
@@ -241,7 +248,10 @@ public final class ClusterCollection {
     return on(toChange, "");
   }
 
-  /** True if a form may set the field: it fits on one line, isn't a secret, and may be written by PIVM. */
+  /**
+   * True if a form may set the field: it fits on one line, isn't a secret, and may be written by
+   * PIVM.
+   */
   public boolean isEditable(CollectionField field) {
     return field.form() != CollectionField.Form.SECRET
         && field.form() != CollectionField.Form.LINES

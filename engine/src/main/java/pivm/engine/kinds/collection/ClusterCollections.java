@@ -10,7 +10,8 @@ import org.jspecify.annotations.Nullable;
 public final class ClusterCollections {
 
   /**
-   * From pve-storage, {@code src/PVE/API2/Storage/Config.pm} and {@code options} of each storage plugin.
+   * From pve-storage, {@code src/PVE/API2/Storage/Config.pm} and {@code options} of each storage
+   * plugin.
    */
   public static final ClusterCollection STORAGES =
       new ClusterCollection("storage", "/storage", "storage")

@@ -24,7 +24,8 @@ import pivm.proxmox.schema.ValueConstraint;
 import pivm.proxmox.schema.ValueKind;
 
 /**
- * A field of a collection's objects. Values are compared in a normalized form that Proxmox also accepts. The normalized form of an unset field is empty.
+ * A field of a collection's objects. Values are compared in a normalized form that Proxmox also
+ * accepts. The normalized form of an unset field is empty.
  *
  * @param firstPart for a property string, the part that may be written without its name
  * @param fixed true if it can't change after the object's creation
@@ -175,7 +176,8 @@ public record CollectionField(
   }
 
   /**
-   * Returns why a normalized value is invalid, worded to follow the field's name; null if it is valid.
+   * Returns why a normalized value is invalid, worded to follow the field's name; null if it is
+   * valid.
    */
   @Nullable String problem(String value) {
     if (value

@@ -28,7 +28,8 @@ public final class CollectionImport {
    * Returns the entries for objects, with references in place of secrets.
    *
    * @param seen the objects as Proxmox returns them, by id
-   * @param guests the declared guests; a guest whose entry names the object isn't listed again as a member
+   * @param guests the declared guests; a guest whose entry names the object isn't listed again as a
+   *     member
    */
   public static List<Json.Obj> entries(
       ClusterCollection row, SortedMap<String, Json.Obj> seen, DesiredState guests) {
@@ -64,7 +65,8 @@ public final class CollectionImport {
   }
 
   /**
-   * Adds the entries that a manifest lacks. A previously empty manifest then declares every object, so it is set to report objects that are added later.
+   * Adds the entries that a manifest lacks. A previously empty manifest then declares every object,
+   * so it is set to report objects that are added later.
    *
    * @param update true to also update the fields that differ in existing entries
    * @throws IllegalArgumentException if the manifest has an error
@@ -86,7 +88,8 @@ public final class CollectionImport {
                   "others",
                   Json.of("report"));
     }
-    // The manifest's defaults also apply to new entries, and may differ from the objects' actual values.
+    // The manifest's defaults also apply to new entries, and may differ from the objects' actual
+    // values.
     DesiredObjects now = read(row, edited);
     for (Json.Obj entry : update ? entries : added) {
       DesiredObject object = Objects.requireNonNull(now.objects().get(entry.text("id", "")));

@@ -27,7 +27,8 @@ public interface CollectionRules {
   }
 
   /**
-   * Prepares an import: removes values that Proxmox returns but doesn't accept, as well as values that guest entries declare.
+   * Prepares an import: removes values that Proxmox returns but doesn't accept, as well as values
+   * that guest entries declare.
    */
   default void dropDerived(String id, SortedMap<String, String> values, DesiredState guests) {}
 

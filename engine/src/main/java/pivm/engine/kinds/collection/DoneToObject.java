@@ -13,7 +13,8 @@ import pivm.engine.model.plan.FieldChange;
 /**
  * The changes that a run made to an object of a collection.
  *
- * @param fields the changed fields in normalized form, without secrets; {@link #ID} if the object was created or removed
+ * @param fields the changed fields in normalized form, without secrets; {@link #ID} if the object
+ *     was created or removed
  */
 public record DoneToObject(ClusterCollection row, String id, List<FieldChange> fields) {
   private static final String ID = "id";

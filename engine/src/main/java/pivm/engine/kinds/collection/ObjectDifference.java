@@ -106,7 +106,8 @@ public record ObjectDifference(
         action == ChangeAction.CREATE ? ApiCall.Method.POST : ApiCall.Method.PUT;
     Map<String, ApiTable.Parameter> known = row.parameters(method);
     SortedMap<String, String> values = Setting.values(written);
-    // Some calls require a field even if it is unchanged, either always or whenever a related field is sent.
+    // Some calls require a field even if it is unchanged, either always or whenever a related field
+    // is sent.
     known.values().stream()
         .map(one ->
             one.required()

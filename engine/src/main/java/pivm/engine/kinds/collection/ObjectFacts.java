@@ -15,9 +15,11 @@ import pivm.proxmox.json.Json;
  * The facts needed to review a change.
  *
  * @param objects the fields of all visible objects of the collection, by id
- * @param answers the responses to the calls that the review requested, except calls that were refused
+ * @param answers the responses to the calls that the review requested, except calls that were
+ *     refused
  * @param refusals Proxmox's reasons for the refused calls
- * @param steps the other steps of the plan; empty right before the change is made, because they have finished by then
+ * @param steps the other steps of the plan; empty right before the change is made, because they
+ *     have finished by then
  */
 public record ObjectFacts(
     Inventory inventory,

@@ -17,7 +17,8 @@ import pivm.engine.model.plan.UndoRemainder;
 import pivm.proxmox.json.Json;
 
 /**
- * Determines how to return an object and its entry to their state before a run. Anything that has changed since the run is left alone. Free of side effects.
+ * Determines how to return an object and its entry to their state before a run. Anything that has
+ * changed since the run is left alone. Free of side effects.
  */
 public final class ObjectUndo {
   private final DoneToObject done;

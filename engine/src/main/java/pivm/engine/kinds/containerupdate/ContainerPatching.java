@@ -163,7 +163,8 @@ public final class ContainerPatching {
     private SortedMap<Integer, String> left = new TreeMap<>();
 
     /**
-     * @param settled guests that are skipped regardless of their current state, as a map from VMID to reason
+     * @param settled guests that are skipped regardless of their current state, as a map from VMID
+     *     to reason
      */
     private Prepared(
         ContainerUpdates manifest,

@@ -111,7 +111,8 @@ final class PatchPlan {
       unknown.addAll(scope.unmatched(manifest, inventory));
       PatchScope.unknownExclusions(manifest, inventory).forEach(one -> blockAll(one, meant));
     }
-    // A guest has more dependencies than any guest it depends on, so this order puts its dependencies first in a group.
+    // A guest has more dependencies than any guest it depends on, so this order puts its
+    // dependencies first in a group.
     meant.stream()
         .sorted(Comparator.comparingInt(guest -> order.needs(guest.vmid()).size()))
         .forEach(this::guest);
@@ -175,7 +176,9 @@ final class PatchPlan {
     } else if (reason != null) {
       left.put(vmid, reason);
     } else if (scope.stage() == PatchScope.Stage.AFTER_NODES) {
-      left.put(vmid, "it wasn't patched before the nodes were updated; to patch it now: " + again(guest));
+      left.put(
+          vmid,
+          "it wasn't patched before the nodes were updated; to patch it now: " + again(guest));
     } else if (scope.spare()
         && found.get(vmid) instanceof Found.Runs runs
         && runs.lately() != null) {
@@ -261,7 +264,8 @@ final class PatchPlan {
   }
 
   /**
-   * A container restarts when it moves off its node, which saves a separate restart. PIVM doesn't wait for the move if a rollback or the next guest of a group depends on the result.
+   * A container restarts when it moves off its node, which saves a separate restart. PIVM doesn't
+   * wait for the move if a rollback or the next guest of a group depends on the result.
    */
   private boolean waitsForNodes(ObservedGuest guest) {
     return scope.stage() != PatchScope.Stage.ALONE

@@ -146,7 +146,8 @@ final class PatchRecords {
   }
 
   /**
-   * Removes control characters from a guest's output, since they could affect the terminal of whoever reads the log.
+   * Removes control characters from a guest's output, since they could affect the terminal of
+   * whoever reads the log.
    */
   private static String plain(String line) {
     return PrintableText.line(line.replace('\t', ' '));

@@ -23,7 +23,8 @@ import pivm.proxmox.GuestType;
  * @param spare true to skip recently patched guests. If another node's timer or an interrupted run
  *     has patched them already, their earlier snapshot must not be replaced
  * @param stage the stage of a longer update that this run belongs to
- * @param earlier the guests that this update worked on before it was interrupted, by VMID; the value is true if the work succeeded
+ * @param earlier the guests that this update worked on before it was interrupted, by VMID; the
+ *     value is true if the work succeeded
  */
 public record PatchScope(
     Set<GuestType> types,
@@ -84,7 +85,9 @@ public record PatchScope(
   }
 
   /**
-   * Returns the excluded names that match no guest, possibly because a guest was renamed. Other selectors aren't checked: tags, pools and patterns may not match anything yet, and VMIDs don't change.
+   * Returns the excluded names that match no guest, possibly because a guest was renamed. Other
+   * selectors aren't checked: tags, pools and patterns may not match anything yet, and VMIDs don't
+   * change.
    */
   static List<GuestSelector> unknownExclusions(ContainerUpdates manifest, Inventory inventory) {
     boolean allNamed =

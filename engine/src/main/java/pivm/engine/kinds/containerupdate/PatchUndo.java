@@ -71,7 +71,10 @@ final class PatchUndo {
     return result.with(outcome, result.message() + "; " + said);
   }
 
-  /** Returns the rollback task that was active when the run was interrupted; null if none had started. */
+  /**
+   * Returns the rollback task that was active when the run was interrupted; null if none had
+   * started.
+   */
   static @Nullable Upid begun(CutOff cutOff, GuestSession guest, WorkContext context) {
     // pve-container, src/PVE/API2/LXC/Snapshot.pm; qemu-server, src/PVE/API2/Qemu.pm
     String task = guest.type() == GuestType.LXC ? "vzrollback" : "qmrollback";

@@ -92,7 +92,8 @@ final class PatchUpgrade {
   }
 
   /**
-   * Returns a failure if the guest has stopped during the upgrade and can therefore no longer report a result.
+   * Returns a failure if the guest has stopped during the upgrade and can therefore no longer
+   * report a result.
    */
   private @Nullable PatchResult interrupted(GuestSession.Silent silent) {
     return guest.running()

@@ -13,7 +13,8 @@ import pivm.engine.run.work.WorkEnd;
 import pivm.proxmox.command.NodeShell;
 
 /**
- * Patches guests. The work inside a guest continues even if this process ends. The job's id is recorded before the job starts, so that a later run can find it.
+ * Patches guests. The work inside a guest continues even if this process ends. The job's id is
+ * recorded before the job starts, so that a later run can find it.
  */
 final class PatchWorker implements OperationWorker {
   private final PatchRun run;

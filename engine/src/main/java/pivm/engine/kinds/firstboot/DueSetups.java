@@ -11,7 +11,8 @@ import pivm.engine.store.Store;
 import pivm.proxmox.json.Json;
 
 /**
- * Guests that PIVM has created or is creating, and whose setup has not started yet. A run may be interrupted between creation and setup, and nothing in the guest itself would reveal that.
+ * Guests that PIVM has created or is creating, and whose setup has not started yet. A run may be
+ * interrupted between creation and setup, and nothing in the guest itself would reveal that.
  */
 public final class DueSetups {
   private static final String DOCUMENT = "setups";

@@ -25,7 +25,9 @@ import pivm.proxmox.GuestType;
 import pivm.proxmox.command.NodeShell;
 
 /**
- * Sets up new guests. The work inside a guest continues even if this process ends. The setup's folder in the guest is recorded beforehand, so that a later run can check whether the setup has started and finished.
+ * Sets up new guests. The work inside a guest continues even if this process ends. The setup's
+ * folder in the guest is recorded beforehand, so that a later run can check whether the setup has
+ * started and finished.
  */
 public final class SetupWorker implements OperationWorker {
   /** Prefix of the journal entry with the folder's name. */

@@ -34,7 +34,8 @@ import pivm.engine.rails.backup.BlockingSnapshots;
 import pivm.proxmox.GuestType;
 
 /**
- * Plans a single action that a user has requested for one guest ({@code pivm guest stop 210}). These plans go through the same safety rails and executor as any other plan.
+ * Plans a single action that a user has requested for one guest ({@code pivm guest stop 210}).
+ * These plans go through the same safety rails and executor as any other plan.
  */
 public sealed interface GuestActionPlanner {
   /** The usual time for a guest to shut down. */
@@ -74,12 +75,17 @@ public sealed interface GuestActionPlanner {
   /** Runs a guest's setup, even if it has run before. */
   record SetUp(GuestSetup setup) implements GuestActionPlanner {}
 
-  /** Returns true if Proxmox accepts the name for a snapshot (pve-configid, at most 40 characters). */
+  /**
+   * Returns true if Proxmox accepts the name for a snapshot (pve-configid, at most 40 characters).
+   */
   static boolean isSnapshotName(String name) {
     return name.matches("[A-Za-z][A-Za-z0-9_-]{1,39}");
   }
 
-  /** Returns the privileges that allow this action on the guest; Proxmox requires at least one of them. */
+  /**
+   * Returns the privileges that allow this action on the guest; Proxmox requires at least one of
+   * them.
+   */
   default List<String> privileges() {
     return switch (this) {
       case Start _, Shutdown _, Stop _, Reboot _ -> List.of("VM.PowerMgmt");
@@ -110,7 +116,8 @@ public sealed interface GuestActionPlanner {
   }
 
   /**
-   * Returns a message if the guest is already in the requested state, or null if there is something to do.
+   * Returns a message if the guest is already in the requested state, or null if there is something
+   * to do.
    */
   default @Nullable String settled(ObservedGuest guest) {
     boolean still = guest.power() == PowerState.STOPPED;
@@ -172,7 +179,8 @@ public sealed interface GuestActionPlanner {
   }
 
   /**
-   * Returns the effect of the guest's pending changes if this action applies them; null if it doesn't.
+   * Returns the effect of the guest's pending changes if this action applies them; null if it
+   * doesn't.
    */
   private @Nullable ChangeEffect pendingEffect(ObservedGuest guest) {
     boolean vm = guest.type() == GuestType.QEMU;

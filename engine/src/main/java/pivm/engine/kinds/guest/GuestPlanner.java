@@ -71,7 +71,8 @@ public final class GuestPlanner implements KindPlanner {
   }
 
   /**
-   * The plan for one guest, computed as far as possible without the other guests. The resources that earlier guests use up (node memory, storage space, names) are accounted for later.
+   * The plan for one guest, computed as far as possible without the other guests. The resources
+   * that earlier guests use up (node memory, storage space, names) are accounted for later.
    */
   private interface GuestDraft {
     GuestPlan with(CreationPlanner creation);
@@ -184,7 +185,8 @@ public final class GuestPlanner implements KindPlanner {
   }
 
   /**
-   * True for an adopted container without a root disk. Proxmox allows this, and the entry declares that there is none.
+   * True for an adopted container without a root disk. Proxmox allows this, and the entry declares
+   * that there is none.
    */
   private static boolean adoptedWithoutRootDisk(DesiredGuest guest, ObservedGuest observed) {
     return !observed.beingMade()
@@ -345,7 +347,8 @@ public final class GuestPlanner implements KindPlanner {
     }
 
     /**
-     * Returns the entry without its position in the file, so that moving the entry doesn't change the plan's id.
+     * Returns the entry without its position in the file, so that moving the entry doesn't change
+     * the plan's id.
      */
     private static String canonical(DesiredGuest guest) {
       @Nullable String pool = guest.pool();

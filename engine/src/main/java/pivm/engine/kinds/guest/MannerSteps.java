@@ -87,7 +87,10 @@ public record MannerSteps(RunManner manner, DesiredState declared, Inventory inv
     return Planner.revised(plan, plan.changes(), steps);
   }
 
-  /** Returns null if the guest won't be running after its steps, or if those steps already include the check. */
+  /**
+   * Returns null if the guest won't be running after its steps, or if those steps already include
+   * the check.
+   */
   private @Nullable HealthOperation check(int vmid, List<Step> own) {
     ObservedGuest guest = inventory.guest(vmid);
     if (guest == null || own.stream().anyMatch(one -> one.operation() instanceof HealthOperation)) {

@@ -73,7 +73,8 @@ final class StepOrdering {
   }
 
   /**
-   * If a node only has enough memory to start guests after the plan has stopped others, the starts wait for those stops.
+   * If a node only has enough memory to start guests after the plan has stopped others, the starts
+   * wait for those stops.
    */
   private Map<String, SortedSet<String>> stopsThatFreeMemory(List<Step> steps) {
     Map<String, Long> claimed = new HashMap<>();

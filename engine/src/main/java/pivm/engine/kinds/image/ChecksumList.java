@@ -52,7 +52,8 @@ public final class ChecksumList {
    * Returns the strongest checksum for a file; null if the list doesn't contain it. A signature
    * around the list is ignored.
    *
-   * @param list the name of the list. A list named after the file applies to that file, even if the list refers to it by the name of the release that the file links to
+   * @param list the name of the list. A list named after the file applies to that file, even if the
+   *     list refers to it by the name of the release that the file links to
    */
   public static @Nullable Checksum find(String text, String name, String list) {
     Checksum named = find(text, name);

@@ -110,7 +110,8 @@ final class ImageDraft {
   }
 
   /**
-   * Returns the file under which an offered image is stored; null if the name is invalid, which is reported as an obstacle.
+   * Returns the file under which an offered image is stored; null if the name is invalid, which is
+   * reported as an obstacle.
    */
   private @Nullable ImageFile file(DesiredImage image, OfferedFile offer) {
     try {

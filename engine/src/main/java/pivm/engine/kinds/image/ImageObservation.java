@@ -13,7 +13,8 @@ import pivm.engine.model.manifest.DesiredImage;
 /**
  * The observed state that declared images are compared with.
  *
- * @param cluster the cluster's name, which selects the records that apply; empty for a cluster without a name
+ * @param cluster the cluster's name, which selects the records that apply; empty for a cluster
+ *     without a name
  * @param sources the response of each entry's source
  * @param places the files on each storage
  * @param records files that PIVM has stored in this cluster

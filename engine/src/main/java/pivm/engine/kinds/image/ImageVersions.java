@@ -31,7 +31,9 @@ record ImageVersions(DesiredImage image, @Nullable NamePattern pattern) {
     return kept != null ? kept.os().equals(image.os()) : fits(name);
   }
 
-  /** Also tries the name with a compression extension, since the file at the source may have one. */
+  /**
+   * Also tries the name with a compression extension, since the file at the source may have one.
+   */
   private boolean fits(String name) {
     if (pattern == null) {
       return false;

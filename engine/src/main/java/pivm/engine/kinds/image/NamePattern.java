@@ -42,7 +42,8 @@ public final class NamePattern {
   }
 
   /**
-   * Extracts the version from a matching name. Uses the group {@code version} if it exists, otherwise the first group, and guesses as a last resort.
+   * Extracts the version from a matching name. Uses the group {@code version} if it exists,
+   * otherwise the first group, and guesses as a last resort.
    */
   public String version(String name) {
     Matcher matcher = matcher(name);
@@ -59,7 +60,8 @@ public final class NamePattern {
   }
 
   /**
-   * Guesses the version in a name: prefers dates and dotted numbers, and otherwise takes the first number.
+   * Guesses the version in a name: prefers dates and dotted numbers, and otherwise takes the first
+   * number.
    */
   static String guess(String name) {
     Matcher found = VERSION.matcher(MACHINE.matcher(bare(name)).replaceAll("x"));
@@ -105,7 +107,8 @@ public final class NamePattern {
   }
 
   /**
-   * A character sequence that aborts a match after too many steps, to protect against catastrophic backtracking.
+   * A character sequence that aborts a match after too many steps, to protect against catastrophic
+   * backtracking.
    */
   private static final class Patient implements CharSequence {
     private static final int MOST = 2_000_000;

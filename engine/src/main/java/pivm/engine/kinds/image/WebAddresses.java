@@ -24,8 +24,8 @@ public final class WebAddresses {
   }
 
   /**
-   * True if the URL may contain a secret. Such a URL is never passed to a node, because it would appear
-   * in the task log.
+   * True if the URL may contain a secret. Such a URL is never passed to a node, because it would
+   * appear in the task log.
    */
   public static boolean secret(String address) {
     return USER.matcher(address).find() || address.indexOf('?') >= 0;

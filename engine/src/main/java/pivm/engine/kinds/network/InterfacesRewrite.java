@@ -30,7 +30,10 @@ final class InterfacesRewrite {
     this.all = new TreeMap<>(all);
   }
 
-  /** Returns the interfaces as Proxmox will report them. Applying this a second time changes nothing. */
+  /**
+   * Returns the interfaces as Proxmox will report them. Applying this a second time changes
+   * nothing.
+   */
   static SortedMap<String, NetworkInterface> of(SortedMap<String, NetworkInterface> interfaces) {
     var rewriting = new InterfacesRewrite(interfaces);
     rewriting.openVSwitch();
@@ -79,7 +82,8 @@ final class InterfacesRewrite {
 
   /**
    * Assigns ports to the Open vSwitch bridge that lists them. Depending on the node's packages,
-   * they are started by {@code auto} or {@code allow-BRIDGE}. Proxmox only reports {@code auto} as a setting, although both have the same effect.
+   * they are started by {@code auto} or {@code allow-BRIDGE}. Proxmox only reports {@code auto} as
+   * a setting, although both have the same effect.
    */
   private void openVSwitch() {
     Map<String, String> masters = new HashMap<>();

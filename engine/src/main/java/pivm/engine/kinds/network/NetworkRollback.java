@@ -12,7 +12,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reverts a network change on the node itself if it is not confirmed in time. Installs a shell
- * script, a timer and a service that systemd runs when the time limit expires and at boot, so the rollback works without PIVM.
+ * script, a timer and a service that systemd runs when the time limit expires and at boot, so the
+ * rollback works without PIVM.
  */
 public final class NetworkRollback {
   /** Default time limit for the confirmation, in seconds. */
@@ -21,7 +22,10 @@ public final class NetworkRollback {
   /** The minimum time limit, which leaves enough time for the reload. */
   public static final int LEAST_SECONDS = 10;
 
-  /** The maximum time limit on nodes with active HA services, which are fenced after 60 seconds without quorum. */
+  /**
+   * The maximum time limit on nodes with active HA services, which are fenced after 60 seconds
+   * without quorum.
+   */
   public static final int MOST_WITH_HA = 40;
 
   private static final String FOLDER = "/var/lib/pivm/network-back";

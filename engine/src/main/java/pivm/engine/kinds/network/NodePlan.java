@@ -53,7 +53,10 @@ record NodePlan(
     return new Making(node, desired, observed).make();
   }
 
-  /** Returns the differences that result from replacing all of a node's interfaces. This plan contains no API calls. */
+  /**
+   * Returns the differences that result from replacing all of a node's interfaces. This plan
+   * contains no API calls.
+   */
   static NodePlan whole(
       String node, ObservedNetwork observed, SortedMap<String, NetworkInterface> after) {
     var nothing = new DesiredNetwork.OfNode(new Place("", 0, 0), List.of(), null, List.of());
@@ -252,7 +255,8 @@ record NodePlan(
     }
 
     /**
-     * Checks the node's own name in the hosts file. Proxmox resolves this name to find the node's address, and its services don't start if that fails.
+     * Checks the node's own name in the hosts file. Proxmox resolves this name to find the node's
+     * address, and its services don't start if that fails.
      */
     private void ownName(HostsFile now, HostsFile next) {
       List<String> had = now.byName().getOrDefault(node, List.of());

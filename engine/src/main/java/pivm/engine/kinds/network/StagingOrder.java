@@ -77,8 +77,8 @@ final class StagingOrder {
   }
 
   /**
-   * Removes one interface's settings if they block other interfaces; returns false if there is nothing left
-   * to remove.
+   * Removes one interface's settings if they block other interfaces; returns false if there is
+   * nothing left to remove.
    */
   private boolean release(List<String> open) {
     for (String name : open) {

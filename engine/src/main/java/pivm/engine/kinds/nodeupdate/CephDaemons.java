@@ -38,7 +38,8 @@ record CephDaemons(Proxmox proxmox, String node) {
 
   /**
    * Asks Ceph's {@code ok-to-stop} about each daemon. Proxmox checks one daemon at a time
-   * (pve-manager, PVE/API2/Ceph.pm {@code cmd_safety}), which is enough as long as the replicas are on different hosts, as they are by default.
+   * (pve-manager, PVE/API2/Ceph.pm {@code cmd_safety}), which is enough as long as the replicas are
+   * on different hosts, as they are by default.
    *
    * @param status Ceph's status
    * @return Ceph's objections

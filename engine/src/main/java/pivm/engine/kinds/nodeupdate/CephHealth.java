@@ -67,7 +67,10 @@ public final class CephHealth {
           problem, Math.max(complete, other.complete), groups, Math.min(objects, other.objects));
     }
 
-    /** Returns the recovery progress as the start of a sentence; empty if no placement group is known to be incomplete. */
+    /**
+     * Returns the recovery progress as the start of a sentence; empty if no placement group is
+     * known to be incomplete.
+     */
     String progress() {
       return complete < groups
           ? complete + " of " + groups + " placement groups are complete. "

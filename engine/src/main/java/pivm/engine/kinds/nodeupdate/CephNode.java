@@ -85,7 +85,10 @@ record CephNode(NodeUpdate node) {
     record.set(DrainRecord.NOOUT, false);
   }
 
-  /** Waits for the node's OSDs. An OSD that stays down is reported and left for Ceph's recovery to handle. */
+  /**
+   * Waits for the node's OSDs. An OSD that stays down is reported and left for Ceph's recovery to
+   * handle.
+   */
   void awaitOsds() {
     Instant deadline = node.context().now().plus(STARTING);
     while (true) {

@@ -14,7 +14,8 @@ import pivm.proxmox.Proxmox;
 /**
  * The estimated time to empty a node or bring it back.
  *
- * @param basis what the estimate is based on, as a sentence without a full stop; empty if no guest is affected
+ * @param basis what the estimate is based on, as a sentence without a full stop; empty if no guest
+ *     is affected
  */
 public record DrainEstimate(Duration takes, String basis) {
   static final DrainEstimate NONE = new DrainEstimate(Duration.ZERO, "");
@@ -26,7 +27,8 @@ public record DrainEstimate(Duration takes, String basis) {
   private static final long SECONDS_EACH = 15;
 
   /**
-   * Estimates the time from the node's task list, which records each guest's last migration away from the node.
+   * Estimates the time from the node's task list, which records each guest's last migration away
+   * from the node.
    *
    * @param verb the action for guests that don't move: {@code shutdown} or {@code start}
    * @param parallel the number of guests that move at the same time

@@ -24,9 +24,9 @@ import pivm.engine.run.work.WorkContext;
 import pivm.proxmox.json.Json;
 
 /**
- * Reserves memory on other nodes for guests to be migrated, within the limit of the memory rail.
- * A reservation is held until the memory appears in the node's statistics, so that parallel migrations
- * can't use the same memory.
+ * Reserves memory on other nodes for guests to be migrated, within the limit of the memory rail. A
+ * reservation is held until the memory appears in the node's statistics, so that parallel
+ * migrations can't use the same memory.
  */
 final class FreeMemory {
   private final RailPolicy policy;
@@ -153,7 +153,8 @@ final class FreeMemory {
   }
 
   /**
-   * True if bringing back all recorded guests leaves the node no fuller than it was before. In that case they return even if the node was above the memory rail's limit.
+   * True if bringing back all recorded guests leaves the node no fuller than it was before. In that
+   * case they return even if the node was above the memory rail's limit.
    */
   boolean fitsAsBefore(String node, Json.Obj record, WorkContext context) {
     SortedSet<Integer> vmids = DrainRecord.away(record);

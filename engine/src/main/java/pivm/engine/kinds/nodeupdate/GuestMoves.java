@@ -93,7 +93,8 @@ final class GuestMoves {
   }
 
   /**
-   * Waits for a guest's lock to be released, such as a lock from a migration that an interrupted run started.
+   * Waits for a guest's lock to be released, such as a lock from a migration that an interrupted
+   * run started.
    *
    * @return its current state, which may still be locked; null if it is gone
    */
@@ -162,7 +163,8 @@ final class GuestMoves {
   }
 
   /**
-   * Waits for a shutdown that an interrupted run has started. Otherwise the guest would be treated as running, only to stop a moment later.
+   * Waits for a shutdown that an interrupted run has started. Otherwise the guest would be treated
+   * as running, only to stop a moment later.
    */
   void awaitShutdown(Guest guest) {
     ApiCall tasks =
@@ -233,7 +235,10 @@ final class GuestMoves {
     return tried(() -> node.task(call));
   }
 
-  /** Without a connection, the effect of a call is unknown, so the step must end without a definite result. */
+  /**
+   * Without a connection, the effect of a call is unknown, so the step must end without a definite
+   * result.
+   */
   private static TaskEnd tried(Supplier<TaskEnd> task) {
     try {
       return task.get();

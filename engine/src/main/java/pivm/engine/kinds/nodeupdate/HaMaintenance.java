@@ -14,8 +14,8 @@ import pivm.proxmox.json.Json;
 
 /**
  * Turns HA maintenance mode on or off for a node. In this mode, HA moves its guests away, and
- * neither recovery nor balancing places any guests on the node; afterwards it moves them back (pve-ha-manager,
- * src/PVE/HA/Manager.pm {@code select_service_node}).
+ * neither recovery nor balancing places any guests on the node; afterwards it moves them back
+ * (pve-ha-manager, src/PVE/HA/Manager.pm {@code select_service_node}).
  */
 record HaMaintenance(NodeUpdate node, DrainRecord record) {
   private static final String MODE = "maintenance";

@@ -104,7 +104,8 @@ final class HostPlan {
     HostReader.Report said = seen.told().get(node);
     HostFacts facts = said == null ? null : said.facts();
     if (said == null || facts == null) {
-      // If PIVM has no shell access to the node, the permissions rail reports this and explains how to fix it.
+      // If PIVM has no shell access to the node, the permissions rail reports this and explains how
+      // to fix it.
       String reason = said == null ? "" : said.reason();
       if (!reason.startsWith("no shell") && !reason.isEmpty()) {
         obstacle(node, "it can't be queried: " + reason);

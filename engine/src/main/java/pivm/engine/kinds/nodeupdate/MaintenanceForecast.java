@@ -14,7 +14,8 @@ import pivm.engine.rails.move.Evacuation.Fate;
 import pivm.engine.rails.move.Evacuation.Way;
 
 /**
- * The predicted effects of emptying a node or bringing it back, together with the corresponding plan.
+ * The predicted effects of emptying a node or bringing it back, together with the corresponding
+ * plan.
  *
  * @param out null if the node is in service
  * @param guests for a return: those that move back, those that were shut down and start, and those
@@ -55,7 +56,9 @@ public record MaintenanceForecast(
     return !returns && out != null && plan.isEmpty() && risks.isEmpty();
   }
 
-  /** Summarizes the forecast in a sentence or two: {@code pve-2 can be empty in about 9 minutes.} */
+  /**
+   * Summarizes the forecast in a sentence or two: {@code pve-2 can be empty in about 9 minutes.}
+   */
   public String headline() {
     String node = guests.node();
     if (inventory.node(node) == null && out == null) {
@@ -105,8 +108,9 @@ public record MaintenanceForecast(
   }
 
   /**
-   * Returns sentences without a full stop that give the headline, each guest's destination, the guests that can't move, and the risks. They depend on the load of the cluster, so they are not part of the plan
-   * that a user approves.
+   * Returns sentences without a full stop that give the headline, each guest's destination, the
+   * guests that can't move, and the risks. They depend on the load of the cluster, so they are not
+   * part of the plan that a user approves.
    */
   public List<String> sentences() {
     List<String> lines = new ArrayList<>();

@@ -46,7 +46,10 @@ final class MaintenancePlan {
     return remarks;
   }
 
-  /** A hold stops PIVM from applying a guest's entry, but doesn't exempt the guest from node maintenance. */
+  /**
+   * A hold stops PIVM from applying a guest's entry, but doesn't exempt the guest from node
+   * maintenance.
+   */
   void held(Set<Integer> vmids) {
     List<ObservedGuest> held =
         guests.fates().stream()
@@ -173,7 +176,8 @@ final class MaintenancePlan {
             effect,
             0,
             new TreeSet<>());
-    // If a guest still needs a decision, the plan gets no step; otherwise it could be approved with that guest left out.
+    // If a guest still needs a decision, the plan gets no step; otherwise it could be approved with
+    // that guest left out.
     return obstacles.isEmpty() ? assemble(List.of(change), List.of(step)) : withoutStep();
   }
 

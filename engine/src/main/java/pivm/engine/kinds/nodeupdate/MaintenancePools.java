@@ -14,7 +14,8 @@ import pivm.proxmox.json.Json;
 import pivm.proxmox.json.JsonText;
 
 /**
- * Keeps the record of each node that is out of service in the comment of a resource pool. The pool is stored in the cluster, so any manager can end the maintenance, even one that only has a token.
+ * Keeps the record of each node that is out of service in the comment of a resource pool. The pool
+ * is stored in the cluster, so any manager can end the maintenance, even one that only has a token.
  */
 record MaintenancePools(Proxmox proxmox) {
   static final String SINCE = "since";

@@ -17,7 +17,10 @@ import pivm.engine.run.work.WorkEnd;
 import pivm.proxmox.command.NodeShell;
 import pivm.proxmox.json.Json;
 
-/** Takes a node out of service, and brings it back. Both operations can be repeated after an interruption. */
+/**
+ * Takes a node out of service, and brings it back. Both operations can be repeated after an
+ * interruption.
+ */
 final class MaintenanceWorker implements OperationWorker {
   /** Only migrations that are still copying can take this long; other waits end sooner. */
   private static final Duration LIMIT = Duration.ofHours(24);

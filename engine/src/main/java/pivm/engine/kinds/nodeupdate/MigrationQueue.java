@@ -13,8 +13,8 @@ import pivm.engine.run.progress.RunEvent;
 import pivm.engine.run.work.WorkContext;
 
 /**
- * Migrates guests. The next migration starts as soon as any running one finishes, but two containers of one group
- * never restart at the same time.
+ * Migrates guests. The next migration starts as soon as any running one finishes, but two
+ * containers of one group never restart at the same time.
  */
 final class MigrationQueue {
   private static final Duration PAUSE = Duration.ofSeconds(2);

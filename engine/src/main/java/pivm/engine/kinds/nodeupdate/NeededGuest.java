@@ -13,7 +13,10 @@ import pivm.engine.run.work.WorkContext;
 import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.command.NodeShell;
 
-/** Waits for a newly started guest to become healthy before the guests that depend on it are started. */
+/**
+ * Waits for a newly started guest to become healthy before the guests that depend on it are
+ * started.
+ */
 public record NeededGuest(WorkContext context, NodeShell shell) {
   private static final Duration PAUSE = Duration.ofSeconds(2);
 

@@ -21,7 +21,8 @@ import pivm.proxmox.ApiCall;
 import pivm.proxmox.json.Json;
 
 /**
- * Migrates or shuts down the guests of a node, for maintenance or for an update. {@link NodeReturn} reverts these changes.
+ * Migrates or shuts down the guests of a node, for maintenance or for an update. {@link NodeReturn}
+ * reverts these changes.
  */
 final class NodeDrain {
   private final NodeUpdate node;
@@ -36,7 +37,8 @@ final class NodeDrain {
    *
    * @param shutDown selects the guests to shut down
    * @param moves selects which of the remaining guests to migrate
-   * @param targets planned nodes by VMID; another node is chosen if the planned one no longer has room
+   * @param targets planned nodes by VMID; another node is chosen if the planned one no longer has
+   *     room
    * @param stay guests that keep running on the node
    * @param ha true to use HA's maintenance mode
    * @param persists true to continue with the other guests after a problem
@@ -88,7 +90,9 @@ final class NodeDrain {
   }
 
   /**
-   * Finds the guests that must be shut down before any migration: those that HA would keep trying to move, and those that depend on a guest that stops in the meantime. All other guests are shut down later, to keep their downtime short.
+   * Finds the guests that must be shut down before any migration: those that HA would keep trying
+   * to move, and those that depend on a guest that stops in the meantime. All other guests are shut
+   * down later, to keep their downtime short.
    */
   private Set<Integer> shutDownEarly(Terms terms) {
     var early = new TreeSet<Integer>();

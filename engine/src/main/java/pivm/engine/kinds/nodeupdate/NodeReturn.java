@@ -116,7 +116,9 @@ final class NodeReturn {
     return room.home(guest.vmid(), node.name(), checked, node.context());
   }
 
-  /** Removes all guests from the record except those that a later attempt still has to bring back. */
+  /**
+   * Removes all guests from the record except those that a later attempt still has to bring back.
+   */
   private void forget(SortedSet<Integer> away) {
     if (problems.isEmpty()) {
       record.change(form ->

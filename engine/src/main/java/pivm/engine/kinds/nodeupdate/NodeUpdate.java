@@ -21,7 +21,10 @@ import pivm.proxmox.json.Json;
 
 /** The state of one node during its update or its maintenance. */
 final class NodeUpdate {
-  /** An upgrade may restart the node's SSH server and API, so the node may not respond for some time. */
+  /**
+   * An upgrade may restart the node's SSH server and API, so the node may not respond for some
+   * time.
+   */
   private static final Duration SILENCE = Duration.ofMinutes(5);
 
   private static final Duration LIMIT = Duration.ofSeconds(60);

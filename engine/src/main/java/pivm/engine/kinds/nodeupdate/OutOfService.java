@@ -47,7 +47,10 @@ public record OutOfService(
     }
   }
 
-  /** Describes the node's state, worded for the end of a sentence: {@code out of service since 09:41, by mara@pam}. */
+  /**
+   * Describes the node's state, worded for the end of a sentence: {@code out of service since
+   * 09:41, by mara@pam}.
+   */
   public String words(DateText dates) {
     return "out of service"
         + (since == null ? "" : " since " + dates.since(since))

@@ -14,7 +14,9 @@ import pivm.proxmox.Upid;
 import pivm.proxmox.json.Json;
 
 /**
- * A migration in progress. The API returns a task immediately, but a node's commands only return when the migration has finished, and may not report a task. The call is therefore sent from a separate thread.
+ * A migration in progress. The API returns a task immediately, but a node's commands only return
+ * when the migration has finished, and may not report a task. The call is therefore sent from a
+ * separate thread.
  */
 record SentMigration(Guest guest, String target, ApiCall call, FutureTask<Json> answer) {
   private static final int ANSWER_SECONDS = 3;
@@ -37,7 +39,9 @@ record SentMigration(Guest guest, String target, ApiCall call, FutureTask<Json> 
     return new SentMigration(guest, target, call, answer);
   }
 
-  /** Returns false if the state is unknown, since that case is handled when the task is followed. */
+  /**
+   * Returns false if the state is unknown, since that case is handled when the task is followed.
+   */
   boolean runs(Proxmox proxmox) {
     if (!answer.isDone()) {
       return true;

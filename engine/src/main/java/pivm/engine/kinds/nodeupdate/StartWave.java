@@ -17,7 +17,8 @@ import pivm.engine.model.manifest.StartOrder;
 record StartWave(List<Guest> moving, List<Integer> starting) {
 
   /**
-   * Sorts guests by their {@code needs}. VMs keep running while they move, so they don't wait for other guests.
+   * Sorts guests by their {@code needs}. VMs keep running while they move, so they don't wait for
+   * other guests.
    */
   static List<StartWave> of(List<Guest> moving, Collection<Integer> starting, StartOrder order) {
     var interrupted = new TreeSet<>(starting);

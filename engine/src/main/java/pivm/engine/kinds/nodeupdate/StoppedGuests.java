@@ -14,7 +14,9 @@ import pivm.engine.rails.PendingChange;
 import pivm.engine.rails.move.Evacuation;
 import pivm.proxmox.GuestType;
 
-/** Describes the effects on guests that are shut down or restarted because of work on their node. */
+/**
+ * Describes the effects on guests that are shut down or restarted because of work on their node.
+ */
 final class StoppedGuests {
   private final List<ObservedGuest> stopped;
 
@@ -23,7 +25,8 @@ final class StoppedGuests {
   }
 
   /**
-   * Guests that would lose a device because of pending changes. They block the plan, because the plan doesn't ask about individual guests, so the user has to restart them first.
+   * Guests that would lose a device because of pending changes. They block the plan, because the
+   * plan doesn't ask about individual guests, so the user has to restart them first.
    */
   List<String> losses() {
     List<String> losses = new ArrayList<>();

@@ -23,8 +23,8 @@ public final class TaskTimes {
   public record Source(String node, String type) {}
 
   /**
-   * Returns the durations in seconds, by VMID. It doesn't matter who started a task. A node that doesn't respond
-   * only makes the forecast less accurate.
+   * Returns the durations in seconds, by VMID. It doesn't matter who started a task. A node that
+   * doesn't respond only makes the forecast less accurate.
    */
   public static Map<Integer, Long> read(Proxmox proxmox, Stream<Source> sources) {
     var seconds = new HashMap<Integer, Long>();

@@ -90,7 +90,9 @@ public record ClusterPower(
     return observer.observe(ObservationRequest.of(new TreeSet<>()));
   }
 
-  /** Returns the changes made by a shutdown that haven't been reverted yet; null if there are none. */
+  /**
+   * Returns the changes made by a shutdown that haven't been reverted yet; null if there are none.
+   */
   public @Nullable String unfinished() {
     ShutdownRecord record = ShutdownRecord.read(store);
     return record.isEmpty()

@@ -9,8 +9,8 @@ import pivm.proxmox.GuestType;
 import pivm.proxmox.Proxmox;
 
 /**
- * The duration of each guest's last shutdown or start, taken from the nodes' task lists. It
- * doesn't matter who started the task.
+ * The duration of each guest's last shutdown or start, taken from the nodes' task lists. It doesn't
+ * matter who started the task.
  *
  * @param measured seconds by VMID
  * @param starts true if these are start times rather than shutdown times

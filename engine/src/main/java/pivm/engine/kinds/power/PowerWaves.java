@@ -30,7 +30,10 @@ record PowerWaves(List<List<ObservedGuest>> waves) {
 
   private static final int NAMES_SHOWN = 8;
 
-  /** Sorts guests by Proxmox's start order, but always places a guest after the guests it depends on. */
+  /**
+   * Sorts guests by Proxmox's start order, but always places a guest after the guests it depends
+   * on.
+   */
   static PowerWaves toStart(Collection<ObservedGuest> guests, StartOrder needs) {
     var orders = new TreeMap<Integer, Integer>();
     guests.forEach(guest -> orders.put(guest.vmid(), StartupSetting.of(guest).order()));
@@ -61,8 +64,8 @@ record PowerWaves(List<List<ObservedGuest>> waves) {
   }
 
   /**
-   * Returns the total time for all guests, assuming that the slowest guests go first and each takes the first
-   * free slot.
+   * Returns the total time for all guests, assuming that the slowest guests go first and each takes
+   * the first free slot.
    */
   Duration duration(ToLongFunction<ObservedGuest> seconds) {
     long all = 0;

@@ -37,7 +37,8 @@ final class PowerWorker implements OperationWorker {
   private static final Duration HA = Duration.ofMinutes(2);
 
   /**
-   * Allows for four rounds of the HA manager. If the manager's node has failed, another node needs minutes to take over.
+   * Allows for four rounds of the HA manager. If the manager's node has failed, another node needs
+   * minutes to take over.
    */
   private static final Duration HA_IN_A_HURRY = Duration.ofSeconds(40);
 
@@ -148,7 +149,8 @@ final class PowerWorker implements OperationWorker {
   }
 
   /**
-   * HA remembers a request to stop a guest. If HA were disarmed after such a request, it would stop the guest again as soon as the next cluster start rearms it.
+   * HA remembers a request to stop a guest. If HA were disarmed after such a request, it would stop
+   * the guest again as soon as the next cluster start rearms it.
    */
   private static @Nullable String shutDown(ObservedGuest guest, int seconds, WorkContext context)
       throws InterruptedException {
@@ -206,7 +208,8 @@ final class PowerWorker implements OperationWorker {
       attempt("Ceph's noout could not be set", problems, () -> switches.noout(true));
     }
     context.mark(TOLD);
-    // The nodes are powered off at the same time, since the lock can't be kept once the quorum is lost.
+    // The nodes are powered off at the same time, since the lock can't be kept once the quorum is
+    // lost.
     List<Thread> calls =
         off.first().stream()
             .map(node -> WorkThreads.start(node, () -> powerOff(node, context, problems)))
@@ -314,7 +317,9 @@ final class PowerWorker implements OperationWorker {
     }
     if (!left.isEmpty()) {
       context.remark(
-          "this leaves " + left.words() + "; run pivm cluster start again, or run it with --forget");
+          "this leaves "
+              + left.words()
+              + "; run pivm cluster start again, or run it with --forget");
     }
     return WorkEnd.done(left.isEmpty() ? "the shutdown was undone" : "a part is left");
   }

@@ -5,8 +5,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * The options for a cluster shutdown.
  *
- * @param timeoutSeconds the time after which a guest is powered off; null to use each guest's own limit
- * @param unattended true if a person has approved the shutdown in advance, as in a UPS's configuration. The shutdown then goes ahead even without quorum, and ends other runs
+ * @param timeoutSeconds the time after which a guest is powered off; null to use each guest's own
+ *     limit
+ * @param unattended true if a person has approved the shutdown in advance, as in a UPS's
+ *     configuration. The shutdown then goes ahead even without quorum, and ends other runs
  */
 public record ShutdownOptions(@Nullable Integer timeoutSeconds, boolean unattended) {
   public static final ShutdownOptions USUAL = new ShutdownOptions(null, false);

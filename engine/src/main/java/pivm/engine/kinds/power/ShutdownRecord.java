@@ -11,7 +11,8 @@ import pivm.engine.store.Store;
 import pivm.proxmox.json.Json;
 
 /**
- * The changes made by a shutdown that haven't been reverted yet. Each change is stored before it is made.
+ * The changes made by a shutdown that haven't been reverted yet. Each change is stored before it is
+ * made.
  *
  * @param guests those that were running
  * @param nodes those that were online
@@ -35,7 +36,10 @@ record ShutdownRecord(
     return RecordCodec.COMMON.read(ShutdownRecord.class, stored.asObject());
   }
 
-  /** Adds a shutdown to the record. The record may still hold an earlier shutdown that was interrupted or never followed by a start. */
+  /**
+   * Adds a shutdown to the record. The record may still hold an earlier shutdown that was
+   * interrupted or never followed by a start.
+   */
   static void add(Store store, PowerOperation.BeginShutdown begin) {
     store.change(
         DOCUMENT,

@@ -12,7 +12,8 @@ import pivm.engine.model.manifest.Setting;
 import pivm.proxmox.config.GuestConfig;
 
 /**
- * The marks that identify a copy, even to a manager that has no record of it. They are passed as parameters of the restore, so every fully restored copy has them.
+ * The marks that identify a copy, even to a manager that has no record of it. They are passed as
+ * parameters of the restore, so every fully restored copy has them.
  */
 final class CopyMark {
 

@@ -32,7 +32,10 @@ final class CopyNetwork {
     this.prefix = prefix;
   }
 
-  /** Even with the longest VMID and a letter, a bridge name fits in the 15 characters that Linux allows. */
+  /**
+   * Even with the longest VMID and a letter, a bridge name fits in the 15 characters that Linux
+   * allows.
+   */
   static CopyNetwork of(NodeShell shell, String node, RehearsalOperation.Rehearse rehearsal) {
     return new CopyNetwork(shell, node, "pivmr" + rehearsal.members().getFirst().copy());
   }

@@ -75,7 +75,8 @@ record CopyRemoval(WorkContext context, GuestUnlocker unlocker) {
   }
 
   /**
-   * Proxmox writes the marks at the end of a restore. If PIVM's restore has died and the guest is still locked, the guest is PIVM's copy, unless another task has used the VMID since.
+   * Proxmox writes the marks at the end of a restore. If PIVM's restore has died and the guest is
+   * still locked, the guest is PIVM's copy, unless another task has used the VMID since.
    */
   private boolean isCutOff(ObservedGuest guest, Upid restore) {
     if (!"create".equals(guest.lock())

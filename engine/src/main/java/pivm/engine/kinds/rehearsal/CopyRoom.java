@@ -82,7 +82,8 @@ public record CopyRoom(RailPolicy policy, int storagePercent) {
   }
 
   /**
-   * Reads a node's free resources again. Other copies are left out, since the plan has already reserved resources for them.
+   * Reads a node's free resources again. Other copies are left out, since the plan has already
+   * reserved resources for them.
    *
    * @return why the copy doesn't fit any more; null if it does
    */

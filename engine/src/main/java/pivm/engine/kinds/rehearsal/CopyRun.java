@@ -35,7 +35,10 @@ final class CopyRun {
   private static final int MOST_LINES = 12;
   private static final int LONGEST_LINE = 200;
 
-  /** Thrown if a rehearsal ends without showing whether the backup works. No result is recorded in that case. */
+  /**
+   * Thrown if a rehearsal ends without showing whether the backup works. No result is recorded in
+   * that case.
+   */
   static final class NotTried extends Exception {
     private static final long serialVersionUID = 1L;
 
@@ -188,7 +191,10 @@ final class CopyRun {
     return said;
   }
 
-  /** Trusts only the configuration that Proxmox has written, not the parameters that were sent to it. */
+  /**
+   * Trusts only the configuration that Proxmox has written, not the parameters that were sent to
+   * it.
+   */
   private GuestConfig isolated() throws NotTried, IOException, InterruptedException {
     GuestConfig config = config();
     var cards = new TreeMap<String, Setting>();

@@ -18,7 +18,8 @@ import pivm.engine.model.manifest.StartOrder;
 import pivm.engine.model.plan.RehearsalOperation;
 
 /**
- * Guests that are rehearsed on one node. Dependencies keep running while the other guests are rehearsed in turn.
+ * Guests that are rehearsed on one node. Dependencies keep running while the other guests are
+ * rehearsed in turn.
  *
  * @param needed the dependencies, in the order in which they start
  * @param trial changes to try on its only guest; null for none
@@ -29,10 +30,16 @@ record RehearsalGroup(
     @Nullable String storage,
     RehearsalOperation.@Nullable Trial trial) {
 
-  /** Limits the time that a group takes, so that guests with the same dependencies are spread over several nodes. */
+  /**
+   * Limits the time that a group takes, so that guests with the same dependencies are spread over
+   * several nodes.
+   */
   private static final int MOST = 5;
 
-  /** Groups guests by their dependencies. A guest that another guest depends on doesn't get its own group. */
+  /**
+   * Groups guests by their dependencies. A guest that another guest depends on doesn't get its own
+   * group.
+   */
   static List<RehearsalGroup> of(
       List<ObservedGuest> guests,
       StartOrder order,
@@ -70,7 +77,10 @@ record RehearsalGroup(
     return Stream.concat(needed.stream(), guests.stream()).toList();
   }
 
-  /** Assumes that the backup has the guest's current configuration; the run checks again with the real one. */
+  /**
+   * Assumes that the backup has the guest's current configuration; the run checks again with the
+   * real one.
+   */
   GuestCopy copy(ObservedGuest guest) {
     return new GuestCopy(Objects.requireNonNull(guest.config()), storage);
   }

@@ -279,7 +279,8 @@ public final class RehearsalPlanner {
     group.needed().forEach(guest -> members.add(member(guest, true, null)));
     group.guests().forEach(guest -> members.add(member(guest, false, group.trial())));
     var rehearsal = new RehearsalOperation.Rehearse(members, settings.storage());
-    // Only a removal on the same node frees memory, and a failed removal must not block all rehearsals.
+    // Only a removal on the same node frees memory, and a failed removal must not block all
+    // rehearsals.
     var after = new TreeSet<>(first);
     after.retainAll(
         steps.stream().filter(step -> step.node().equals(one.node())).map(Step::id).toList());

@@ -21,7 +21,10 @@ import pivm.engine.store.Store;
 import pivm.proxmox.Proxmox;
 import pivm.proxmox.json.Json;
 
-/** Stores the last rehearsal of each guest. If PIVM runs on a cluster's nodes, they share this record. */
+/**
+ * Stores the last rehearsal of each guest. If PIVM runs on a cluster's nodes, they share this
+ * record.
+ */
 public record RehearsalRecords(Store store, String document) {
 
   public RehearsalRecords(Store store) {

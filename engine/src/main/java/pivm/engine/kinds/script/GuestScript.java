@@ -21,7 +21,8 @@ import pivm.proxmox.json.JsonText;
 
 /**
  * Runs the subcommands of a script in guests, with {@code pct exec} in containers and through the
- * guest agent in VMs. Two scripts are assembled from the same parts: one upgrades a system, and the other sets up a new one.
+ * guest agent in VMs. Two scripts are assembled from the same parts: one upgrades a system, and the
+ * other sets up a new one.
  */
 public final class GuestScript {
   private static final Duration LONGEST = Duration.ofSeconds(60);

@@ -29,7 +29,10 @@ public final class AnswerStore {
 
   private static final String DOCUMENT = "consents";
 
-  /** If there are more declines than this, the oldest are deleted; most of those are about old commits. */
+  /**
+   * If there are more declines than this, the oldest are deleted; most of those are about old
+   * commits.
+   */
   private static final int MOST_DECLINES = 200;
 
   private static final RecordCodec CODEC =

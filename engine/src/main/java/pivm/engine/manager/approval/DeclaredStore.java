@@ -13,7 +13,8 @@ import pivm.engine.store.Store;
 import pivm.proxmox.json.Json;
 
 /**
- * Stores how guests were declared before. If this record is missing, for example on another machine, parts that an entry omits are reported but not removed.
+ * Stores how guests were declared before. If this record is missing, for example on another
+ * machine, parts that an entry omits are reported but not removed.
  */
 public final class DeclaredStore {
   private static final String DOCUMENT = "declared";

@@ -211,7 +211,8 @@ public record ClusterConnection(
   }
 
   /**
-   * Returns the identity of this cluster, which is the same whether it is read on a node or over HTTPS.
+   * Returns the identity of this cluster, which is the same whether it is read on a node or over
+   * HTTPS.
    *
    * @throws PivmException if Proxmox VE doesn't show it
    */
@@ -259,7 +260,8 @@ public record ClusterConnection(
   }
 
   /**
-   * Finds the cluster file system if PIVM is running as root on one of the cluster's nodes, regardless of how it connects to the cluster. Returns null otherwise.
+   * Finds the cluster file system if PIVM is running as root on one of the cluster's nodes,
+   * regardless of how it connects to the cluster. Returns null otherwise.
    */
   private static @Nullable Path filesHere(String cluster) {
     NodeAccess here = NodeAccess.here();

@@ -78,7 +78,10 @@ public final class ConfiguredEndpoints {
     return new RecordingProxmox(proxmox, this);
   }
 
-  /** Updates the list of nodes at the end of a command, so that the update doesn't delay the command. */
+  /**
+   * Updates the list of nodes at the end of a command, so that the update doesn't delay the
+   * command.
+   */
   private record RecordingProxmox(HttpsProxmox proxmox, ConfiguredEndpoints endpoints)
       implements Proxmox {
     @Override

@@ -41,7 +41,8 @@ public record LoginTicket(String text, boolean needsCode) {
   }
 
   /**
-   * Uses Proxmox's own rules to tell the types of code apart. Proxmox compares recovery keys literally, in the form in which it displayed them.
+   * Uses Proxmox's own rules to tell the types of code apart. Proxmox compares recovery keys
+   * literally, in the form in which it displayed them.
    */
   private static String response(String code) {
     if (code.matches("\\d{6,8}")) {

@@ -52,7 +52,8 @@ public record NodeAccess(String node, Path pmxcfs, @Nullable Path folder, Comman
   }
 
   /**
-   * Like {@link #at}, but returns null on a real node, where the folder may be a copy from another cluster.
+   * Like {@link #at}, but returns null on a real node, where the folder may be a copy from another
+   * cluster.
    */
   static @Nullable NodeAccess simulated(Path pmxcfs, Map<String, String> environment) {
     return Files.exists(PMXCFS) ? null : at(pmxcfs, environment, null);
@@ -90,8 +91,9 @@ public record NodeAccess(String node, Path pmxcfs, @Nullable Path folder, Comman
   }
 
   /**
-   * Returns a root shell that runs commands directly on this node, and over ssh on the other nodes of the cluster. A folder with substitutes
-   * for a node's commands counts as a node only if it has a shell too; otherwise this machine would be mistaken for a node.
+   * Returns a root shell that runs commands directly on this node, and over ssh on the other nodes
+   * of the cluster. A folder with substitutes for a node's commands counts as a node only if it has
+   * a shell too; otherwise this machine would be mistaken for a node.
    */
   public NodeShell nodes() {
     return folder == null || Files.isExecutable(folder.resolve("sh"))

@@ -315,8 +315,8 @@ public final class Pipeline {
   }
 
   /**
-   * A token has at most the permissions of its user, so missing permissions may have to be granted to
-   * both.
+   * A token has at most the permissions of its user, so missing permissions may have to be granted
+   * to both.
    */
   private @Nullable AccessRights owner() {
     String user = around.user();

@@ -57,7 +57,8 @@ public final class PlanApplier implements AutoCloseable {
   }
 
   /**
-   * Completes an interrupted run. If it was started on another node, this method waits until that node's manager has released the cluster's lock.
+   * Completes an interrupted run. If it was started on another node, this method waits until that
+   * node's manager has released the cluster's lock.
    *
    * @param listener is informed about the manager that holds the lock
    * @throws ClusterLock.Busy if another manager is changing the cluster

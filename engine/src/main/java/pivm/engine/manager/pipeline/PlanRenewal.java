@@ -1,7 +1,8 @@
 package pivm.engine.manager.pipeline;
 
 /**
- * Updates a reviewed plan when its run has acquired the cluster's lock, since another manager may have made changes in the meantime.
+ * Updates a reviewed plan when its run has acquired the cluster's lock, since another manager may
+ * have made changes in the meantime.
  */
 @FunctionalInterface
 public interface PlanRenewal {
@@ -9,7 +10,8 @@ public interface PlanRenewal {
   /**
    * Returns the plan to run.
    *
-   * @return the same plan if nothing has changed; otherwise an updated plan, whose changes are only made if they are approved or need no approval
+   * @return the same plan if nothing has changed; otherwise an updated plan, whose changes are only
+   *     made if they are approved or need no approval
    * @throws InterruptedException if the thread is interrupted
    */
   PlanningResult renew(PlanningResult agreed) throws InterruptedException;

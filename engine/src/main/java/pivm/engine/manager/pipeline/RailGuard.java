@@ -25,8 +25,10 @@ import pivm.engine.rails.rule.MemoryLedger;
 import pivm.engine.run.StepGuard;
 
 /**
- * Checks the rails again before each step of a run. The cluster as a whole is read at most once every few seconds, and the steps in between share that reading. The step's own guest is always read again.
- * If there isn't enough memory, the guard polls the guests that this run has stopped or moved for a while before it refuses the step.
+ * Checks the rails again before each step of a run. The cluster as a whole is read at most once
+ * every few seconds, and the steps in between share that reading. The step's own guest is always
+ * read again. If there isn't enough memory, the guard polls the guests that this run has stopped or
+ * moved for a while before it refuses the step.
  */
 final class RailGuard implements StepGuard {
   private static final Duration MAX_AGE = Duration.ofSeconds(3);
@@ -126,8 +128,9 @@ final class RailGuard implements StepGuard {
   }
 
   /**
-   * Returns the holds that were known at the review, plus any that were added later. A guest that this run has shut down can be
-   * started again, but not destroyed. A rollback isn't blocked by its own hold.
+   * Returns the holds that were known at the review, plus any that were added later. A guest that
+   * this run has shut down can be started again, but not destroyed. A rollback isn't blocked by its
+   * own hold.
    */
   private SortedMap<Integer, Hold> holds(Step step) {
     var all = new TreeMap<>(consents.holds());

@@ -15,8 +15,8 @@ final class UnreportedGuests {
   private UnreportedGuests() {}
 
   /**
-   * Returns the unreported guests on the given nodes. They are read individually, because the memory rail has
-   * to count them.
+   * Returns the unreported guests on the given nodes. They are read individually, because the
+   * memory rail has to count them.
    */
   static PlanningNeeds on(SortedSet<String> nodes, Inventory inventory) {
     var vmids = new TreeSet<Integer>();

@@ -18,10 +18,18 @@ public final class GitKeys {
           "the manifest folder in the repository");
   public static final SettingKey INTERVAL =
       new SettingKey(
-          "gitops", "interval", new SettingType.Duration(), "60s", "how often the repository is checked");
+          "gitops",
+          "interval",
+          new SettingType.Duration(),
+          "60s",
+          "how often the repository is checked");
   public static final SettingKey KEY =
       new SettingKey(
-          "gitops", "key", new SettingType.AbsolutePath(), null, "the ssh key for reading the repository");
+          "gitops",
+          "key",
+          new SettingType.AbsolutePath(),
+          null,
+          "the ssh key for reading the repository");
   public static final SettingKey HOSTS =
       new SettingKey(
           "gitops",
@@ -86,7 +94,11 @@ public final class GitKeys {
           "the ssh key for pushing proposals");
   public static final SettingKey SECRETS =
       new SettingKey(
-          "gitops", "secrets", new SettingType.Text(), null, "secrets that manifests from git may use");
+          "gitops",
+          "secrets",
+          new SettingType.Text(),
+          null,
+          "secrets that manifests from git may use");
 
   static final List<SettingKey> ALL =
       List.of(

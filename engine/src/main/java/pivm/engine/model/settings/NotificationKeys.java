@@ -40,7 +40,11 @@ public final class NotificationKeys {
           "notifications", "webhook", new SettingType.Text(), null, "the webhook's address");
   public static final SettingKey TOKEN =
       new SettingKey(
-          "notifications", "token", new SettingType.Secret(), null, "where the webhook's token is stored");
+          "notifications",
+          "token",
+          new SettingType.Secret(),
+          null,
+          "where the webhook's token is stored");
   public static final SettingKey TEMPLATE =
       new SettingKey(
           "notifications",

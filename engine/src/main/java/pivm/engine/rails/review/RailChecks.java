@@ -268,7 +268,9 @@ public final class RailChecks {
         Rail.ADDRESSES,
         unread == 0,
         "no other guest has "
-            + (gained == 1 ? "the new MAC or IP address" : "any of the " + gained + " new addresses")
+            + (gained == 1
+                ? "the new MAC or IP address"
+                : "any of the " + gained + " new addresses")
             + (unread == 0
                 ? ""
                 : ", as far as PIVM can tell: "

@@ -93,9 +93,7 @@ final class OperationPrivileges {
    * Adds privileges that the review needs; without them, Proxmox silently omits objects from lists.
    */
   private static void judging(Step step, ProjectedCluster before, List<RequiredPrivileges> all) {
-    all.add(
-        RequiredPrivileges.on(
-            "/vms", "see every guest and its memory", "VM.Audit"));
+    all.add(RequiredPrivileges.on("/vms", "see every guest and its memory", "VM.Audit"));
     MemoryEffect memory = MemoryEffect.of(step, before);
     Long bytes = memory.bytes();
     if (bytes == null || bytes > 0) {

@@ -8,12 +8,14 @@ import pivm.engine.model.backup.GuestBackup;
 import pivm.engine.report.BackupText;
 
 /**
- * Creates the notifications about gaps in backups. They contain no timestamps, so that each one is only sent once.
+ * Creates the notifications about gaps in backups. They contain no timestamps, so that each one is
+ * only sent once.
  */
 public final class BackupNotices {
 
   /**
-   * New guests aren't reported before their job's first run, and a failed rehearsal is reported by the run that performed it.
+   * New guests aren't reported before their job's first run, and a failed rehearsal is reported by
+   * the run that performed it.
    */
   public static List<Notice> of(BackupStatus status) {
     List<Notice> notices = new ArrayList<>();

@@ -12,7 +12,8 @@ interface NoticeChannel {
    * Sends a notification.
    *
    * @param cluster its name
-   * @throws IOException if it wasn't accepted; it is retried later. {@link NoticeRefused} means that only this notification was rejected
+   * @throws IOException if it wasn't accepted; it is retried later. {@link NoticeRefused} means
+   *     that only this notification was rejected
    * @throws InterruptedException if the thread is interrupted
    */
   void send(Notice notice, String cluster) throws IOException, InterruptedException;

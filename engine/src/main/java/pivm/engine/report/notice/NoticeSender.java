@@ -33,7 +33,9 @@ import pivm.proxmox.json.Json;
 
 /**
  * Sends each notification once through every configured channel. If a channel fails, the
- * notification is kept for three days and retried when the next one is sent or {@link #again} is called. A notification that is rejected permanently is retried once an hour and doesn't delay the others.
+ * notification is kept for three days and retried when the next one is sent or {@link #again} is
+ * called. A notification that is rejected permanently is retried once an hour and doesn't delay the
+ * others.
  */
 public final class NoticeSender {
   private static final String DOCUMENT = "notices";
@@ -42,7 +44,10 @@ public final class NoticeSender {
   /** A rejected notification may be accepted once the token or address is corrected. */
   private static final Duration PAUSE_OF_REFUSED = Duration.ofHours(1);
 
-  /** This is longer than any channel needs to send a notification. After this time, the sending process must have been killed. */
+  /**
+   * This is longer than any channel needs to send a notification. After this time, the sending
+   * process must have been killed.
+   */
   private static final Duration LONGEST = Duration.ofMinutes(2);
 
   /** If the cause still exists after this time, the notification is sent again. */
@@ -51,7 +56,9 @@ public final class NoticeSender {
   private static final RecordCodec MEMBERS =
       RecordCodec.COMMON.withNames(Map.of("Refusal.at", "refused"));
 
-  /** An entry is stored with the members of its notification and of its refusal, where these exist. */
+  /**
+   * An entry is stored with the members of its notification and of its refusal, where these exist.
+   */
   private static final RecordCodec CODEC =
       MEMBERS
           .withFlat(Notice.class, Refusal.class)

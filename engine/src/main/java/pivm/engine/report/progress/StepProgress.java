@@ -17,7 +17,8 @@ record StepProgress(@Nullable Integer percent, String amount) {
   static final StepProgress UNKNOWN = new StepProgress(null, "");
 
   /**
-   * Matches progress in the formats that vzdump, qemu-img and QEMU's mirrors and migrations log: {@code 38% (12.2 GiB of 32.0 GiB) in 31s}, {@code transferred 8.9 GiB of 24.0 GiB (37.08%)}.
+   * Matches progress in the formats that vzdump, qemu-img and QEMU's mirrors and migrations log:
+   * {@code 38% (12.2 GiB of 32.0 GiB) in 31s}, {@code transferred 8.9 GiB of 24.0 GiB (37.08%)}.
    */
   private static final Pattern PERCENT = Pattern.compile("\\b(\\d{1,3})(?:\\.\\d+)?\\s?%");
 

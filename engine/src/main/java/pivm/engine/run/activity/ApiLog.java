@@ -18,7 +18,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class ApiLog {
   /**
-   * Prints the log lines of changes, including those in rotated, compressed logs. Any client that can reach the port can insert bytes that make grep treat the log as binary.
+   * Prints the log lines of changes, including those in rotated, compressed logs. Any client that
+   * can reach the port can insert bytes that make grep treat the log as binary.
    */
   static final String SCRIPT =
       """
@@ -40,7 +41,8 @@ final class ApiLog {
   private static final Pattern VM = Pattern.compile("/nodes/[^/]+/qemu/(\\d+)/(firewall/.*)");
 
   /**
-   * Matches requests that are better described by other sources or that change nothing: tasks, logins, consoles and everything else that is sent to a guest.
+   * Matches requests that are better described by other sources or that change nothing: tasks,
+   * logins, consoles and everything else that is sent to a guest.
    */
   private static final Pattern ELSEWHERE =
       Pattern.compile(

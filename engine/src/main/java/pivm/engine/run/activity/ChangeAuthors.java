@@ -22,9 +22,7 @@ import pivm.proxmox.Proxmox;
 import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.command.NodeShell;
 
-/**
- * Finds the users who changed settings that differ from git, where Proxmox's records show this.
- */
+/** Finds the users who changed settings that differ from git, where Proxmox's records show this. */
 public final class ChangeAuthors {
   private static final Duration BACK = Duration.ofDays(1);
 

@@ -66,7 +66,8 @@ public record ClusterActivity(List<ActivityEntry> deeds, List<Gap> unread) {
   }
 
   /**
-   * Adds the container edits and updates that PIVM made itself, which are only recorded in its journals.
+   * Adds the container edits and updates that PIVM made itself, which are only recorded in its
+   * journals.
    *
    * @param inventory provides the names of guests
    */
@@ -79,7 +80,9 @@ public record ClusterActivity(List<ActivityEntry> deeds, List<Gap> unread) {
     return new ClusterActivity(all, unread);
   }
 
-  /** Returns the sources that could not be read and may contain changes to guests of the given type. */
+  /**
+   * Returns the sources that could not be read and may contain changes to guests of the given type.
+   */
   public List<String> gapsFor(GuestType type) {
     return unread.stream()
         .filter(gap -> gap.only() == null || gap.only() == type)

@@ -11,12 +11,14 @@ import pivm.proxmox.config.RedactedValue;
 import pivm.proxmox.json.Json;
 
 /**
- * Reads edits of VM settings from the cluster log. Edits sent with {@code PUT} create no task, but the log records each one with its parameters (qemu-server, src/PVE/API2/Qemu.pm {@code
+ * Reads edits of VM settings from the cluster log. Edits sent with {@code PUT} create no task, but
+ * the log records each one with its parameters (qemu-server, src/PVE/API2/Qemu.pm {@code
  * update_vm_api}).
  */
 final class LoggedEdits {
   /**
-   * The dash is required because entries for disk resizes start the same way but have no dash. Resizes also have their own task.
+   * The dash is required because entries for disk resizes start the same way but have no dash.
+   * Resizes also have their own task.
    */
   private static final Pattern EDIT = Pattern.compile("update VM (\\d+): (-.+)", Pattern.DOTALL);
 

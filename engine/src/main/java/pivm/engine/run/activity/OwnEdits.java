@@ -20,7 +20,8 @@ import pivm.engine.run.history.Run;
 import pivm.proxmox.GuestType;
 
 /**
- * Reads the container edits, updates and node maintenance that PIVM performed, from the journals of its runs. Proxmox records them neither as a task nor in the cluster log (pve-container,
+ * Reads the container edits, updates and node maintenance that PIVM performed, from the journals of
+ * its runs. Proxmox records them neither as a task nor in the cluster log (pve-container,
  * src/PVE/API2/LXC/Config.pm).
  */
 final class OwnEdits {

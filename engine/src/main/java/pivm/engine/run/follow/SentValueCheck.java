@@ -17,7 +17,8 @@ import pivm.proxmox.schema.ValueKind;
 
 /**
  * Compares a config value with the value that was sent. It allows for parts that Proxmox fills in,
- * such as a MAC address or a volume's name. If it wrongly reports a difference, the result of a call whose answer was lost stays unclear, but nothing is sent twice.
+ * such as a MAC address or a volume's name. If it wrongly reports a difference, the result of a
+ * call whose answer was lost stays unclear, but nothing is sent twice.
  */
 public final class SentValueCheck {
 

@@ -3,7 +3,8 @@ package pivm.engine.run.follow;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Lets the user stop a run. After the first request, no new steps start; after the second, the run also abandons running tasks.
+ * Lets the user stop a run. After the first request, no new steps start; after the second, the run
+ * also abandons running tasks.
  */
 public final class StopSignal {
 

@@ -113,7 +113,8 @@ public final class TaskFollower {
   }
 
   /**
-   * Returns the offset of a node's clock from the local one, positive if it is ahead. If the node's clock can't be read, it is assumed to be behind by the largest expected difference.
+   * Returns the offset of a node's clock from the local one, positive if it is ahead. If the node's
+   * clock can't be read, it is assumed to be behind by the largest expected difference.
    */
   public Duration clockOffset(String node) {
     try {
@@ -159,8 +160,9 @@ public final class TaskFollower {
   }
 
   /**
-   * Returns true if a task with this ID may affect the guest. The ID of a task that backs up several guests doesn't name any of them (pve-manager, PVE/API2/VZDump.pm); the ID of a disk reassignment contains both
-   * guests.
+   * Returns true if a task with this ID may affect the guest. The ID of a task that backs up
+   * several guests doesn't name any of them (pve-manager, PVE/API2/VZDump.pm); the ID of a disk
+   * reassignment contains both guests.
    */
   private static boolean mayConcern(Upid upid, int vmid) {
     return upid.id().isEmpty()
@@ -232,8 +234,9 @@ public final class TaskFollower {
   }
 
   /**
-   * Returns true if the task is the backup that has these notes. The check is needed because a scheduled job may be backing up the same guest. The task's log contains the command as soon as no other backup runs on the node
-   * (pve-manager, PVE/VZDump.pm {@code exec_backup}).
+   * Returns true if the task is the backup that has these notes. The check is needed because a
+   * scheduled job may be backing up the same guest. The task's log contains the command as soon as
+   * no other backup runs on the node (pve-manager, PVE/VZDump.pm {@code exec_backup}).
    */
   public boolean isBackupWith(Upid upid, String notes) {
     while (true) {

@@ -5,9 +5,9 @@ import pivm.engine.model.plan.Operation;
 import pivm.proxmox.GuestType;
 
 /**
- * Maps operations to the types and IDs of the tasks that they start. The mapping comes from {@code fork_worker} in
- * qemu-server {@code src/PVE/API2/Qemu.pm}, pve-container {@code src/PVE/API2/LXC*.pm}, pve-manager
- * {@code PVE/API2/VZDump.pm}.
+ * Maps operations to the types and IDs of the tasks that they start. The mapping comes from {@code
+ * fork_worker} in qemu-server {@code src/PVE/API2/Qemu.pm}, pve-container {@code
+ * src/PVE/API2/LXC*.pm}, pve-manager {@code PVE/API2/VZDump.pm}.
  */
 public final class TaskTypes {
 

@@ -12,7 +12,8 @@ import java.time.Duration;
  * @param retryPause delay before the second attempt
  * @param lockPoll interval between checks of a guest that is locked or handled by HA
  * @param haWait time limit for HA to carry out a request
- * @param quiet how long Proxmox may still be processing a request whose answer was lost; during this time, the absence of an effect proves nothing
+ * @param quiet how long Proxmox may still be processing a request whose answer was lost; during
+ *     this time, the absence of an effect proves nothing
  * @param settleWait time limit for a required node to become reachable
  */
 public record WaitLimits(
@@ -29,7 +30,8 @@ public record WaitLimits(
 
   public WaitLimits {
     if (perNode < 1 || total < 1 || tries < 1) {
-      throw new IllegalArgumentException("the limits must allow at least one concurrent step and one attempt");
+      throw new IllegalArgumentException(
+          "the limits must allow at least one concurrent step and one attempt");
     }
   }
 

@@ -135,7 +135,8 @@ public final class DriftLog {
   }
 
   /**
-   * Records that guests were compared. Fields without a recorded difference matched their declarations at that time.
+   * Records that guests were compared. Fields without a recorded difference matched their
+   * declarations at that time.
    */
   public void looked(SortedSet<Integer> compared, Instant now) {
     if (compared.isEmpty()) {
@@ -247,7 +248,9 @@ public final class DriftLog {
     });
   }
 
-  /** True if the field was reset within the last day, which means that something keeps changing it. */
+  /**
+   * True if the field was reset within the last day, which means that something keeps changing it.
+   */
   public boolean wasCorrected(Field field, Instant now) {
     Known known = read(store.read(DOCUMENT)).get(field);
     Instant corrected = known == null ? null : known.corrected();

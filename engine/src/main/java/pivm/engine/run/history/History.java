@@ -94,14 +94,18 @@ public final class History {
     return matches.size() == 1 ? Optional.of(read(matches.getFirst())) : Optional.empty();
   }
 
-  /** Returns the runs that have no recorded end, oldest first. They were killed, or are still running. */
+  /**
+   * Returns the runs that have no recorded end, oldest first. They were killed, or are still
+   * running.
+   */
   public List<Run> unfinished() {
     return store.journals().stream().map(this::read).filter(run -> run.ended() == null).toList();
   }
 
   /**
    * Returns a sentence for each container that a run has shut down for a restart and not started
-   * again, including those of the current run. Only the latest runs are checked, because each run finishes what earlier runs left open.
+   * again, including those of the current run. Only the latest runs are checked, because each run
+   * finishes what earlier runs left open.
    */
   public List<String> openRestarts() {
     return newestFirst().stream()
@@ -118,8 +122,8 @@ public final class History {
   }
 
   /**
-   * Names contain the start time to the second. For runs that started in the same second, the journals determine
-   * the order.
+   * Names contain the start time to the second. For runs that started in the same second, the
+   * journals determine the order.
    */
   private List<String> newestFirst() {
     return store.journals().stream()

@@ -74,8 +74,8 @@ public sealed interface JournalRecord {
       implements JournalRecord {}
 
   /**
-   * The fields that the next call will change, recorded so that the change can be undone. Written before the call's intent,
-   * and flushed to disk together with it.
+   * The fields that the next call will change, recorded so that the change can be undone. Written
+   * before the call's intent, and flushed to disk together with it.
    *
    * @param fields from {@link pivm.engine.model.plan.CallFields}
    */
@@ -126,7 +126,8 @@ public sealed interface JournalRecord {
   record Remark(Instant at, @Nullable String step, String text) implements JournalRecord {}
 
   /**
-   * An incomplete guest of this run is about to be removed. Its lock is removed first, so if the run is killed before the guest is removed, only this record distinguishes it from other guests.
+   * An incomplete guest of this run is about to be removed. Its lock is removed first, so if the
+   * run is killed before the guest is removed, only this record distinguishes it from other guests.
    *
    * @param fingerprint of its config, from {@link pivm.engine.model.inventory.ConfigFingerprint}
    */

@@ -16,8 +16,8 @@ import pivm.engine.store.Store;
  */
 public final class OpenPart {
   /**
-   * The number of recent tasks to keep, which is more than can start at the same time. They show whether a task
-   * belongs to another call.
+   * The number of recent tasks to keep, which is more than can start at the same time. They show
+   * whether a task belongs to another call.
    */
   private static final int LAST_TASKS = 40;
 

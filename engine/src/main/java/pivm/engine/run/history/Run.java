@@ -116,8 +116,8 @@ public record Run(String id, List<JournalRecord> records, int damaged) {
   }
 
   /**
-   * Returns the shutdowns of containers that the run meant to restart but never started again. Failed
-   * and refused starts are not included, because they were reported.
+   * Returns the shutdowns of containers that the run meant to restart but never started again.
+   * Failed and refused starts are not included, because they were reported.
    */
   public List<JournalRecord.Intent> openRestarts() {
     Map<String, StepRecord> steps = new LinkedHashMap<>();

@@ -83,8 +83,8 @@ public interface ClusterLock {
   }
 
   /**
-   * Acquires the lock immediately, even if another manager holds it; that manager then stops writing. If that
-   * fails, as it does without quorum, the caller goes on without the lock.
+   * Acquires the lock immediately, even if another manager holds it; that manager then stops
+   * writing. If that fails, as it does without quorum, the caller goes on without the lock.
    *
    * @param storeLocked false if another run with the same store may be alive
    * @return a lock that is never lost

@@ -30,7 +30,9 @@ final class LockPools {
     UNKNOWN
   }
 
-  /** A view of all the lock's pools at one point in time, with their comments keyed by pool name. */
+  /**
+   * A view of all the lock's pools at one point in time, with their comments keyed by pool name.
+   */
   record View(SortedMap<String, String> pools) {
 
     boolean isEmpty() {

@@ -8,7 +8,8 @@ import pivm.proxmox.ProxmoxException;
 
 /**
  * A connection that checks the cluster lock just before each write, and refuses to send writes once
- * the lock is lost. If the lock is lost between the check and the call, the loss can't be detected in time. This affects at most one call for each running step.
+ * the lock is lost. If the lock is lost between the check and the call, the loss can't be detected
+ * in time. This affects at most one call for each running step.
  */
 public final class LockedProxmox implements Proxmox {
 

@@ -21,7 +21,10 @@ import pivm.proxmox.TimeSource;
  * over HTTPS.
  *
  * <ul>
- *   <li>To acquire the lock, a manager creates the pool {@code pivm-lock-N}; Proxmox refuses this if the pool exists. Inside that pool, the manager creates a uniquely named pool, which is its mark. The manager holds the lock if it then finds only its own mark in N, no pool with a higher number, and no change in the pools with lower numbers.
+ *   <li>To acquire the lock, a manager creates the pool {@code pivm-lock-N}; Proxmox refuses this
+ *       if the pool exists. Inside that pool, the manager creates a uniquely named pool, which is
+ *       its mark. The manager holds the lock if it then finds only its own mark in N, no pool with
+ *       a higher number, and no change in the pools with lower numbers.
  *   <li>The holder regularly updates the comment of its mark. Before each write it checks that its
  *       mark exists and that N is still the highest number; otherwise it writes nothing more.
  *   <li>A lock expires if its pools don't change for {@link #LIFETIME}. The waiting manager
@@ -42,7 +45,8 @@ public final class PoolLock implements ClusterLock {
   private static final Duration RENEW_EVERY = Duration.ofSeconds(20);
 
   /**
-   * A call that is sent within this time after a successful check ends before the lock can expire, unless the process was paused.
+   * A call that is sent within this time after a successful check ends before the lock can expire,
+   * unless the process was paused.
    */
   private static final Duration RENEWED_WITHIN = Duration.ofSeconds(45);
 
@@ -285,7 +289,8 @@ public final class PoolLock implements ClusterLock {
     }
 
     /**
-     * Returns true if the numbered pool exists and is ours, even though the response to the request that created it was lost.
+     * Returns true if the numbered pool exists and is ours, even though the response to the request
+     * that created it was lost.
      */
     private boolean comesToLight() throws InterruptedException {
       LockPools.View now = untilSeen(LockPools.name(number));

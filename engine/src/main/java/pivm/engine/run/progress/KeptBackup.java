@@ -32,7 +32,8 @@ public final class KeptBackup {
   }
 
   /**
-   * Returns a note about a backup that is kept until an administrator removes it. The note names the volume and explains how to restore it.
+   * Returns a note about a backup that is kept until an administrator removes it. The note names
+   * the volume and explains how to restore it.
    *
    * @return null for a backup that PIVM replaces automatically, or if the line doesn't name one
    */

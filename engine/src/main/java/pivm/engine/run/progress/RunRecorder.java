@@ -15,7 +15,8 @@ import pivm.engine.run.history.JournalRecord;
 import pivm.proxmox.TimeSource;
 
 /**
- * Writes the journal and notifies the listener, in this order, so that every event is recorded before the listener receives it.
+ * Writes the journal and notifies the listener, in this order, so that every event is recorded
+ * before the listener receives it.
  */
 public final class RunRecorder {
 

@@ -30,10 +30,10 @@ import pivm.proxmox.json.Json;
 
 /**
  * Removes what a failed task of this run left behind. Proxmox does this itself unless the task was
- * interrupted. This class only touches objects that this run provably created: the task is known and has
- * ended, no other task is working on the guest, and the lock is of the type that this task sets. An
- * incomplete guest is removed only while it still has the lock from its creation, since its VMID
- * was unused before.
+ * interrupted. This class only touches objects that this run provably created: the task is known
+ * and has ended, no other task is working on the guest, and the lock is of the type that this task
+ * sets. An incomplete guest is removed only while it still has the lock from its creation, since
+ * its VMID was unused before.
  */
 public final class TaskLeftovers {
 
@@ -215,8 +215,9 @@ public final class TaskLeftovers {
   }
 
   /**
-   * Returns the lock that a guest (for a clone, the source guest) has while the task works on it. The values come from pve-guest-common {@code src/PVE/AbstractConfig.pm} and {@code AbstractMigrate.pm}, qemu-server
-   * and pve-container. Returns null for none.
+   * Returns the lock that a guest (for a clone, the source guest) has while the task works on it.
+   * The values come from pve-guest-common {@code src/PVE/AbstractConfig.pm} and {@code
+   * AbstractMigrate.pm}, qemu-server and pve-container. Returns null for none.
    */
   private static @Nullable String lockOf(Operation.Call operation) {
     return switch (operation) {
@@ -232,8 +233,8 @@ public final class TaskLeftovers {
 
   /**
    * Removes a lock that the interrupted task left. If another task that sets this lock is running,
-   * the lock belongs to that task. If such a task ran at the same time as ours, the owner is unclear, and an
-   * administrator has to decide.
+   * the lock belongs to that task. If such a task ran at the same time as ours, the owner is
+   * unclear, and an administrator has to decide.
    */
   private List<String> staleLock(int vmid, Operation.Call operation, Upid own) {
     String lock = lockOf(operation);

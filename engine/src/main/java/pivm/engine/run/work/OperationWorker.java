@@ -12,7 +12,8 @@ public interface OperationWorker {
   /**
    * Executes the work. Its start has already been recorded, and the safety rails have approved it.
    *
-   * @throws pivm.proxmox.ProxmoxException if Proxmox refuses a call (the step then fails) or is unreachable (the result must then be determined later)
+   * @throws pivm.proxmox.ProxmoxException if Proxmox refuses a call (the step then fails) or is
+   *     unreachable (the result must then be determined later)
    */
   WorkEnd work(Step step, WorkContext context);
 

@@ -170,7 +170,8 @@ public final class CalendarExpression {
   }
 
   /**
-   * Parses {@code YEAR-MONTH-DAY} or {@code MONTH-DAY}. With {@code ~}, days are counted from the end of the month.
+   * Parses {@code YEAR-MONTH-DAY} or {@code MONTH-DAY}. With {@code ~}, days are counted from the
+   * end of the month.
    */
   private static CalendarComponent[] date(String text) {
     int tilde = text.indexOf('~');

@@ -14,18 +14,20 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks if other users could have modified a file that PIVM found by searching, as opposed to one that the user named. The file is trusted if it, every parent folder and every symbolic link on its path belong
- * to this user or root, and are not writable by others. Folders with the sticky bit, such as {@code
- * /tmp}, may be writable by everyone, because their files can be replaced only by their owners.
- * Group write permission is accepted if the group is the {@linkplain OwnGroups user's private
- * group}.
+ * Checks if other users could have modified a file that PIVM found by searching, as opposed to one
+ * that the user named. The file is trusted if it, every parent folder and every symbolic link on
+ * its path belong to this user or root, and are not writable by others. Folders with the sticky
+ * bit, such as {@code /tmp}, may be writable by everyone, because their files can be replaced only
+ * by their owners. Group write permission is accepted if the group is the {@linkplain OwnGroups
+ * user's private group}.
  *
  * <p>Java can't read access control lists. If a file has one, its group permissions include those
  * of all listed users. This is accepted, because only this user or root can have created the list.
  */
 public final class FileTrust {
   /**
-   * The environment variable that lists paths, separated by colons, that are always trusted along with everything below them.
+   * The environment variable that lists paths, separated by colons, that are always trusted along
+   * with everything below them.
    */
   public static final String VARIABLE = "PIVM_TRUST";
 
@@ -71,7 +73,8 @@ public final class FileTrust {
   }
 
   /**
-   * Returns a sentence that names the user or group that could have modified the file; null if the file is trusted.
+   * Returns a sentence that names the user or group that could have modified the file; null if the
+   * file is trusted.
    */
   public @Nullable String flaw(Path file) {
     Path path = file.toAbsolutePath();

@@ -11,7 +11,8 @@ import pivm.proxmox.json.Json;
 import pivm.proxmox.json.JsonText;
 
 /**
- * A secret that is stored encrypted in a manifest, together with the guests and the config key that it is meant for.
+ * A secret that is stored encrypted in a manifest, together with the guests and the config key that
+ * it is meant for.
  *
  * @param vmids guests that may use it
  * @param key the configuration key

@@ -3,7 +3,8 @@ package pivm.engine.workspace.secret;
 import pivm.engine.model.manifest.SecretReference;
 
 /**
- * Thrown if a secret can't be read. The message names the secret and explains how to provide it, but contains no part of its value.
+ * Thrown if a secret can't be read. The message names the secret and explains how to provide it,
+ * but contains no part of its value.
  */
 public final class SecretUnavailable extends RuntimeException {
   SecretUnavailable(SecretReference reference, String why, String next) {

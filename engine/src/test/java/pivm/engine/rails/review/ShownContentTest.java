@@ -1,11 +1,11 @@
 package pivm.engine.rails.review;
 
-import java.util.stream.Stream;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.Arrays;
 import java.util.List;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -74,17 +74,34 @@ class ShownContentTest {
   private static Change checked(List<String> momentary, String lasting) {
     Change node = host();
     List<String> notes = Stream.concat(momentary.stream(), Stream.of(lasting)).toList();
-    return new Change(node.kind(), node.subject(), null, node.node(), node.action(), node.reason(), node.fields(), notes, momentary);
+    return new Change(
+        node.kind(),
+        node.subject(),
+        null,
+        node.node(),
+        node.action(),
+        node.reason(),
+        node.fields(),
+        notes,
+        momentary);
   }
 
   @Test
   void whatPassesByItselfOnANodeDoesNotVoidIt() {
-    World then = reboot(checked(List.of("up for 3 h 1 min", "services: sshd"), "held packages: none"));
+    World then =
+        reboot(checked(List.of("up for 3 h 1 min", "services: sshd"), "held packages: none"));
     assertThat(
-            holds(then, reboot(checked(List.of("up for 3 h 2 min", "services: cron"), "held packages: none"))))
+            holds(
+                then,
+                reboot(
+                    checked(List.of("up for 3 h 2 min", "services: cron"), "held packages: none"))))
         .isTrue();
     assertThat(
-            holds(then, reboot(checked(List.of("up for 3 h 1 min", "services: sshd"), "held packages: linux"))))
+            holds(
+                then,
+                reboot(
+                    checked(
+                        List.of("up for 3 h 1 min", "services: sshd"), "held packages: linux"))))
         .isFalse();
   }
 

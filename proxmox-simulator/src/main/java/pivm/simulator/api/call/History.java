@@ -9,7 +9,9 @@ import pivm.simulator.state.Guest;
 import pivm.simulator.state.Storage;
 
 /**
- * {@code …/rrddata}: historical statistics, which vary with the time of day. Guests that are running now are treated as if they had always been running; all other guests report constant values.
+ * {@code …/rrddata}: historical statistics, which vary with the time of day. Guests that are
+ * running now are treated as if they had always been running; all other guests report constant
+ * values.
  */
 public final class History {
 

@@ -14,7 +14,8 @@ import pivm.simulator.settings.Table;
 import pivm.simulator.settings.Tables;
 
 /**
- * Handles calls that only store settings or always return the same answer. Other implementations of a call take precedence.
+ * Handles calls that only store settings or always return the same answer. Other implementations of
+ * a call take precedence.
  */
 public final class SettingsApi {
   private SettingsApi() {}

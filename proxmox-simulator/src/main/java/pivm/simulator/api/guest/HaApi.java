@@ -263,7 +263,9 @@ public final class HaApi {
             });
   }
 
-  /** Returns the number of services on a node, which the default scheduler uses to choose a node. */
+  /**
+   * Returns the number of services on a node, which the default scheduler uses to choose a node.
+   */
   private static long load(Cluster cluster, String node, List<String> placed) {
     return Collections.frequency(placed, node)
         + cluster.haResources().keySet().stream()

@@ -59,7 +59,9 @@ final class HaRuleApi {
     return null;
   }
 
-  /** Updates a rule with the given parameters; rejects parameters that belong to another rule type. */
+  /**
+   * Updates a rule with the given parameters; rejects parameters that belong to another rule type.
+   */
   private static @Nullable Void update(Call call) {
     String name = call.need("rule");
     String what = "update HA rules failed: ";

@@ -22,7 +22,10 @@ public final class Hibernation {
 
   private Hibernation() {}
 
-  /** Returns the storage for the VM's memory: the configured storage if there is one, or else the storage of its first disk. */
+  /**
+   * Returns the storage for the VM's memory: the configured storage if there is one, or else the
+   * storage of its first disk.
+   */
   private static Storage storage(Cluster cluster, Guest guest) {
     var configured = guest.config().get("vmstatestorage");
     if (configured != null) {

@@ -10,7 +10,10 @@ import pivm.simulator.state.Guest;
 import pivm.simulator.state.HaResource;
 import pivm.simulator.state.Node;
 
-/** Simulates a power loss on nodes and their guests, including how HA reacts and what happens at the next boot. */
+/**
+ * Simulates a power loss on nodes and their guests, including how HA reacts and what happens at the
+ * next boot.
+ */
 public final class PowerLoss {
   private static final Duration WATCHDOG = Duration.ofMinutes(1);
   private static final Duration FENCING = Duration.ofMinutes(2);

@@ -334,7 +334,8 @@ final class LxcCreation {
               mounts.put(key, drive.on(storage + ":" + plain(size)).without("size").print());
             }
           } else if (unique && Keys.isNet(key)) {
-            // Network cards passed in the call are ignored (src/PVE/LXC/Create.pm sanitize_and_merge_config).
+            // Network cards passed in the call are ignored (src/PVE/LXC/Create.pm
+            // sanitize_and_merge_config).
             var card = new TreeMap<>(Map.of(key, value.replaceFirst(",hwaddr=[^,]*", "")));
             LxcConfig.complete(cluster, card);
             config.putAll(card);

@@ -58,8 +58,8 @@ public final class NodeApi {
   }
 
   /**
-   * The local time is given in seconds since the epoch, as if the local time zone were UTC (pve-manager,
-   * PVE/API2/Nodes.pm).
+   * The local time is given in seconds since the epoch, as if the local time zone were UTC
+   * (pve-manager, PVE/API2/Nodes.pm).
    */
   private static Doc time(Call call) {
     var now = Instant.ofEpochSecond(call.cluster().time().seconds());

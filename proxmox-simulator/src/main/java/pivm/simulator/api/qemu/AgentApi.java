@@ -106,7 +106,10 @@ final class AgentApi {
     return found;
   }
 
-  /** Returns the root file system, plus an image that is always full, like the ones that snap mounts. */
+  /**
+   * Returns the root file system, plus an image that is always full, like the ones that snap
+   * mounts.
+   */
   private static List<Doc> fileSystems(Guest guest) {
     long total = (guest.bootDiskSize() - guest.unusedDisk()) * 95 / 100;
     var root = new Doc().put("name", "sda1").put("mountpoint", "/").put("type", "ext4");

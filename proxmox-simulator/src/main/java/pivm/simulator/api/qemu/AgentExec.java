@@ -67,7 +67,10 @@ final class AgentExec {
     return new Doc().put("exited", 1).put("exitcode", code).put("out-data", output);
   }
 
-  /** The agent forgets a process once it has reported that the process exited (QEMU, qga/commands.c). */
+  /**
+   * The agent forgets a process once it has reported that the process exited (QEMU,
+   * qga/commands.c).
+   */
   static Doc status(Call call) {
     AgentApi.reachable(call);
     long pid = Long.parseLong(call.need("pid"));

@@ -16,7 +16,8 @@ import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.json.Json;
 
 /**
- * Compares the declared objects of a collection with those in the cluster. This takes one API call; only removals need more.
+ * Compares the declared objects of a collection with those in the cluster. This takes one API call;
+ * only removals need more.
  *
  * @param guests the guests whose entries may name objects
  */

@@ -82,7 +82,10 @@ public record CollectionsUndo(
         planners.isEmpty() ? ofGuests : together(ofGuests, planners, then), remains, edits);
   }
 
-  /** Merges the plans. Each collection is listed after the collections it refers to, because removals from those must wait for its steps. */
+  /**
+   * Merges the plans. Each collection is listed after the collections it refers to, because
+   * removals from those must wait for its steps.
+   */
   private static Plan together(Plan guests, List<CollectionPlanner> planners, Inventory then) {
     List<Change> changes = new ArrayList<>(guests.changes());
     List<Step> steps = new ArrayList<>(guests.steps());

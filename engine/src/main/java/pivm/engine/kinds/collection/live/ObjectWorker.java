@@ -28,8 +28,8 @@ import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.json.Json;
 
 /**
- * Writes an object of a collection. Most objects have no digest, so the worker reads the object and reviews
- * the change again right before the call.
+ * Writes an object of a collection. Most objects have no digest, so the worker reads the object and
+ * reviews the change again right before the call.
  */
 public record ObjectWorker(ClusterCollection row, SecretReader secrets) implements OperationWorker {
 
@@ -69,7 +69,8 @@ public record ObjectWorker(ClusterCollection row, SecretReader secrets) implemen
     } catch (ProxmoxException.DigestMismatch changed) {
       return overtaken(write);
     } catch (ProxmoxException.InvalidParameters | ProxmoxException.NotFound refused) {
-      // Proxmox removes a backup job when its last guest is destroyed, which may happen in the same run.
+      // Proxmox removes a backup job when its last guest is destroyed, which may happen in the same
+      // run.
       if (write.action() == ChangeAction.DESTROY && !reading.objects().containsKey(write.id())) {
         return WorkEnd.done(write.subject() + " is already removed");
       }

@@ -30,8 +30,8 @@ import pivm.proxmox.json.Json;
 public final class EntryUpdate {
 
   /**
-   * A value may also come from a default in the manifest, in which case removing it from the entry is not
-   * enough. Each further round checks the result and writes what still differs.
+   * A value may also come from a default in the manifest, in which case removing it from the entry
+   * is not enough. Each further round checks the result and writes what still differs.
    */
   private static final int ROUNDS = 3;
 

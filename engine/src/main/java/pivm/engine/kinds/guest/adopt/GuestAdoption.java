@@ -59,7 +59,10 @@ public final class GuestAdoption {
     return guests;
   }
 
-  /** Returns one sentence for each setting that can't be declared; each sentence starts by naming the guest. */
+  /**
+   * Returns one sentence for each setting that can't be declared; each sentence starts by naming
+   * the guest.
+   */
   public List<String> notes() {
     List<String> notes = new ArrayList<>();
     for (int i = 0; i < guests.size(); i++) {

@@ -101,7 +101,10 @@ final class ConfigSteps {
     regenerateCloudInit(differences);
   }
 
-  /** If a disk's options change as well, the disk is grown first, because the new value includes its size. */
+  /**
+   * If a disk's options change as well, the disk is grown first, because the new value includes its
+   * size.
+   */
   private void grow(List<KeyDifference> differences, boolean withOptions) {
     for (KeyDifference difference : differences) {
       if (difference instanceof KeyDifference.Grow grow

@@ -250,7 +250,8 @@ public final class GuestChangePlanner {
   }
 
   /**
-   * True if the setup still has to run: the run that created the guest was interrupted or failed before the setup started.
+   * True if the setup still has to run: the run that created the guest was interrupted or failed
+   * before the setup started.
    */
   private boolean needsSetup() {
     return desired.setup() != null

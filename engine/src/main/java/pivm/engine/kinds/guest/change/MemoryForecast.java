@@ -16,7 +16,9 @@ final class MemoryForecast {
     this.config = config;
   }
 
-  /** Returns the increase (or decrease) in memory that takes effect immediately on a running guest. */
+  /**
+   * Returns the increase (or decrease) in memory that takes effect immediately on a running guest.
+   */
   long grantedLive(List<KeyDifference> differences) {
     for (KeyDifference difference : differences) {
       if (difference

@@ -81,7 +81,8 @@ public final class PlacementPlanner {
   }
 
   /**
-   * Reports an undeclared pool or HA resource. PIVM never removes these, because someone added them for a reason that the config doesn't show.
+   * Reports an undeclared pool or HA resource. PIVM never removes these, because someone added them
+   * for a reason that the config doesn't show.
    */
   private void reportUndeclared(ObservedGuest observed) {
     String pool = observed.pool();

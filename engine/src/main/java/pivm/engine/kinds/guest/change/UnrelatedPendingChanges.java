@@ -65,7 +65,10 @@ final class UnrelatedPendingChanges {
         .noneMatch(one -> one.path().equals(field.path()) || one.path().equals(key));
   }
 
-  /** Returns the effect of the pending changes if the plan's own steps apply them; null if they don't. */
+  /**
+   * Returns the effect of the pending changes if the plan's own steps apply them; null if they
+   * don't.
+   */
   private @Nullable ChangeEffect appliedEffect(List<Step> steps) {
     boolean stops = steps.stream().anyMatch(step -> stops(step.operation()));
     boolean starts = steps.stream().anyMatch(step -> step.operation() instanceof Operation.Start);

@@ -17,8 +17,9 @@ import pivm.proxmox.GuestType;
 import pivm.proxmox.config.GuestConfig;
 
 /**
- * Handles Proxmox's automatic changes to a VM's boot order: a removed device is dropped from the order, and a new CD-ROM drive is appended (qemu-server, src/PVE/API2/Qemu.pm {@code update_vm_api}). If the
- * same call also sets a new order, the result is unpredictable.
+ * Handles Proxmox's automatic changes to a VM's boot order: a removed device is dropped from the
+ * order, and a new CD-ROM drive is appended (qemu-server, src/PVE/API2/Qemu.pm {@code
+ * update_vm_api}). If the same call also sets a new order, the result is unpredictable.
  */
 public final class BootOrder {
   private static final String KEY = "boot";

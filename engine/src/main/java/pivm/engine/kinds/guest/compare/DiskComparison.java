@@ -90,7 +90,8 @@ final class DiskComparison {
       return unreadable(name);
     }
     List<KeyDifference> differences = readable(key, name, declared, next);
-    // If the current value is unreadable but will be replaced at the next stop, it only matters when something else has to change.
+    // If the current value is unreadable but will be replaced at the next stop, it only matters
+    // when something else has to change.
     return held || differences.stream().allMatch(KeyDifference.Waiting.class::isInstance)
         ? differences
         : unreadable(name);
@@ -139,8 +140,8 @@ final class DiskComparison {
   }
 
   /**
-   * Returns the volume with its current size. The value of a pending change still contains the size at the
-   * time of that change.
+   * Returns the volume with its current size. The value of a pending change still contains the size
+   * at the time of that change.
    */
   private DiskSetting.Attach held(String name, DiskSetting.Attach pending) {
     String now = config.value(name);
@@ -272,7 +273,10 @@ final class DiskComparison {
             fields(comparer, name, declared, next, differing, outcome)));
   }
 
-  /** Returns the declared changes that are already pending in Proxmox and will be applied at the guest's next stop. */
+  /**
+   * Returns the declared changes that are already pending in Proxmox and will be applied at the
+   * guest's next stop.
+   */
   private List<KeyDifference> waiting(
       ValueComparer comparer, String name, DiskSetting declared, DiskSetting next) {
     String now = config.value(name);

@@ -64,7 +64,10 @@ public final class EffectRules {
     return hotplug.contains(feature) ? "" : feature + " is not in hotplug";
   }
 
-  /** Returns the effect of changing a key that isn't in PIVM's table. For a running guest, the effect is unknown. */
+  /**
+   * Returns the effect of changing a key that isn't in PIVM's table. For a running guest, the
+   * effect is unknown.
+   */
   Outcome ofUnknownKey() {
     return running
         ? new Outcome(
@@ -74,7 +77,8 @@ public final class EffectRules {
   }
 
   /**
-   * Returns the effect of a value that is already pending in Proxmox, and so applies at the guest's next stop or start.
+   * Returns the effect of a value that is already pending in Proxmox, and so applies at the guest's
+   * next stop or start.
    */
   Outcome alreadyPending() {
     if (!running) {

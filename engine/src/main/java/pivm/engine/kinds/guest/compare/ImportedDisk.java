@@ -23,7 +23,8 @@ public final class ImportedDisk {
       return null;
     }
     if (disk.makesVolume()) {
-      // Only manifests can request new volumes. In a config, this value doesn't refer to any volume.
+      // Only manifests can request new volumes. In a config, this value doesn't refer to any
+      // volume.
       return null;
     }
     if (!(disk instanceof DiskSetting.Attach(String volume, Long bytes, var options))

@@ -77,7 +77,8 @@ final class UndeclaredKeys {
   }
 
   /**
-   * Determines the settings that the guest got on creation, to the extent that they can still be derived from its entry.
+   * Determines the settings that the guest got on creation, to the extent that they can still be
+   * derived from its entry.
    */
   private void readInitialSettings(Inventory inventory) {
     if (desired.origin() instanceof Origin.Clone(int source, _)) {

@@ -61,7 +61,9 @@ final class ValueComparer {
         : ValueComparison.same(key, declared, actual);
   }
 
-  /** A property string that only repeats defaults doesn't require a change, unless it adds a device. */
+  /**
+   * A property string that only repeats defaults doesn't require a change, unless it adds a device.
+   */
   private boolean defaultsOnly(String declared) {
     return !key.numbered() && ValueComparison.normalParts(key, declared).isEmpty();
   }
@@ -87,8 +89,8 @@ final class ValueComparer {
   }
 
   /**
-   * Returns the sorted names of the undeclared parts in the current value, except parts that only repeat a
-   * default.
+   * Returns the sorted names of the undeclared parts in the current value, except parts that only
+   * repeat a default.
    *
    * @param fate selects the parts according to how they are handled
    */
@@ -118,7 +120,9 @@ final class ValueComparer {
         : omitted.of(key, name, part);
   }
 
-  /** Returns the declared value, plus any undeclared parts of the current value that may be kept. */
+  /**
+   * Returns the declared value, plus any undeclared parts of the current value that may be kept.
+   */
   String merged(String declared, @Nullable String actual) {
     if (!composite() || actual == null) {
       return declared;

@@ -313,7 +313,9 @@ final class ClonePlanner {
     return new CloneConfigForecast(guest.type(), storage).of(source);
   }
 
-  /** Predicts the finished clone, so that the same plan can use it as the source of further clones. */
+  /**
+   * Predicts the finished clone, so that the same plan can use it as the source of further clones.
+   */
   ObservedGuest made(String node, long memory) {
     var bare = PredictedGuest.made(guest, node, new TreeMap<>(), memory);
     return PredictedGuest.changed(

@@ -113,8 +113,8 @@ public final class CreationPlanner {
   }
 
   /**
-   * Handles an adopted guest that no longer exists. Its entry doesn't contain an image or template to
-   * create it from.
+   * Handles an adopted guest that no longer exists. Its entry doesn't contain an image or template
+   * to create it from.
    */
   private static GuestPlan lostAdoptedGuest(DesiredGuest guest) {
     String choice =
@@ -190,9 +190,10 @@ public final class CreationPlanner {
   }
 
   /**
-   * Adds a step that runs after the guest is created. The step removes keys that Proxmox sets by default but the entry
-   * declares as unset, and sets a VM's password. Proxmox stores a password in clear text if it is passed at creation, but as a hash if it is set later (qemu-server, src/PVE/API2/Qemu.pm
-   * update_vm_api).
+   * Adds a step that runs after the guest is created. The step removes keys that Proxmox sets by
+   * default but the entry declares as unset, and sets a VM's password. Proxmox stores a password in
+   * clear text if it is passed at creation, but as a hash if it is set later (qemu-server,
+   * src/PVE/API2/Qemu.pm update_vm_api).
    */
   private static void complete(DesiredGuest guest, Map<String, Setting> settings, StepChain chain) {
     var made = new TreeSet<String>();

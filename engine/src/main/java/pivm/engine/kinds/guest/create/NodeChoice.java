@@ -16,7 +16,10 @@ import pivm.proxmox.config.PropertyString;
 import pivm.proxmox.schema.GuestKey;
 import pivm.proxmox.schema.GuestKeys;
 
-/** Chooses the node for a new guest: the declared node if there is one, and otherwise the node that {@link NodePlacement} picks. */
+/**
+ * Chooses the node for a new guest: the declared node if there is one, and otherwise the node that
+ * {@link NodePlacement} picks.
+ */
 final class NodeChoice {
   private final DesiredGuest guest;
   private final Inventory inventory;

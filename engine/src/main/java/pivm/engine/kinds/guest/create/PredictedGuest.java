@@ -14,14 +14,17 @@ import pivm.proxmox.GuestType;
 import pivm.proxmox.config.GuestConfig;
 
 /**
- * Predicts a guest's state after the plan's steps, so that the same plan can clone other guests from it.
+ * Predicts a guest's state after the plan's steps, so that the same plan can clone other guests
+ * from it.
  */
 final class PredictedGuest {
   private PredictedGuest() {}
 
   /**
-   * Returns the settings that Proxmox adds to new guests. They must be predicted so that they can be removed from a clone whose entry declares them as unset (pve-container, src/PVE/API2/LXC.pm; qemu-server, src/PVE/API2/Qemu.pm). The
-   * generated values are placeholders: only their presence matters.
+   * Returns the settings that Proxmox adds to new guests. They must be predicted so that they can
+   * be removed from a clone whose entry declares them as unset (pve-container, src/PVE/API2/LXC.pm;
+   * qemu-server, src/PVE/API2/Qemu.pm). The generated values are placeholders: only their presence
+   * matters.
    */
   private static Map<String, String> generatedSettings(GuestType type) {
     return type == GuestType.LXC

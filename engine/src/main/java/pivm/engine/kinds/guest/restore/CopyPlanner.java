@@ -29,7 +29,8 @@ import pivm.proxmox.GuestType;
 import pivm.proxmox.config.GuestConfig;
 
 /**
- * Plans the restore of a backup as a new guest. The original isn't touched. The copy has the same IP addresses as the original, so its network cards are disconnected.
+ * Plans the restore of a backup as a new guest. The original isn't touched. The copy has the same
+ * IP addresses as the original, so its network cards are disconnected.
  *
  * @param copy the new guest's VMID
  * @param byAssistant true if the copy's name and tags must show that an assistant created it
@@ -83,7 +84,8 @@ public record CopyPlanner(int vmid, int copy, RestoreOptions choices, boolean by
     String name = name(made.saved());
     parameters.put(type == GuestType.QEMU ? "name" : "hostname", Setting.of(name));
     if (type == GuestType.QEMU) {
-      // For a VM, the network cards that are passed explicitly take precedence, so "unique" only generates a new SMBIOS UUID.
+      // For a VM, the network cards that are passed explicitly take precedence, so "unique" only
+      // generates a new SMBIOS UUID.
       parameters.put("unique", Setting.of("1"));
     }
     if (byAssistant) {

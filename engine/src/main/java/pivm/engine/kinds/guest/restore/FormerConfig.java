@@ -26,7 +26,8 @@ import pivm.proxmox.schema.GuestKeys;
 import pivm.proxmox.schema.ValueKind;
 
 /**
- * A guest's configuration with the changes of a run undone. Any part of a value that someone else changed later is kept, and so are changes that can't be undone.
+ * A guest's configuration with the changes of a run undone. Any part of a value that someone else
+ * changed later is kept, and so are changes that can't be undone.
  */
 final class FormerConfig {
   private static final Pattern FIELD =

@@ -135,7 +135,10 @@ record FormerGuest(
       }
     }
 
-    /** True if the field still has the value set by the run, and had a different value before the run. */
+    /**
+     * True if the field still has the value set by the run, and had a different value before the
+     * run.
+     */
     private boolean isRestorable(FieldChange field, @Nullable String is) {
       if (Objects.equals(is, field.from()) || Objects.equals(is, field.to())) {
         return !Objects.equals(is, field.from());

@@ -60,8 +60,9 @@ public record GuestCopy(GuestConfig saved, @Nullable String storage) {
 
   /**
    * Returns the parameters of the restore. Every network card is specified in full and {@code
-   * unique} is not used, because it would give a container the cards from its backup, regardless of the
-   * parameters (pve-container, src/PVE/LXC/Create.pm {@code sanitize_and_merge_config}). If a container's disks are specified explicitly, Proxmox doesn't restore its bind mounts.
+   * unique} is not used, because it would give a container the cards from its backup, regardless of
+   * the parameters (pve-container, src/PVE/LXC/Create.pm {@code sanitize_and_merge_config}). If a
+   * container's disks are specified explicitly, Proxmox doesn't restore its bind mounts.
    *
    * @param card changes each network card
    */
@@ -110,9 +111,9 @@ public record GuestCopy(GuestConfig saved, @Nullable String storage) {
   }
 
   /**
-   * Returns the disks that still point to the original's volumes after a restore: an EFI disk without OVMF,
-   * which no backup holds, and disks with a space in an option (qemu-server, src/PVE/QemuServer.pm
-   * {@code restore_update_config_line}).
+   * Returns the disks that still point to the original's volumes after a restore: an EFI disk
+   * without OVMF, which no backup holds, and disks with a space in an option (qemu-server,
+   * src/PVE/QemuServer.pm {@code restore_update_config_line}).
    */
   SortedSet<String> disksLeftOnOriginal() {
     var keys = new TreeSet<String>();

@@ -83,7 +83,9 @@ public final class RecreationPlanner {
     ObservedGuest old = inventory.guest(vmid);
     if (old != null && old.type() != entry.type()) {
       return refused(
-          "it is not the " + entry.subject() + " that the manifest declares; use another vmid in its entry");
+          "it is not the "
+              + entry.subject()
+              + " that the manifest declares; use another vmid in its entry");
     }
     KindPlanner.Fragment made =
         new GuestPlanner().plan(new DesiredState(List.of(entry)), without(vmid), options);
@@ -271,7 +273,8 @@ public final class RecreationPlanner {
     List<String> made = new ArrayList<>(before);
     List<Step> starts = new ArrayList<>();
     for (Step step : making) {
-      // The data disks are reattached before the start; the steps that follow the start keep their position.
+      // The data disks are reattached before the start; the steps that follow the start keep their
+      // position.
       if (step.operation() instanceof Operation.Start || !starts.isEmpty()) {
         starts.add(step);
         continue;

@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
  * @param until only backups made up to this time are considered; null to consider all
  * @param as the VMID or name of a new guest, or {@link #NEXT}; null to replace the guest
  * @param node null for the guest's node, or for one that has the backup
- * @param live true to start a VM while its data is being restored; otherwise null, so that the field isn't stored
+ * @param live true to start a VM while its data is being restored; otherwise null, so that the
+ *     field isn't stored
  */
 public record RestoreOptions(
     @Nullable String backup,
@@ -24,7 +25,10 @@ public record RestoreOptions(
   /** Replaces the guest with its latest backup. */
   public static final RestoreOptions LATEST = of(null, null);
 
-  /** The value of {@code as} that requests the next free VMID and a name derived from the original's. */
+  /**
+   * The value of {@code as} that requests the next free VMID and a name derived from the
+   * original's.
+   */
   public static final String NEXT = "next";
 
   /**

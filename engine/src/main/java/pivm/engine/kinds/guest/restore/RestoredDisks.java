@@ -20,8 +20,9 @@ import pivm.proxmox.config.GuestConfig;
 
 /**
  * The target storages of a restored container's disks. By default, Proxmox puts all disks on one
- * storage. If any disk is set explicitly, all of them must be; otherwise the remaining disks get no volume, and their files
- * end up on the root disk (pve-container, src/PVE/API2/LXC.pm {@code create_vm}).
+ * storage. If any disk is set explicitly, all of them must be; otherwise the remaining disks get no
+ * volume, and their files end up on the root disk (pve-container, src/PVE/API2/LXC.pm {@code
+ * create_vm}).
  *
  * @param parameters parameters of the API call
  * @param note shown to the user who approves the plan

@@ -191,8 +191,8 @@ public final class ImageKind implements KindObserver {
     }
 
     /**
-     * True if the stored file can be considered up to date without querying the source. A file without a record is
-     * left unchanged; one with a known checksum can be compared directly.
+     * True if the stored file can be considered up to date without querying the source. A file
+     * without a record is left unchanged; one with a known checksum can be compared directly.
      */
     private boolean settled(
         ImagePlace place, String volume, DesiredImage image, OfferedFile offer) {

@@ -46,9 +46,9 @@ final class NodeDownloads {
   }
 
   /**
-   * Checks the URL from the node first, since retries make a failing download slow.
-   * If this check fails for any reason, PIVM transfers the file itself, which also shows if the
-   * node is reachable.
+   * Checks the URL from the node first, since retries make a failing download slow. If this check
+   * fails for any reason, PIVM transfers the file itself, which also shows if the node is
+   * reachable.
    */
   private static UrlCheck checkUrl(
       ImageOperation.Download download, String node, WorkContext context) {

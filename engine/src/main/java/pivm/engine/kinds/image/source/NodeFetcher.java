@@ -55,7 +55,9 @@ final class NodeFetcher {
                 + StoredImages.why(end, fetch.storage(), node));
   }
 
-  /** True if the file already existed. In that case, PIVM didn't create it and must never delete it. */
+  /**
+   * True if the file already existed. In that case, PIVM didn't create it and must never delete it.
+   */
   private static boolean alreadyExisted(TaskEnd end) {
     return end.log().stream().anyMatch(line -> line.contains("no need to download"));
   }

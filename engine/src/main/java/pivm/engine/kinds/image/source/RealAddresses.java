@@ -5,7 +5,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import pivm.engine.kinds.image.WebAddresses;
 
 /**
- * Holds the full URLs of sources, since plans and journals only contain them with the secrets removed. They are kept in memory only; a later run reads them from the manifest again.
+ * Holds the full URLs of sources, since plans and journals only contain them with the secrets
+ * removed. They are kept in memory only; a later run reads them from the manifest again.
  */
 public final class RealAddresses {
   private final Map<String, String> real = new ConcurrentHashMap<>();

@@ -86,7 +86,8 @@ final class SourceReader {
           return new Found(unnamed ? newest.withVersion(version) : newest, found.listed());
         }
       } catch (WebException incomplete) {
-        // The latest folder may still be incomplete, so an older one is tried. There is no point in trying another folder if the server is unreachable.
+        // The latest folder may still be incomplete, so an older one is tried. There is no point in
+        // trying another folder if the server is unreachable.
         if (!incomplete.lasting()) {
           throw incomplete;
         }

@@ -12,7 +12,8 @@ import java.util.concurrent.LinkedBlockingDeque;
 import pivm.engine.model.manifest.Checksum;
 
 /**
- * Computes a checksum in a separate thread, in parallel with reading and writing. A single thread borrows buffers with {@link #buffer}; they are reused after hashing.
+ * Computes a checksum in a separate thread, in parallel with reading and writing. A single thread
+ * borrows buffers with {@link #buffer}; they are reused after hashing.
  */
 final class StreamHasher implements AutoCloseable {
   static final int BUFFER = 1 << 18;

@@ -14,8 +14,8 @@ import pivm.engine.run.work.WorkContext;
 import pivm.engine.run.work.WorkEnd;
 
 /**
- * Restores the interfaces to their state before the last confirmed change. The restore is a network change
- * like any other.
+ * Restores the interfaces to their state before the last confirmed change. The restore is a network
+ * change like any other.
  */
 public final class NetworkRestore {
   private final NodeNetworks networks;

@@ -78,7 +78,10 @@ final class NetworkStaging {
     return networks.read(node).pending();
   }
 
-  /** Returns the network without pending changes. Reverts any pending changes that PIVM made earlier. */
+  /**
+   * Returns the network without pending changes. Reverts any pending changes that PIVM made
+   * earlier.
+   */
   private NodeNetwork withoutOwnChanges(NetworkOperation.Stage stage)
       throws Wrong, InterruptedException {
     String node = stage.node();

@@ -153,7 +153,9 @@ class RecreationPlannerTest {
             "998/destroy");
     world.stoppedVm(310, VM + DATA);
     assertThat(refusal(recreate(world, vm(""))))
-        .contains("keeps-disks-of-310 has been holding the guest's scsi1", "the guest has another scsi1 now");
+        .contains(
+            "keeps-disks-of-310 has been holding the guest's scsi1",
+            "the guest has another scsi1 now");
     world.stoppedVm(998, "name: keeps-disks-of-310").stoppedVm(310, VM);
     assertThat(stepIds(recreate(world, vm("")))).endsWith("310/create", "998/destroy");
   }
