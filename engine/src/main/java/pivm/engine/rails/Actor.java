@@ -12,7 +12,7 @@ public sealed interface Actor {
   record Timer(String unit) implements Actor {}
 
   /**
-   * A commit of the repository that a cluster follows. Merging the commit approved any permissions
+   * A commit of the repository that a cluster follows. Merging the commit counts as approval of any permissions
    * that its manifests grant.
    *
    * @param id abbreviated

@@ -22,12 +22,12 @@ public record Answer(Question question, When when, String by, Instant at, boolea
     /** The answer applies to the current run and comes from the user who started it. */
     NOW,
     /**
-     * The answer applies to the current run and is given as the id from an earlier call: {@code
+     * The answer applies to the current run and is given by passing the id that an earlier call returned: {@code
      * --confirm ID}.
      */
     NOW_BY_ID,
     /**
-     * Everything is applied now except the restart; the changes that need one wait until the guest
+     * Everything is applied now except the restart; the changes that need a restart wait until the guest
      * next restarts.
      */
     LATER,
@@ -136,7 +136,7 @@ public record Answer(Question question, When when, String by, Instant at, boolea
 
   /**
    * Explains why this answer no longer counts now that the question is being asked again. An
-   * advance approval may be a week old, so it only becomes invalid if more would be lost. An answer
+   * advance approval may be a week old, so it only becomes invalid if the action would now destroy more than the user approved. An answer
    * for the current run becomes invalid after any change to the guest.
    *
    * @return empty if it counts

@@ -12,7 +12,7 @@ import java.time.Instant;
  */
 public record BootTime(Instant at, Duration uptime) {
 
-  /** The minimum tolerance between two readings of the same start. */
+  /** The minimum tolerance when comparing two readings of a guest's start time. */
   private static final Duration LEAST = Duration.ofSeconds(5);
 
   /** The maximum tolerance. */
@@ -25,7 +25,7 @@ public record BootTime(Instant at, Duration uptime) {
   /**
    * True if the guest was restarted between two readings. A restart moves the start time forward by
    * at least the uptime in the first reading, so half of that uptime is used as the tolerance. If
-   * the guest seems to have started earlier, the second reading just had less delay.
+   * the guest seems to have started earlier, the second reading was simply less delayed than the first.
    */
   boolean isOlderThan(BootTime later) {
     Duration half = uptime.dividedBy(2);

@@ -18,10 +18,9 @@ import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.TextDigest;
 
 /**
- * Generates commands that grant missing privileges on a path without removing any. A role on a path
+ * Generates commands that grant missing privileges on a path without removing existing ones. A role on a path
  * replaces all inherited roles (pve-access-control, src/PVE/AccessControl.pm {@code roles}), so the
- * new role also contains the existing privileges. The commands create the role, because {@code
- * PIVM} only exists if set-up has run.
+ * new role also contains the existing privileges. The commands create the role, because the role {@code PIVM} only exists if set-up has run.
  *
  * @param who {@code USER@REALM} or {@code USER@REALM!TOKEN}; null if unknown
  * @param rights the current privileges
@@ -37,7 +36,7 @@ public record GrantCommands(
 
   /**
    * Paths of the same type get the same privileges, so that they can share a role. A token has at
-   * most the privileges of its user, so the user may need to be granted them too.
+   * most the privileges of its user, so the user may need to be granted the same privileges.
    *
    * @param missing privileges by path
    */

@@ -72,7 +72,7 @@ public record GuestDisk(GuestType type, String key, String value, @Nullable Disk
     return read(type, key, value).setting() instanceof DiskSetting.CdRom;
   }
 
-  /** Returns the id of the volume, or its path; the whole text if that can't be parsed. */
+  /** Returns the id of the volume, or its path; the whole value if the value can't be parsed. */
   public String volume() {
     return setting == null ? value : setting.volume();
   }

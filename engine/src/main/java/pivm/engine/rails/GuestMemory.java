@@ -12,7 +12,7 @@ public final class GuestMemory {
 
   /**
    * Returns the memory that is currently allocated to the guest, not its usage or its balloon's
-   * target. A running VM can have more than its configuration shows, but never less.
+   * target. A running VM can have more memory than its configuration shows, but never less.
    *
    * @return null if unknown
    */
@@ -36,7 +36,7 @@ public final class GuestMemory {
     return config == null ? reported(guest) : parse(config.next("memory"));
   }
 
-  /** Returns the value from the cluster's list, if the configuration was not read. */
+  /** Returns the value from the cluster's resource list if the configuration was not read. */
   private static @Nullable Long reported(ObservedGuest guest) {
     return guest.maxMemory() > 0 ? guest.maxMemory() : null;
   }

@@ -6,7 +6,7 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The role of a guest for PIVM and for its own cluster.
+ * The services that a guest provides to PIVM and to its own cluster.
  *
  * @param vital the service that PIVM depends on; null if none is known
  * @param servers addresses in the settings that belong to this guest, in lower case: of a storage,

@@ -29,10 +29,10 @@ public record Hold(
     UNHEALTHY,
     /** A person has started or stopped the guest contrary to its entry. */
     SWITCHED,
-    /** A person has moved the guest, or undone a run, contrary to its entry. */
+    /** A person has moved the guest or undone a run, so the guest no longer matches its entry. */
     CHANGED;
 
-    /** Earlier releases stored only the reason. */
+    /** Earlier releases stored only the reason for a hold, not its cause. */
     private static final Pattern SWITCHING =
         Pattern.compile("(?:started|shut down|powered off) by ");
 
@@ -82,8 +82,7 @@ public record Hold(
   }
 
   /**
-   * True if the hold only prevents PIVM from reverting a manual change. A command that names the
-   * guest can still change it.
+   * True if the hold only prevents PIVM from reverting a manual change. A command that names the guest explicitly can still change the guest.
    */
   public boolean isByHand() {
     return cause == Cause.SWITCHED || cause == Cause.CHANGED;

@@ -79,7 +79,7 @@ public record MemoryEffect(String node, @Nullable Long bytes, long whole, @Nulla
     return new MemoryEffect(migrate.target(), memory, 0, node);
   }
 
-  /** Uses the larger of the planned and the observed increase. */
+  /** Uses the planned or the observed memory increase, whichever is larger. */
   private static MemoryEffect atLeast(
       Step step, String node, @Nullable Long whole, long alreadyPromised) {
     if (whole == null) {

@@ -51,7 +51,7 @@ public sealed interface NodeMemory {
   }
 
   /**
-   * A node whose memory is unknown, so that no more can be allocated.
+   * A node whose memory is unknown, so that no more memory can be allocated on it.
    *
    * @param reason such as {@code the memory of vm 105 is unknown}
    */

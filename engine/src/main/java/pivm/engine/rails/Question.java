@@ -41,15 +41,15 @@ public record Question(
   /** The answer that approves a question if no data is lost. */
   public static final String YES = "yes";
 
-  /** The end of a message about a permission in a manifest that isn't approved yet. */
+  /** The text appended to a message if a manifest's permission hasn't been approved yet. */
   public static final String ONLY_BY_PERSON =
       ", which applies to assistants once a person has approved this entry";
 
   /** The type of loss. */
   public enum Loss {
-    /** Data is lost that only a backup can restore. The user has to type the guest's name. */
+    /** The action destroys data that can only be restored from a backup. The user has to type the guest's name. */
     DATA,
-    /** Only a restart, which can be postponed while everything else is done. */
+    /** The action is only a restart, which can be postponed while the other changes are applied. */
     RESTART,
     /** Anything else, such as a guest that is powered off. */
     SERVICE
@@ -88,8 +88,7 @@ public record Question(
   }
 
   /**
-   * Returns an identifier that stays the same as long as the actions and losses do. The id, in
-   * contrast, changes with each plan.
+   * Returns an identifier that stays the same as long as the actions and losses don't change. The question's id, in contrast, changes with each plan.
    */
   public String key() {
     return TextDigest.of(
@@ -131,8 +130,7 @@ public record Question(
   }
 
   /**
-   * True if the typed text approves the question. The guest's name is always accepted, because it
-   * is stricter than "yes".
+   * True if the typed text approves the question. The guest's name is always accepted, because typing it is a stronger confirmation than "yes".
    */
   public boolean isApprovedBy(@Nullable String typed) {
     return typed != null && (typed.strip().equals(word()) || typed.strip().equals(name()));

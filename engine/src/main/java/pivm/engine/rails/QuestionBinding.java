@@ -168,7 +168,7 @@ public record QuestionBinding(
         new TreeSet<>());
   }
 
-  /** Replaces the snapshots, if they were not read again. */
+  /** Replaces the list of snapshots, for use when the snapshots were not read again. */
   public QuestionBinding withSnapshots(SortedSet<String> names) {
     return new QuestionBinding(
         vmid, type, name, meaning, booted, power, disks, names, protection, ha, ports);

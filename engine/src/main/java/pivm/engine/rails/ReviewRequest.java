@@ -209,7 +209,7 @@ public record ReviewRequest(
     return vmids;
   }
 
-  /** An answer about a restart doesn't concern backups. */
+  /** Answers about restarts have no bearing on backups. */
   private static boolean isAbout(Question question, Set<String> losses) {
     return question.steps().stream().anyMatch(losses::contains);
   }
@@ -239,7 +239,7 @@ public record ReviewRequest(
     return draft.done();
   }
 
-  /** A mutable copy, for changing single components. */
+  /** A mutable copy that is used to change individual components. */
   private static final class Draft {
     private Plan plan;
     private Inventory inventory;

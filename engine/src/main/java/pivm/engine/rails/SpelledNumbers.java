@@ -82,7 +82,7 @@ public final class SpelledNumbers {
   }
 
   /**
-   * Returns a share in percent. It is rounded down, so that an exceeded limit never appears to be
+   * Returns a share in percent. The value is rounded down, so that an exceeded limit never appears to be
    * met.
    */
   public static long percent(long part, long whole) {

@@ -368,7 +368,7 @@ class OtherRailsTest {
                 new Storage.Volume("local:backup/vzdump-lxc-211-a", "backup", 211, 1, "tar", 9))
             .create(211, "pve-01", 512);
     assertThat(said(world.review(), Rail.DECISION, "211/create"))
-        .contains("finish it first: pivm guest recreate 211")
+        .contains("finish the re-creation first: pivm guest recreate 211")
         .doesNotContain("no longer exists");
   }
 }

@@ -45,7 +45,7 @@ public record BackupJob(
   }
 
   /**
-   * Returns when the job should have made a newer backup.
+   * Returns the time by which the job should have made a newer backup.
    *
    * @param last the time of the guest's last backup
    * @return null if none is due yet, or the schedule can't be read

@@ -41,7 +41,7 @@ public record BackupStatus(
    *
    * @param jobs null if they could not be read
    * @param backups all that could be read
-   * @param zone in which the jobs are scheduled
+   * @param zone the time zone in which the jobs are scheduled
    */
   public static BackupStatus of(
       Inventory seen,
@@ -162,7 +162,7 @@ public record BackupStatus(
         visible, known, rights.has("/storage", "Datastore.Audit") ? unread : List.of());
   }
 
-  /** Returns the guests that are known to have a gap. */
+  /** Returns the guests that are known to have a gap in their backup coverage. */
   public List<GuestBackup> having(BackupGap gap) {
     return guests.values().stream()
         .filter(one ->

@@ -35,7 +35,7 @@ public record GuestBackup(
     }
   }
 
-  /** How well a guest is backed up, the worst first. */
+  /** The levels of a guest's backup coverage, from worst to best. */
   public enum State {
     /** No job includes the guest, and it has no backup. */
     NOT_BACKED_UP,
@@ -45,7 +45,7 @@ public record GuestBackup(
     OVERDUE,
     /** The guest has a backup, but no job makes new ones. */
     NO_JOB,
-    /** Its jobs or backups could not be read. */
+    /** The guest's jobs or backups could not be read. */
     UNKNOWN,
     CURRENT
   }

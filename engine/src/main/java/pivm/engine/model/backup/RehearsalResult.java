@@ -44,7 +44,7 @@ public record RehearsalResult(
     output = List.copyOf(output);
   }
 
-  /** Creates a result that doesn't describe its copy. */
+  /** Creates a result without details of the restored copy. */
   public RehearsalResult(
       int vmid,
       Instant at,
@@ -59,8 +59,7 @@ public record RehearsalResult(
   }
 
   /**
-   * Returns the part of the result that belongs to this guest, rather than an earlier one with the
-   * same VMID.
+   * Returns the part of the result that belongs to this guest, rather than to an earlier guest with the same VMID.
    *
    * @param made when the guest was created; null if unknown
    * @return null if none of the result belongs to this guest
@@ -80,12 +79,12 @@ public record RehearsalResult(
     return outcome == Outcome.FAILED;
   }
 
-  /** Returns how long the guest took to come back. */
+  /** Returns how long it took to restore and start the copy. */
   public Duration took() {
     return restoring.plus(starting);
   }
 
-  /** Keeps the time of the last successful rehearsal if this one didn't succeed. */
+  /** Keeps the time of the last successful rehearsal if this rehearsal failed to prove the backup. */
   public RehearsalResult after(@Nullable RehearsalResult earlier) {
     Instant last =
         cameBack() ? at : earlier == null || !isOfSameGuest(earlier) ? null : earlier.proven();

@@ -16,7 +16,7 @@ import pivm.engine.model.inventory.ObservedGuest;
 public record RehearsedCopy(
     String identity, String name, int vmid, String node, CopyPhase ended, List<String> lacking) {
 
-  /** The phases of a rehearsal, in their order. */
+  /** The phases of a rehearsal, in the order in which they run. */
   public enum CopyPhase {
     /** The guests that this guest depends on are restored. */
     NEEDS,
@@ -29,7 +29,7 @@ public record RehearsedCopy(
     lacking = List.copyOf(lacking);
   }
 
-  /** Only the name is compared if the guest's configuration wasn't read. */
+  /** If the guest's configuration wasn't read, only the guest's name is compared. */
   boolean isOf(ObservedGuest guest) {
     return guest.config() == null
         ? name.equals(guest.name())

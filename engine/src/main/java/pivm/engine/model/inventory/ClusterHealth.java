@@ -227,7 +227,7 @@ public record ClusterHealth(
                   + gib(promised)
                   + " of "
                   + gib(total)
-                  + "); nothing more can be started there"));
+                  + "); no more guests can be started on this node"));
     }
   }
 

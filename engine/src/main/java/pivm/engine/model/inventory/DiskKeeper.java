@@ -28,7 +28,7 @@ public final class DiskKeeper {
   public static String unfinished(int vmid, ObservedGuest keeper) {
     return "its re-creation was interrupted, and "
         + keeper.subject()
-        + " may have its data disks; to finish it: pivm guest recreate "
+        + " may hold its data disks; to finish the re-creation: pivm guest recreate "
         + vmid;
   }
 

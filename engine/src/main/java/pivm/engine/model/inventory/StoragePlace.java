@@ -25,7 +25,7 @@ public record StoragePlace(Storage storage, String node, Storage.@Nullable Use u
   }
 
   /**
-   * Returns the usage from 0 to 1; null if unknown. Calculated from the free space, because file
+   * Returns the usage from 0 to 1; null if unknown. The usage is calculated from the free space, because file
    * systems reserve some blocks for root, so that used and free space don't add up to the total.
    */
   public @Nullable Double full() {

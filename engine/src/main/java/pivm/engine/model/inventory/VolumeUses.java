@@ -9,7 +9,7 @@ import java.util.regex.Pattern;
 /**
  * The volumes that guests use in their current configuration, pending changes and snapshots.
  *
- * @param uses every volume in a configuration, also if given as a path on a node
+ * @param uses every volume in a configuration, including volumes given as a path on a node
  * @param unread guests whose configuration could not be read, so that their volumes are unknown
  */
 public record VolumeUses(List<Use> uses, List<UnreadPart> unread) {
@@ -49,8 +49,7 @@ public record VolumeUses(List<Use> uses, List<UnreadPart> unread) {
     }
 
     /**
-     * Returns true if both volumes refer to the same file or device, even through another storage
-     * or a path.
+     * Returns true if both volumes refer to the same file or device, even if one of them reaches it through another storage or a path.
      */
     public boolean names(String other) {
       return volume.equals(other) || lastPart(volume).equals(lastPart(other));
@@ -88,7 +87,7 @@ public record VolumeUses(List<Use> uses, List<UnreadPart> unread) {
     return found;
   }
 
-  /** Returns the matching volumes that other guests use. */
+  /** Returns the volumes that match the condition and are used by other guests. */
   public List<Use> byOthers(int vmid, Predicate<Use> what) {
     return uses.stream().filter(use -> use.vmid() != vmid && what.test(use)).toList();
   }

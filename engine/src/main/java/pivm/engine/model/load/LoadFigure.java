@@ -12,12 +12,12 @@ public enum LoadFigure {
   CPU("cpu", 0.9),
   /** In bytes. */
   MEMORY("mem", Double.MAX_VALUE),
-  /** The corresponding figure for a node. */
+  /** The memory in use on a node. */
   NODE_MEMORY("memused", Double.MAX_VALUE),
   /** The used bytes of a node's root file system. */
   ROOT_USED("rootused", Double.MAX_VALUE),
   ROOT_SIZE("roottotal", Double.MAX_VALUE),
-  /** In bytes per second, like all following figures. */
+  /** This metric and all following ones are in bytes per second. */
   DISK_READ("diskread", Double.MAX_VALUE),
   DISK_WRITE("diskwrite", Double.MAX_VALUE),
   NETWORK_IN("netin", Double.MAX_VALUE),

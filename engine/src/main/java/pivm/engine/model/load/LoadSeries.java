@@ -17,8 +17,7 @@ import org.jspecify.annotations.Nullable;
 public record LoadSeries(List<Point> points) {
 
   /**
-   * The period, in seconds, over which the current value is averaged. It is also the longest gap
-   * allowed within a shortage.
+   * The period, in seconds, over which the current value is averaged. This period is also the longest interruption after which a shortage still counts as continuous.
    */
   private static final long SPAN = 300;
 

@@ -62,7 +62,7 @@ public final class DeclaredField {
     };
   }
 
-  /** Returns the fields of an entry that can declare a recorded field. */
+  /** Returns the entry fields that correspond to a field recorded in PIVM's history. */
   public static List<List<String>> paths(GuestType type, String recorded) {
     return switch (recorded) {
       case "power" -> List.of(List.of("state"));

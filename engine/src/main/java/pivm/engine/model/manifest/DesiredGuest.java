@@ -19,8 +19,7 @@ import pivm.proxmox.GuestType;
  *     tags}, …): everything that is compared, and secrets, which are only written. Disks are in the
  *     manifest's form, {@code STORAGE:SIZE[,options]}, which {@link DiskSetting} reads. The host
  *     name is not included
- * @param shortDisk true if the root disk is declared as {@code STORAGE:SIZE} only, which leaves its
- *     options open
+ * @param shortDisk true if the root disk is declared as {@code STORAGE:SIZE} only, which leaves its options unmanaged
  * @param doubts by config key, the reason why Proxmox might refuse a setting: such a setting is
  *     only valid if the guest already has it, and is never written
  * @param creation by Proxmox parameter ({@code password}, {@code ssh-public-keys}): sent at
@@ -109,7 +108,7 @@ public record DesiredGuest(
   /** The changes that need a backup if no snapshot is possible. */
   public enum BackedUp implements RecordText.Added {
     ALL,
-    /** Only changes to disks. Other changes can be reverted without a backup. */
+    /** Only changes to disks. Only changes to disks or secrets need a backup; other changes can be reverted without one. */
     DISKS;
 
     @Override
@@ -149,7 +148,7 @@ public record DesiredGuest(
     return nodePolicy == NodePolicy.PIN;
   }
 
-  /** True if another entry declares the same values, regardless of its position in the file. */
+  /** True if another entry declares the same values. The entries' positions in the file are ignored. */
   public boolean declaresAs(DesiredGuest other) {
     return at(other.place, other.doubts).equals(other);
   }
@@ -190,7 +189,7 @@ public record DesiredGuest(
   }
 
   /**
-   * Returns the warnings about values that an earlier entry did not have.
+   * Returns the warnings about values that are new since the earlier version of the entry.
    *
    * @param before null if there was no earlier entry
    */

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param os the name that users give it; entries with the same name are versions of the same image
  * @param version null for the latest version, or if not declared
- * @param filename the file name on the storage; null for that of the source
+ * @param filename the file name on the storage; null to use the source's file name
  * @param checksum of the source's file, before it is unpacked; null if not declared
  * @param checksumUrl a list of checksums; null if not declared
  * @param content {@code iso}, {@code vztmpl} or {@code import}; null to derive it from the file

@@ -48,7 +48,7 @@ public sealed interface DiskSetting {
   }
 
   /**
-   * Returns the part without size and options: a volume id, a path, the volume to create, or the
+   * Returns the disk's value without its size and options: a volume id, a path, the volume to create, or the
    * medium of a CD-ROM drive.
    */
   default String volume() {
@@ -69,7 +69,7 @@ public sealed interface DiskSetting {
   }
 
   /**
-   * A volume of this size, which is created if it is missing.
+   * A volume of the given size, which is created if it is missing.
    *
    * @param bytes null if Proxmox or the source determines the size, in which case the size isn't
    *     compared; 0 for a container's directory without a size limit

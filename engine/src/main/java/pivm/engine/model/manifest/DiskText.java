@@ -157,7 +157,7 @@ public final class DiskText {
     return allocate(named.storage, only(Size.parse(named.name), bytes));
   }
 
-  /** Proxmox ignores a second size, so the guest would never match it. */
+  /** Proxmox ignores a second size, so the guest would never match the declared value. */
   private long only(long size, @Nullable Long second) {
     if (second != null && second != size) {
       throw wrong("has two sizes; remove size=");
@@ -183,7 +183,7 @@ public final class DiskText {
   }
 
   /**
-   * Avoids a regular expression, because this is called several times for every disk of every
+   * This method avoids a regular expression, because it is called several times for every disk of every
    * guest.
    */
   private static boolean isStorageId(String text) {

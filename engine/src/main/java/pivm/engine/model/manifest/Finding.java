@@ -18,7 +18,7 @@ public record Finding(Severity severity, Place place, String subject, String mes
     return severity == Severity.ERROR;
   }
 
-  /** Errors outside a file, such as in a variable, have no line. */
+  /** An error that isn't in a file, such as one in a variable, has no line number. */
   @Override
   public String toString() {
     return (place.line() == 0 ? place.file() : place)

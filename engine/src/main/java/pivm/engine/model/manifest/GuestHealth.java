@@ -21,12 +21,12 @@ public record GuestHealth(
 
   private static final String BACK = " before but not after it, it reverts";
 
-  /** Returns the note in a plan about the automatic rollback of the guest. */
+  /** Returns the plan's note about the guest's automatic rollback. */
   public String promise() {
     return "if " + words() + BACK;
   }
 
-  /** True if a note in a plan is about an automatic rollback. */
+  /** True if a plan's note is about an automatic rollback. */
   public static boolean isPromise(String note) {
     return note.endsWith(BACK);
   }

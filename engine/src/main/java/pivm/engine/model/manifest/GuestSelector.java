@@ -30,7 +30,7 @@ public sealed interface GuestSelector {
    * @param pattern with {@code *} for any text and {@code ?} for one character
    */
   record Name(String pattern) implements GuestSelector {
-    /** True if it is a single name without wildcards. */
+    /** True if the selector is a single name without wildcards. */
     public boolean exact() {
       return !pattern.contains("*") && !pattern.contains("?");
     }
@@ -85,7 +85,7 @@ public sealed interface GuestSelector {
   }
 
   /**
-   * True if it selects a guest.
+   * True if the selector matches the guest.
    *
    * @param pool null if the guest is in none
    * @param node null if not known

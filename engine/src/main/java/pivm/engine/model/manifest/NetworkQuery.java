@@ -17,7 +17,7 @@ public sealed interface NetworkQuery {
       Pattern.compile(
           "(?:\\p{XDigit}{2}[:-]){5}\\p{XDigit}{2}|(?:\\p{XDigit}{4}\\.){2}\\p{XDigit}{4}");
 
-  /** A single address is a network with the longest prefix. */
+  /** A single address is treated as a network with the longest possible prefix. */
   record Addresses(Subnet network) implements NetworkQuery {}
 
   /**
@@ -52,7 +52,7 @@ public sealed interface NetworkQuery {
   }
 
   /**
-   * True if it selects a guest.
+   * True if the query matches the guest.
    *
    * @param reported the addresses that the running guest reports
    */

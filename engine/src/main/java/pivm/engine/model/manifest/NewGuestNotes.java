@@ -45,7 +45,7 @@ public final class NewGuestNotes {
     return STORAGE + "its disk goes to " + id + ", which supports snapshots";
   }
 
-  /** True if every view must show this note of a plan. */
+  /** True if this note must be shown in every view of a plan. */
   public static boolean isTold(String note) {
     return note.startsWith(MISSING) || note.startsWith(STORAGE);
   }

@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 
 /**
  * The order in which guests start, derived from the {@code needs} field of their entries. Guests
- * shut down in the opposite order. A guest without an entry needs nothing.
+ * shut down in the opposite order. A guest without an entry has no dependencies.
  */
 public final class StartOrder {
   private static final Pattern VMIDS = Pattern.compile("(\\d{1,9})(?:\\s*-\\s*(\\d{1,9}))?");
@@ -43,7 +43,7 @@ public final class StartOrder {
   /**
    * Returns the order of the declared guests.
    *
-   * @param desired all entries: a guest may need another one through a third
+   * @param desired all entries: a guest may depend on another guest indirectly
    */
   public static StartOrder of(DesiredState desired) {
     boolean any = desired.guests().stream().anyMatch(guest -> !guest.needs().names().isEmpty());
@@ -119,7 +119,7 @@ public final class StartOrder {
 
   /**
    * Sorts guests into groups that start one after the other. The guests of a group don't need each
-   * other. Guests in a cycle, which no valid manifest has, come last.
+   * other. Guests that form a cycle come last, although a valid manifest has no cycles.
    */
   public List<SortedSet<Integer>> waves(Collection<Integer> vmids) {
     var left = new TreeMap<Integer, SortedSet<Integer>>();

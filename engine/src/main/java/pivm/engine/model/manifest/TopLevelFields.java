@@ -4,7 +4,7 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.text.JsonTree;
 import pivm.engine.text.JsonTreeReader;
 
-/** Reads single top-level fields of any manifest. */
+/** Reads individual top-level fields of any manifest. */
 public final class TopLevelFields {
   private TopLevelFields() {}
 

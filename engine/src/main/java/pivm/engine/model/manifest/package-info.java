@@ -1,4 +1,4 @@
-/** The declared resources, as read from manifests. Pure: converts text to records and findings. */
+/** The declared resources, as read from manifests. This package converts text to records and findings without side effects. */
 @NullMarked
 package pivm.engine.model.manifest;
 

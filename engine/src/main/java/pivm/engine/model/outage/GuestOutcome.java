@@ -23,8 +23,7 @@ public record GuestOutcome(
   public enum Fate {
     STAYS_DOWN,
     /**
-     * Proxmox starts the guest on a node that doesn't have enough memory, because it doesn't check
-     * first.
+     * The guest is started on a node with too little memory, because Proxmox doesn't check the memory first.
      */
     NO_ROOM,
     UNKNOWN,

@@ -38,7 +38,7 @@ final class HaPlacement {
     return OperationCalls.serviceId(guest.type(), guest.vmid());
   }
 
-  /** Moves a guest's load from its previous node to the given node. */
+  /** Transfers a guest's load from its previous node to the given node. */
   void put(ObservedGuest guest, String node) {
     remove(guest);
     if (nodes.contains(node)) {
@@ -86,6 +86,6 @@ final class HaPlacement {
     }
     return preferred.isEmpty()
         ? "its strict HA rule allows no other node"
-        : "an HA rule separates it from guests on " + String.join(", ", preferred);
+        : "an HA rule keeps it apart from guests on " + String.join(", ", preferred);
   }
 }

@@ -40,7 +40,7 @@ final class OutagePrediction {
           "suspending",
           "suspended");
 
-  /** The first of these locks is removed at boot, and the others allow a start. */
+  /** Proxmox removes the first of these locks at boot, and the other locks don't prevent a start. */
   private static final Set<String> BOOT_LOCKS = Set.of("backup", "mounted", "suspended");
 
   /** Failures after which HA can try another node. Migrations fail too if a volume is missing. */
@@ -134,7 +134,7 @@ final class OutagePrediction {
         : GuestOutcome.unknown(guest, "the HA resources could not be read");
   }
 
-  /** Returns the reason why HA doesn't start one of its guests; null if it does. */
+  /** Returns the reason why HA doesn't start a guest that it manages; null if HA starts it. */
   private @Nullable GuestOutcome notStartedByHa(ObservedGuest guest) {
     HaResource resource = Objects.requireNonNull(guest.ha());
     if (!resource.keepsRunning()) {
@@ -266,7 +266,7 @@ final class OutagePrediction {
         null, quorate, "", List.of(), false, servers.follow(memory.check(outcomes, true)));
   }
 
-  /** HA starts its guests independently; they are counted last. */
+  /** HA starts its guests independently of the boot order, so the prediction counts them last. */
   private List<ObservedGuest> inBootOrder() {
     return guests.stream()
         .filter(guest -> inventory.online(guest.node()))

@@ -16,7 +16,7 @@ import pivm.proxmox.schema.GuestKey;
 import pivm.proxmox.schema.GuestKeys;
 
 /**
- * The resources that a node needs to start a guest, with the guest's pending changes applied.
+ * The resources that a node must provide for a guest to start, with the guest's pending changes applied.
  *
  * @param cpus the virtual CPUs of a VM; 0 for a container, which starts with fewer CPUs if
  *     necessary
@@ -24,9 +24,9 @@ import pivm.proxmox.schema.GuestKeys;
 public record StartNeeds(List<Item> items, int cpus) {
   /** The kinds of things. */
   public enum Sort {
-    /** A storage with a volume that replication copies. */
+    /** A storage that holds a replicated volume. */
     DISK,
-    /** A storage with a volume that replication leaves out. */
+    /** A storage that holds a volume that is excluded from replication. */
     UNREPLICATED_DISK,
     /** A storage for a cloud-init drive, which is created again if it is missing. */
     STORAGE,

@@ -12,8 +12,7 @@ import pivm.engine.model.outage.StartNeeds.Sort;
 import pivm.proxmox.config.GuestConfig;
 
 /**
- * Propagates the outcome for a guest that serves a storage to the guests that have disks on that
- * storage.
+ * Propagates the outcome of a guest that acts as a storage server to the guests that have disks on its storage.
  */
 final class StorageServers {
   private final Map<String, Integer> servers;
@@ -51,7 +50,7 @@ final class StorageServers {
     return List.copyOf(all.values());
   }
 
-  /** The reason doesn't name the server, because the user may not be allowed to see it. */
+  /** The reason doesn't name the server, because the user may not be allowed to see that guest. */
   private static GuestOutcome without(String storage, GuestOutcome server, ObservedGuest user) {
     boolean down = server.fate() == Fate.STAYS_DOWN;
     String reason =

@@ -19,7 +19,7 @@ import pivm.proxmox.config.GuestConfig;
  */
 public final class CallFields {
   /**
-   * Replaces values that must not be in a journal. {@code ShownValue} also uses it for parts of
+   * The placeholder for values that must not appear in a journal. {@code ShownValue} also uses it for parts of
    * values.
    */
   public static final String HIDDEN = "(hidden)";

@@ -101,7 +101,7 @@ public record Change(
         && (field.path().equals(reported.path()) || field.path().startsWith(reported.path() + "."));
   }
 
-  /** True if a difference from the entry is only reported. */
+  /** True if a difference from the entry is reported but not corrected. */
   public boolean reports() {
     return fields.stream().anyMatch(field -> field.effect() == ChangeEffect.REPORTED);
   }
@@ -118,7 +118,7 @@ public record Change(
     return fields.stream().filter(FieldChange::isLeft).map(FieldChange::path).toList();
   }
 
-  /** True if a value is pending until the guest's next start, and the plan doesn't restart it. */
+  /** True if a value is pending until the guest's next start, and the plan doesn't restart the guest. */
   public boolean waits() {
     return fields.stream().anyMatch(field -> field.effect() == ChangeEffect.PENDING);
   }

@@ -20,7 +20,7 @@ public enum ChangeAction {
   /** The object exists but isn't declared, so it is only reported. */
   REPORT("report", "?"),
   /**
-   * The guest is declared and existed before, but its entry can't restore it: a user has to decide.
+   * The guest is declared but no longer exists. Its entry can't restore its data, so a user has to decide what to do.
    */
   GONE("gone", "x");
 
@@ -37,7 +37,7 @@ public enum ChangeAction {
     return word;
   }
 
-  /** Returns the action for a word. Unknown words mean a change. */
+  /** Returns the action with the given name. Unknown words mean a change. */
   public static ChangeAction of(String word) {
     return Stream.of(values())
         .filter(action -> action.word.equals(word))

@@ -8,7 +8,7 @@ import java.util.TreeMap;
 import pivm.engine.model.inventory.UnreadPart;
 
 /**
- * The share of the declared objects that was compared. Without a complete comparison, nothing may
+ * The proportion of declared objects that were compared with the cluster. Without a complete comparison, nothing may
  * be reported as in sync.
  *
  * @param compares false for the plan of a command, which compares nothing

@@ -11,7 +11,7 @@ public record DestructiveAction(Kind kind, String words, boolean obvious) {
     this(kind, words, false);
   }
 
-  /** The kinds of destructive actions. Some can be permanently approved in a manifest. */
+  /** The kinds of destructive actions. Some actions can be permanently approved in a manifest. */
   public enum Kind {
     DESTROY(false),
     STOP(false),
@@ -21,14 +21,14 @@ public record DestructiveAction(Kind kind, String words, boolean obvious) {
     ROLLBACK(false),
     /**
      * A rollback to the snapshot that the same run took before the update. The rollback only
-     * discards that run's changes, so requesting it in a manifest counts as approval.
+     * discards that run's changes, so requesting the rollback in a manifest counts as approval.
      */
     UNDO_UPGRADE(true),
     DELETE_SNAPSHOT(false),
     DELETE_VOLUME(false),
     DETACH(false),
     TEMPLATE(false),
-    /** A guest leaves the pool that its only backup job selects. */
+    /** A guest leaves its pool, and as a result no backup job includes it any longer. */
     LEAVE_BACKUP_JOB(false),
     DELETE_IMAGE(true),
     APPLY_NETWORK(false),
@@ -73,8 +73,7 @@ public record DestructiveAction(Kind kind, String words, boolean obvious) {
   }
 
   /**
-   * Returns an action that only a manifest approves. This is used when an assistant makes the
-   * request.
+   * Returns the action to use when an assistant requests something that only a manifest has approved.
    */
   public static DestructiveAction agreedByManifest(String words) {
     return new DestructiveAction(Kind.AGREED_BY_MANIFEST, words);

@@ -15,7 +15,7 @@ public record FileSystemGrowth(int vmid, String disk) implements Work {
   public static final ObjectKind KIND =
       new ObjectKind("file_system", "file system", "guest", ObjectKind.Made.CREATED, false);
 
-  /** The names in journals, which must never change. */
+  /** The operation names used in journals. They must never change. */
   public static final Map<String, Class<? extends Record>> JOURNAL_WORDS =
       Map.of("grow-file-system", FileSystemGrowth.class);
 

@@ -151,7 +151,7 @@ public sealed interface HostOperation extends Work {
   }
 
   /**
-   * Moves or shuts down the node's guests before a restart, if a restart is required.
+   * Moves or shuts down the node's guests if the node has to be restarted.
    *
    * @param mode the word of {@link pivm.engine.model.manifest.HostUpdates.Drain}
    * @param always true if the node restarts in any case

@@ -44,7 +44,7 @@ public record IncomingImages(List<File> files, SortedMap<String, String> awaited
     return new IncomingImages(all, reasons);
   }
 
-  /** Returns the steps that download to a node the images that a config value refers to. */
+  /** Finds the images that a config value refers to, and returns the steps that download them to a node. */
   public SortedSet<String> steps(String text, String node) {
     var steps = new TreeSet<String>();
     for (File file : files) {

@@ -53,7 +53,7 @@ public interface KindPlanner {
 
   /**
    * Returns the facts that the first inventory lacks but that are needed for an exact plan and
-   * review. Empty if nothing differs, so that a plan without changes stays cheap.
+   * review. The result is empty if nothing differs, so that a plan without changes stays cheap.
    *
    * @param draft the steps planned with the first inventory
    */

@@ -16,7 +16,7 @@ public sealed interface MaintenanceOperation extends Work {
   ObjectKind KIND =
       new ObjectKind("maintenance", "node", "maintenance", ObjectKind.Made.CREATED, true);
 
-  /** The names of the operations in journals, which must never change. */
+  /** The names of the operations in journals. These names must never change. */
   Map<String, Class<? extends Record>> JOURNAL_WORDS =
       Map.of("empty-node", Empty.class, "bring-back-node", BringBack.class);
 
@@ -33,7 +33,7 @@ public sealed interface MaintenanceOperation extends Work {
   /** True if the operation may change Ceph's flag {@code noout}. */
   boolean ceph();
 
-  /** The containers that restart because they are moved. */
+  /** Returns the containers that have to restart in order to be moved. */
   List<Integer> restarts();
 
   @Override
@@ -114,7 +114,7 @@ public sealed interface MaintenanceOperation extends Work {
       stay = List.copyOf(stay);
     }
 
-    /** The target nodes vary with the free memory, so an approval isn't bound to them. */
+    /** The target nodes vary with the free memory, so an approval doesn't depend on which nodes are chosen. */
     @Override
     public String approved() {
       return List.of("empty", node, targets.keySet(), restarts, shutDown, stay, windowed)

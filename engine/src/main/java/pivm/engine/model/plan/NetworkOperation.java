@@ -101,7 +101,7 @@ public sealed interface NetworkOperation extends Work {
   }
 
   /**
-   * Writes the interfaces as they were before the last confirmed change, as pending changes.
+   * Writes pending changes that restore the interfaces to their state before the last confirmed change.
    *
    * @param basis fingerprint of the interfaces when the plan was made
    */
@@ -119,7 +119,7 @@ public sealed interface NetworkOperation extends Work {
   }
 
   /**
-   * Activates the pending changes. They are reverted automatically unless confirmed in time.
+   * Activates the pending changes. The changes are reverted automatically unless confirmed in time.
    *
    * @param seconds the time allowed for confirming the change
    * @param keep true to confirm automatically once the node answers over a new connection;
@@ -127,8 +127,7 @@ public sealed interface NetworkOperation extends Work {
    */
   record Apply(String node, int seconds, boolean keep) implements NetworkOperation {
     /**
-     * The time limit and the type of confirmation are chosen when the user approves the change, so
-     * they aren't included.
+     * The time limit and the type of confirmation are chosen when the user approves the change, so they aren't part of the text that the approval is bound to.
      */
     @Override
     public String approved() {
@@ -147,7 +146,7 @@ public sealed interface NetworkOperation extends Work {
   }
 
   /**
-   * Writes the DNS servers or the hosts file, which takes effect immediately.
+   * Writes the DNS servers or the hosts file. The change takes effect immediately.
    *
    * @param what {@code dns} or {@code hosts}
    */

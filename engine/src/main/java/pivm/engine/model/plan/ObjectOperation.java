@@ -34,7 +34,7 @@ public record ObjectOperation(
     List<Risk> risks)
     implements Work {
 
-  /** The name in journals. It must never change, because existing journals contain it. */
+  /** The name in journals. This name must never change, because existing journals contain it. */
   static final Map<String, Class<? extends Record>> JOURNAL_WORDS =
       Map.of("write-object", ObjectOperation.class);
 
@@ -103,7 +103,7 @@ public record ObjectOperation(
     return needs;
   }
 
-  /** A manifest can't approve a removal or a risky change, so a commit can't either. */
+  /** A manifest can't approve a removal or a risky change, so a commit can't approve one either. */
   @Override
   public @Nullable String consent() {
     return null;

@@ -30,7 +30,7 @@ public sealed interface Operation permits Operation.Call, Work {
     return this instanceof Create || this instanceof Clone;
   }
 
-  /** True if an existing guest is lost with its disks, even if a restored one takes its place. */
+  /** True if the operation destroys an existing guest and its disks, even if a restored guest takes its place. */
   default boolean destroysGuest() {
     return this instanceof Destroy || (this instanceof Create create && create.overwrites());
   }
@@ -111,7 +111,7 @@ public sealed interface Operation permits Operation.Call, Work {
   }
 
   /**
-   * Clones a guest. The step's node is that of the source.
+   * Clones a guest. The step runs on the source guest's node.
    *
    * @param target another node for the clone, which requires shared storage; null for the same node
    * @param storage for a full clone; null to keep the source's storages
@@ -255,7 +255,7 @@ public sealed interface Operation permits Operation.Call, Work {
   /**
    * Deletes a backup.
    *
-   * @param release true to only remove its protection, which must be done first
+   * @param release true to only remove the backup's protection, which is required before it can be deleted
    */
   record RemoveBackup(GuestType type, int vmid, String volume, boolean release) implements Call {
     @Override

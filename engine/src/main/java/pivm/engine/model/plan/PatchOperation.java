@@ -15,7 +15,7 @@ public sealed interface PatchOperation extends Work {
       new ObjectKind(
           "containers", "container", "container_updates", ObjectKind.Made.CREATED, false);
 
-  /** Both types of guests use the same manifest. */
+  /** Updates of containers and VMs are configured in the same manifest. */
   ObjectKind VM_KIND = new ObjectKind("vms", "VM", KIND.entry(), ObjectKind.Made.CREATED, false);
 
   /**

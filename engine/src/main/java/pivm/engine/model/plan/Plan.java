@@ -14,7 +14,7 @@ import java.util.function.Predicate;
 import pivm.engine.model.inventory.UnreadPart;
 
 /**
- * The differences, and the steps to resolve them. The safety rails have not reviewed this plan yet.
+ * The differences between the manifests and the cluster, and the steps that resolve them. The safety rails have not reviewed this plan yet.
  * Their review produces a {@code ReviewedPlan}, which is the only kind of plan that can be applied.
  *
  * @param id hash of the declared entries, the steps and their basis
@@ -107,7 +107,7 @@ public record Plan(
         basis);
   }
 
-  /** Returns a copy that omits some objects other than guests, selected by their subjects. */
+  /** Returns a copy without the non-guest objects that have the given subjects. */
   public Plan withoutObjects(Predicate<String> subjects) {
     Plan rest =
         without(

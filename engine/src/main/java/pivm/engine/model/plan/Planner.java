@@ -142,7 +142,7 @@ public final class Planner {
         basis);
   }
 
-  /** Creates a plan from steps that no manifest requests. */
+  /** Creates a plan from steps that don't come from a manifest. */
   public static Plan assemble(
       List<Change> changes,
       List<Step> steps,
@@ -162,7 +162,7 @@ public final class Planner {
         basis);
   }
 
-  /** Returns a plan with other changes and steps, and a new id. */
+  /** Returns a plan with the given changes and steps, and a new id. */
   public static Plan revised(Plan plan, List<Change> changes, List<Step> steps) {
     List<Step> ordered = ordered(steps);
     return new Plan(
@@ -189,7 +189,7 @@ public final class Planner {
         plans.stream().map(Plan::id).toList());
   }
 
-  /** Returns a plan whose steps have other dependencies, with a new id. */
+  /** Returns a plan with a new id and different dependencies between its steps. */
   static Plan reordered(Plan plan, List<Step> steps) {
     List<Step> ordered = ordered(steps);
     return new Plan(

@@ -176,7 +176,7 @@ public sealed interface PowerOperation extends Work {
       implements PowerOperation {}
 
   /**
-   * Sets Ceph's flag and powers off the nodes. This is a single step, because there would be no
+   * Sets Ceph's flag and powers off the nodes. Both happen in a single step, because there would be no
    * quorum left to start a second step.
    *
    * @param first nodes that are sent the shutdown command at the same time

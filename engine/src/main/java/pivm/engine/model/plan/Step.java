@@ -51,7 +51,7 @@ public record Step(
   }
 
   /**
-   * Returns a copy in a later stage of its plan; all steps begin in stage 0. A step doesn't start
+   * Returns a copy of the step that runs in a later stage of its plan; all steps begin in stage 0. A step doesn't start
    * while a step of an earlier stage is running or ready to start. Unlike with {@link #after}, it
    * doesn't matter whether the earlier steps succeed.
    */
@@ -70,7 +70,7 @@ public record Step(
         .orElse(0);
   }
 
-  /** True if a lane only marks the stage, and limits nothing. */
+  /** True if a lane only marks the step's stage and doesn't limit concurrency. */
   public static boolean isStage(String lane) {
     return lane.startsWith(STAGE);
   }

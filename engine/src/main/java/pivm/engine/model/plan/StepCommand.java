@@ -6,14 +6,14 @@ import pivm.engine.model.manifest.SecretReference;
 import pivm.proxmox.command.NodeCommand;
 
 /**
- * Returns the shell commands on a node that are equivalent to a step, for display. They contain no
+ * Converts a step to the equivalent shell commands, which are only used for display. They contain no
  * secrets.
  */
 public final class StepCommand {
   private static final Pattern NO_NAME = Pattern.compile("[^A-Za-z0-9_]");
 
   /**
-   * Marks the name of a secret until the command is quoted. Proxmox's values never contain this
+   * This character marks a secret's name until the command has been shell-quoted. Proxmox's values never contain this
    * character.
    */
   private static final String MARK = "\u0001";

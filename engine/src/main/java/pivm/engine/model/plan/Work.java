@@ -57,7 +57,7 @@ public sealed interface Work extends Operation
   String subject();
 
   /**
-   * Returns the permission in the manifest as part of a sentence: {@code its manifest says
+   * Returns a phrase that describes the manifest's permission: {@code its manifest says
    * obsolete: delete}; null if a user has to approve it.
    */
   @Nullable String consent();

@@ -37,7 +37,7 @@ public record WorkDescription(
     CHANGES_GUEST,
     /** A manifest schedules the work and limits the number of guests. */
     MAINTENANCE,
-    /** Its manifest accepts that no snapshot or backup protects the guest. */
+    /** The manifest allows the work even if no snapshot or backup protects the guest. */
     UNPROTECTED,
     /** The work only tests something, so its failure is no reason to stop the rest of the run. */
     ONLY_TESTS

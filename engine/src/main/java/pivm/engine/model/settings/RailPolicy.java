@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param blastSharePercent share of the managed guests that a run may restart or change without
  *     approval
  * @param blastMinimum number of guests that is always allowed, regardless of the share
- * @param maxFailures number of failed steps after which a run stops
+ * @param maxFailures number of number of failed steps after which a run stops
  * @param lockWait time limit for waiting until a guest is unlocked
  */
 public record RailPolicy(
@@ -47,7 +47,7 @@ public record RailPolicy(
   }
 
   /**
-   * The time in which disruptive changes are allowed.
+   * The period during which disruptive changes are allowed.
    *
    * @param calendar a systemd calendar expression for its start
    */

@@ -11,7 +11,7 @@ public final class RehearsalKeys {
           "the lowest VMID for copies");
   public static final SettingKey STORAGE =
       new SettingKey(
-          "rehearsal", "storage", new SettingType.Text(), null, "storage for the disks of copies");
+          "rehearsal", "storage", new SettingType.Text(), null, "storage for the disks of rehearsal copies");
   public static final SettingKey SCHEDULE =
       new SettingKey(
           "rehearsal",
@@ -25,7 +25,7 @@ public final class RehearsalKeys {
           "sharePercent",
           new SettingType.Whole(1, 100),
           "15",
-          "share of guests that the timer rehearses");
+          "share of guests whose backups the timer rehearses");
 
   private RehearsalKeys() {}
 }

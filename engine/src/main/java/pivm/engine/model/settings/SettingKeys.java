@@ -30,7 +30,7 @@ public final class SettingKeys {
           "pmxcfs",
           new SettingType.Text(),
           null,
-          "cluster file system to read, or a copy");
+          "path of the cluster file system, or of a copy of it");
   public static final SettingKey VIA =
       key(
           "proxmox",
@@ -87,7 +87,7 @@ public final class SettingKeys {
           "fallbackBackupMaxAge",
           new SettingType.Duration(),
           "24h",
-          "how long a backup can replace a snapshot");
+          "maximum age of a backup used instead of a snapshot");
   public static final SettingKey BACKUP_STORAGE =
       key("rails", "backupStorage", new SettingType.Text(), null, "storage for such backups");
   public static final SettingKey BLAST_SHARE =
@@ -103,14 +103,14 @@ public final class SettingKeys {
           "blastMinimum",
           new SettingType.Whole(0, 10_000),
           "3",
-          "guests that can always change without approval");
+          "number of guests that can change without approval");
   public static final SettingKey MAX_FAILURES =
       key(
           "rails",
           "maxFailures",
           new SettingType.Whole(1, 10_000),
           "5",
-          "failed steps after which a run stops");
+          "number of failed steps after which a run stops");
   public static final SettingKey LOCK_WAIT =
       key("rails", "lockWait", new SettingType.Duration(), "2m", "time to wait for a locked guest");
   public static final SettingKey WINDOW =
@@ -350,8 +350,7 @@ public final class SettingKeys {
           .toList();
 
   /**
-   * The sections of {@code variables.json}. Sections that have no settings are accepted if they are
-   * empty.
+   * The sections of {@code variables.json}. A section for which no settings are defined is accepted as long as it is empty.
    */
   public static final List<String> SECTIONS =
       List.of(

@@ -50,8 +50,7 @@ public final class Settings {
   }
 
   /**
-   * Combines the sources. Options take precedence over the environment, followed by the file and
-   * the defaults.
+   * Combines the sources. The order of precedence is command line options, the environment, the file, and finally the defaults.
    *
    * @param options name and value of the given options, by setting
    */

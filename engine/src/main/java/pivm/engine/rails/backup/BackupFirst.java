@@ -136,7 +136,7 @@ public final class BackupFirst {
           guest.subject()
               + " was approved to be destroyed after a backup, but no backup is possible: "
               + backup.refusal()
-              + "; withdraw that approval to decide again: pivm approve");
+              + "; to decide again, withdraw that approval: pivm approve");
       return;
     }
     Step saved = made.step("backup", operation, first, first.after());

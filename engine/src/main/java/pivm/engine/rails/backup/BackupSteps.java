@@ -119,7 +119,7 @@ final class BackupSteps {
   }
 
   /**
-   * Removes older backups, so that one is kept. They are deleted after the new backup is complete
+   * Removes older backups, so that only one backup is kept. The older backups are deleted after the new backup is complete
    * and the change is made. They are deleted by name, because Proxmox's retention settings would
    * also delete backups made by users. The deletion runs on the node that the guest was on before
    * the run, as the guest may be migrated.
@@ -183,7 +183,7 @@ final class BackupSteps {
                 + reason
                 + (wanted
                     ? "; it was approved on condition of a backup"
-                    : "; add a storage for backups, or accept it with \"snapshot\": "
+                    : "; add a storage for backups, or accept the risk with \"snapshot\": "
                         + "\"unavailable-accepted\" in its entry"
                         + (request.actor() instanceof Actor.Assistant
                             ? ", which a person has to approve"

@@ -217,8 +217,7 @@ sealed interface FallbackBackup {
   }
 
   /**
-   * VMs are backed up while they run. The same goes for containers if all their volumes support
-   * snapshots; otherwise vzdump suspends them.
+   * VMs are backed up while they run. Containers also keep running if all their volumes support snapshots; otherwise vzdump suspends the container.
    */
   private static String mode(ObservedGuest guest, List<GuestDisk> disks, Inventory inventory) {
     if (!guest.running()) {

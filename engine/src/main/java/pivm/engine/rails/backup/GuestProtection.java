@@ -215,7 +215,7 @@ public final class GuestProtection {
                   + of.subject()
                   + " has the snapshot "
                   + SpelledNumbers.list(others)
-                  + ", which PIVM did not create; remove it first"));
+                  + ", which PIVM did not create; remove the snapshot first"));
       return;
     }
     new BackupSteps(of, changes, request, made)

@@ -35,7 +35,7 @@ public record LastBackup(Operation.@Nullable Backup operation, String terms, Str
     return before(RESTORED, guest, ServedStorages.of(inventory), policy);
   }
 
-  /** True if a backup's notes say that it holds the state that a restore replaced. */
+  /** True if a backup's notes say that it was made just before a restore overwrote the guest. */
   public static boolean precedesRestore(@Nullable String notes) {
     return notes != null && isKept(notes) && notes.strip().endsWith(BEFORE + RESTORED);
   }

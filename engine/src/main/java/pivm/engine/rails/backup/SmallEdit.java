@@ -71,13 +71,13 @@ final class SmallEdit {
     return true;
   }
 
-  /** Suggests how to avoid the backup; empty if that is impossible. */
+  /** Suggests how to avoid the backup; empty if the backup can't be avoided. */
   String hint() {
     if (!small || entry == null) {
       return "";
     }
     return isAccepted()
         ? ". Its manifest says snapshot: disks-only" + Question.ONLY_BY_PERSON
-        : ". With \"snapshot\": \"disks-only\" in its entry, this change doesn't need one";
+        : ". With \"snapshot\": \"disks-only\" in its entry, this change doesn't need a backup";
   }
 }

@@ -47,7 +47,7 @@ final class SnapshotSteps {
   }
 
   /**
-   * Takes a snapshot before changes. An older one is only removed after the same state has been
+   * Takes a snapshot before changes. An older snapshot is only removed after the same state has been
    * saved under a temporary name, so that a rollback is possible at any time. An incomplete older
    * snapshot is removed first.
    */

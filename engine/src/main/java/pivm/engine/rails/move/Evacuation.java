@@ -44,7 +44,7 @@ public record Evacuation(String node, List<Fate> fates) {
       return way == Way.MOVES || way == Way.BY_HA;
     }
 
-    /** True for a container that is moved while it is running or partway through a restart. */
+    /** True if the guest is a container that is moved while running or in the middle of a restart. */
     public boolean restarts() {
       return moves()
           && guest.type() == GuestType.LXC

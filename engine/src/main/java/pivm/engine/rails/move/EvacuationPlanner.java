@@ -32,7 +32,7 @@ public record EvacuationPlanner(
     boolean haMaintenance,
     Map<Integer, String> bound) {
 
-  /** HA-managed guests leave first, then large ones, which are the hardest to place. */
+  /** HA-managed guests leave first, then large guests, which are the hardest to place. */
   private static final Comparator<ObservedGuest> ORDER =
       Comparator.comparing((ObservedGuest guest) -> !guest.byHa())
           .thenComparingLong(guest -> -guest.maxMemory())

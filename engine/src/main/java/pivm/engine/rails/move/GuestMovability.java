@@ -59,7 +59,7 @@ public record GuestMovability(List<String> hindrances, List<String> own) {
     return new GuestMovability(hindrances, own);
   }
 
-  /** Returns the obstacles for the target node that has the fewest. */
+  /** Returns the obstacles for the target node with the fewest obstacles. */
   private static List<Hindrance> leastHindered(
       ObservedGuest guest, GuestConfig config, Inventory inventory) {
     return inventory.nodes().values().stream()

@@ -29,7 +29,7 @@ import pivm.proxmox.config.GuestConfig;
  *
  * <p>Containers: based on pve-container, src/PVE/LXC/Migrate.pm {@code prepare} and {@code phase1}.
  * The rules for volumes are the same; bind and device mount points must be marked {@code shared}.
- * Running containers require {@code restart}. If their volumes can't be copied, Proxmox only
+ * Running containers require {@code restart}. If a container's volumes can't be copied, Proxmox only
  * notices after it has shut the container down.
  *
  * <p>{@link MovedDevices} checks devices and {@link SnapshotRail} checks snapshots. Resource
@@ -162,7 +162,7 @@ public final class MigrationObstacles {
           new Hindrance(
               key,
               key + " is " + path + " of " + node(),
-              "remove it first, or mark it shared=1 if it also exists on " + target));
+              "remove it first, or mark it shared=1 if the same path exists on " + target));
     }
   }
 

@@ -90,7 +90,7 @@ final class MovedDevices {
     }
     return running
         ? "is a mapped PCI device; live migration requires a mapping marked"
-            + " live-migration-capable, and its configuration doesn't show that"
+            + " live-migration-capable, but the VM's configuration doesn't show whether its mapping has that mark"
         : null;
   }
 

@@ -128,8 +128,7 @@ public final class NodePlacement {
   }
 
   /**
-   * An overloaded node is only chosen if guests can't be kept apart without it, or nothing else
-   * fits.
+   * An overloaded node is only chosen if it is needed to keep guests apart, or if no other node fits.
    */
   private static Choice best(List<Candidate> candidates) {
     List<Candidate> calm = candidates.stream().filter(one -> !one.struggles()).toList();

@@ -36,7 +36,7 @@ final class ContainerRestart {
     return apart;
   }
 
-  /** Steps that follow a restart wait for the start. */
+  /** Steps that depended on the restart now wait for the step that starts the container. */
   private static Step after(Step step, Map<String, String> starts) {
     var after = new TreeSet<>(step.after());
     step.after().stream().map(starts::get).filter(Objects::nonNull).forEach(after::add);

@@ -54,7 +54,7 @@ public record HostPreflight(
     return lines;
   }
 
-  /** Returns the lines whose content changes on its own. */
+  /** Returns the lines whose content changes over time without any action. */
   public List<String> momentary() {
     return List.of(
         "up for " + said(uptime, HostPreflight::days),

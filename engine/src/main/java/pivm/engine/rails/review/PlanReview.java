@@ -121,7 +121,7 @@ final class PlanReview {
             + " is read-only; to apply this, set PIVM_TOKEN to the read-write token");
   }
 
-  /** Checks all steps in order. Blocked steps have no effect on later ones. */
+  /** Checks all steps in order. Blocked steps don't affect the predicted state that later steps are checked against. */
   private void pass() {
     plan = guarded.plan();
     verdicts = new ArrayList<>(guarded.verdicts());
@@ -221,7 +221,7 @@ final class PlanReview {
   }
 
   /**
-   * Blocks steps that stop a guest that could not be started again afterwards.
+   * Blocks a step that stops a guest if the guest could not be started again afterwards.
    *
    * @return true if more steps are blocked now, so that the review must be repeated
    */
@@ -294,7 +294,7 @@ final class PlanReview {
         : step.id();
   }
 
-  /** Removes snapshots and backups for changes that won't be made. */
+  /** Drops the snapshot and backup steps that protect changes that won't be made. */
   private void dropIdleProtection() {
     guarded
         .inserted()

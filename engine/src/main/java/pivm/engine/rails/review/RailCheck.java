@@ -15,7 +15,7 @@ public record RailCheck(Rail rail, State state, String text) {
     return new RailCheck(rail, first, text + "; " + other.text);
   }
 
-  /** The state, the most important first. */
+  /** The possible states, with the most important one first. */
   public enum State {
     FORBIDS("forbids"),
     ASKS("asks"),

@@ -83,7 +83,7 @@ public final class RailChecks {
     return List.copyOf(made.checks);
   }
 
-  /** Adds the blocked steps and the questions of a rail. */
+  /** Adds the steps that a rail blocks and the questions that it asks. */
   private void against(Rail rail) {
     List<Verdict> blocked = of(rail, Verdict.Result.BLOCKED);
     if (!blocked.isEmpty()) {
@@ -225,7 +225,7 @@ public final class RailChecks {
             : reason(apart.getFirst()));
   }
 
-  /** Summarizes new guests by stating that their VMIDs are free. */
+  /** Adds a summary that says that the VMIDs of the new guests are free. */
   private void existence() {
     Map<VerdictDetail.NewVmid, Set<String>> free = new LinkedHashMap<>();
     for (Verdict verdict : of(Rail.EXISTENCE, Verdict.Result.ALLOWED)) {
@@ -347,7 +347,7 @@ public final class RailChecks {
     if (without > 0) {
       said.add(
           CountedNouns.of(without, "guest is", "guests are")
-              + " changed without one, as their manifest allows");
+              + " changed without a snapshot or backup, as their manifest allows");
     }
     if (!said.isEmpty()) {
       add(Rail.SNAPSHOT, without == 0 && destroyed.isEmpty(), String.join("; ", said));

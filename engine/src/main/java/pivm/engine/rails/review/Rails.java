@@ -36,8 +36,8 @@ import pivm.engine.rails.rule.SharedVolumes;
 import pivm.engine.rails.rule.WindowRail;
 
 /**
- * The safety rails. They apply to users, timers and AI assistants alike, and can't be turned off.
- * Pure: the same request always has the same result.
+ * The safety rails. The rails apply to users, timers and AI assistants alike, and can't be turned off.
+ * They are pure functions: the same request always has the same result.
  */
 public final class Rails {
 
@@ -50,7 +50,7 @@ public final class Rails {
 
   /**
    * Reviews a plan with the privileges of a user instead of the connected token. Every missing
-   * privilege is reported, even if the user has none.
+   * privilege is reported, even if the user has no privileges at all.
    */
   public static ReviewedPlan reviewFor(ReviewRequest person) {
     return new PlanReview(person, false).review();
@@ -95,8 +95,7 @@ public final class Rails {
   }
 
   /**
-   * True if the plan removes, renames or rolls back volumes. The inventory must then contain all
-   * guests that use them ({@link pivm.engine.model.inventory.VolumeUses}).
+   * True if the plan removes, renames or rolls back volumes. The inventory must then contain all guests that use those volumes ({@link pivm.engine.model.inventory.VolumeUses}).
    */
   public static boolean needUses(List<Step> steps) {
     return steps.stream().anyMatch(step -> SharedVolumes.concern(step.operation()));

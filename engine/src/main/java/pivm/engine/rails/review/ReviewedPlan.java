@@ -89,7 +89,7 @@ public final class ReviewedPlan {
     return blockedSteps;
   }
 
-  /** Returns the unanswered questions. Steps that these questions don't cover can run. */
+  /** Returns the unanswered questions. Steps that these questions don't cover can run without an answer. */
   public List<Question> openConfirmations() {
     return open.stream().filter(one -> !blockedSteps.containsAll(one.steps())).toList();
   }
@@ -176,8 +176,7 @@ public final class ReviewedPlan {
   }
 
   /**
-   * Returns a command that grants all missing privileges; empty if a single verdict already
-   * contains it.
+   * Returns a command that grants all missing privileges; empty if a single verdict already contains that command.
    */
   public String grant() {
     return grant;

@@ -82,7 +82,7 @@ final class StepRecheck {
     return List.copyOf(worse);
   }
 
-  /** Work on nodes takes a long time, so the window may have closed since the run started. */
+  /** Work on nodes takes a long time, so the maintenance window may have closed since the run started. */
   private void windowed(List<Verdict> worse) {
     if (step.operation() instanceof Work work && work.windowed() && !facts.window().open()) {
       worse.add(
@@ -96,7 +96,7 @@ final class StepRecheck {
   }
 
   /**
-   * A destructive step only gets here if it was approved. The guest's state is checked separately.
+   * A destructive step only reaches this check if it was approved. The guest's state is checked separately.
    */
   private boolean agreedTo(Verdict verdict) {
     return verdict.rail() == Rail.DESTRUCTIVE
@@ -142,7 +142,7 @@ final class StepRecheck {
   }
 
   /**
-   * This backup can take hours. It doesn't change the guest, whose destruction was already
+   * This backup can take hours. This step doesn't change the guest, whose destruction was already
    * approved.
    */
   private static boolean isBackupFirst(Step step) {
@@ -207,7 +207,7 @@ final class StepRecheck {
           of.subject()
               + " now has the snapshot "
               + SpelledNumbers.list(snapshots.stream().map(Snapshot::name).toList())
-              + ", so Proxmox refuses this; remove it, then try again");
+              + ", so Proxmox refuses this change; remove the snapshot, then try again");
     }
   }
 

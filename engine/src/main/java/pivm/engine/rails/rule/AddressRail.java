@@ -14,7 +14,7 @@ import pivm.engine.rails.ReviewRequest;
 import pivm.engine.rails.Verdict;
 
 /**
- * Blocks a guest that would get the MAC or IP address of another one, because neither would be
+ * Blocks a guest that would get the MAC or IP address of another guest, because neither guest would be
  * reliably reachable. None of the guest's steps are run, because an earlier step may do harm: a
  * guest that is being re-created, for example, is destroyed first.
  */
@@ -75,7 +75,7 @@ public final class AddressRail implements RailRule {
             + " has on "
             + address.segment()
             + (address.kind().equals("MAC")
-                ? "; remove it to let Proxmox choose one"
-                : "; give it a unique one"));
+                ? "; remove the address to let Proxmox choose one"
+                : "; use a unique address"));
   }
 }

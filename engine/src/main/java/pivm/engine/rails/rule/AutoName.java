@@ -38,7 +38,7 @@ public final class AutoName {
     return service.length() <= LONGEST && SERVICE.matcher(service).matches();
   }
 
-  /** True if the name fits the guest's VMID. */
+  /** True if the name has the required form and ends with the guest's VMID. */
   public static boolean isRight(String name, int vmid) {
     String end = "-" + vmid;
     return name.startsWith("auto-")

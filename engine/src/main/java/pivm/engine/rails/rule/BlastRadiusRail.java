@@ -17,8 +17,7 @@ import pivm.engine.rails.SpelledNumbers;
 import pivm.engine.rails.Verdict;
 
 /**
- * Asks for approval of runs that change an unusually large number of guests, no matter who started
- * them.
+ * Asks for approval of runs that change an unusually large number of guests, no matter who started the run.
  */
 public final class BlastRadiusRail implements RailRule {
 

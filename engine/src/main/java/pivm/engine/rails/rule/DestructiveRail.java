@@ -31,7 +31,7 @@ import pivm.engine.rails.backup.KnownBackups;
 import pivm.engine.rails.move.DependentGuests;
 import pivm.engine.rails.review.Rails;
 
-/** Rail 3: destructive steps need approval. {@link Rails} asks the open questions. */
+/** Rail 3: destructive steps need approval. {@link Rails} asks for any approvals that are still missing. */
 public final class DestructiveRail implements RailRule {
 
   @Override
@@ -112,7 +112,7 @@ public final class DestructiveRail implements RailRule {
             + " is the base of the linked clone"
             + (clones.size() == 1 ? " " : "s ")
             + SpelledNumbers.list(clones.stream().map(before.request()::subject).toList())
-            + "; destroy those first, or turn their disks into full copies";
+            + "; destroy the clones first, or turn their disks into full copies";
       }
       if (before.request().policy().requireBackupBeforeDestroy()
           && backupAge(step.vmid(), before.request()) == null) {
@@ -162,8 +162,7 @@ public final class DestructiveRail implements RailRule {
   }
 
   /**
-   * True if everything that must be shown to the user could be read. A new guest has nothing to
-   * show.
+   * True if everything that must be shown to the user could be read. For a new guest, nothing has to be shown.
    */
   private static boolean known(int vmid, ProjectedCluster before) {
     if (before.inventory().guest(vmid) == null) {

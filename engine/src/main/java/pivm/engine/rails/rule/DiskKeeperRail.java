@@ -29,7 +29,7 @@ public final class DiskKeeperRail implements RailRule {
             before.subject(step)
                 + " was interrupted while being re-created, and its data disks are in "
                 + keeper.subject()
-                + "; finish it first: pivm guest recreate "
+                + "; finish the re-creation first: pivm guest recreate "
                 + vmid));
   }
 }

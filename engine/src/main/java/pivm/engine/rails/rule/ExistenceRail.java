@@ -26,7 +26,7 @@ import pivm.engine.rails.VerdictDetail;
 import pivm.engine.rails.backup.BackupName;
 import pivm.proxmox.GuestType;
 
-/** Rail 1: a step can't create a guest that exists, or change one that doesn't. */
+/** Rail 1: a step can't create a guest that already exists, or change a guest that doesn't exist. */
 public final class ExistenceRail implements RailRule {
 
   /**
@@ -112,7 +112,7 @@ public final class ExistenceRail implements RailRule {
           step.vmid()
               + " is not free: "
               + claim
-              + " refers to it; remove that or choose another id");
+              + " refers to it; remove that reference or choose another id");
     }
     for (ProjectedGuest other : before.guests()) {
       if (!name.isEmpty() && other.name().equalsIgnoreCase(name)) {
@@ -131,7 +131,7 @@ public final class ExistenceRail implements RailRule {
     return storages(step, node, before);
   }
 
-  /** A guest that is restored from its own backup is still the one that jobs and HA refer to. */
+  /** A guest that is restored from its own backup is still the same guest, so jobs and HA may refer to its VMID. */
   private static boolean returnsToItsJobs(Step step) {
     if (!(step.operation() instanceof Operation.Create create) || !create.restores()) {
       return false;

@@ -21,8 +21,7 @@ import pivm.proxmox.GuestType;
 
 /**
  * Blocks the re-creation of a declared guest that no longer exists. The new guest would be empty,
- * and its backups would soon replace those of the old one. Commands that name the guest are
- * allowed.
+ * and its backups would soon replace those of the old one. Commands that explicitly name the guest may still re-create it.
  */
 public final class GoneRail implements RailRule {
 
@@ -71,7 +70,7 @@ public final class GoneRail implements RailRule {
         : "PIVM last changed it " + known.truncatedTo(ChronoUnit.SECONDS);
   }
 
-  /** Returns the latest backup, except those of a guest that was destroyed on purpose. */
+  /** Returns the latest backup, ignoring the backups of a guest that was destroyed on purpose. */
   private static Storage.@Nullable Volume youngest(
       int vmid, GuestType type, @Nullable Instant destroyed, ProjectedCluster before) {
     return KnownBackups.of(vmid, before.inventory())

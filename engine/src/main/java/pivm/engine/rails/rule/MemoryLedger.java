@@ -12,7 +12,7 @@ import pivm.engine.rails.NodeMemory;
 
 /**
  * Reserves memory for running steps until that memory shows up in the node's statistics. The
- * statistics lag by up to ten seconds, so without this, parallel steps would all count on the same
+ * statistics lag by up to ten seconds, so without reservations, parallel steps would all count on the same
  * free memory.
  *
  * <p>Thread-safe; each reservation is atomic.
@@ -41,7 +41,7 @@ public final class MemoryLedger {
       this.claim = claim;
     }
 
-    /** True if the statistics don't include the claim yet. */
+    /** True if the node's statistics don't include the reserved memory yet. */
     boolean missingIn(NodeMemory.Known reading, Instant begun) {
       Long seen = reading.running().get(claim.vmid());
       if (seen != null && seen >= claim.whole()) {

@@ -33,7 +33,7 @@ public final class QuorumRail implements RailRule {
               null,
               "the quorum status of the cluster "
                   + cluster.name()
-                  + " could not be read, so nothing is changed; on a node: pvecm status"));
+                  + " could not be read, so nothing is changed; to check, run on a node: pvecm status"));
     }
     if (quorate != null && !quorate) {
       return List.of(
@@ -42,8 +42,7 @@ public final class QuorumRail implements RailRule {
               null,
               "the cluster "
                   + (cluster.name() == null ? "" : cluster.name() + " ")
-                  + "has no quorum: nothing can be changed until enough of its nodes are back; on a"
-                  + " node that is up: pvecm status"));
+                  + "has no quorum: nothing can be changed until enough of its nodes are back; to check, run on a node that is up: pvecm status"));
     }
     return List.of(Verdict.allowed(Rail.QUORUM, null, known(cluster)));
   }

@@ -66,7 +66,7 @@ public final class SharedVolumes {
                 .toList())
         + ", which would "
         + harm(step.operation())
-        + "; detach it there first";
+        + "; detach the volume from the other guest first";
   }
 
   private static String harm(Operation operation) {

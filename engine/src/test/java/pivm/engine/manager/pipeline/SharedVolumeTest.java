@@ -86,8 +86,7 @@ class SharedVolumeTest {
     assertThat(refusals(planned))
         .containsExactly(
             disk
-                + " of lxc 210 web is also mp0 of lxc 300 db, which would lose it; detach it there"
-                + " first");
+                + " of lxc 210 web is also mp0 of lxc 300 db, which would lose it; detach the volume from the other guest first");
     assertThat(neededBy(planned)).containsExactly("mp0 of lxc 300 db (" + disk + ")");
   }
 

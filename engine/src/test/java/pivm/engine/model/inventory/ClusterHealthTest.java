@@ -111,10 +111,10 @@ final class ClusterHealthTest {
             "node pve-a: 81 % of its CPU in use",
             "node pve-a: 90 % of its memory in use (90.0 GiB of 100.0 GiB)",
             "node pve-a: 90 % of its memory allocated (90.0 GiB of 100.0 GiB);"
-                + " nothing more can be started there",
+                + " no more guests can be started on this node",
             "storage local on pve-a: 90 % full (10.0 GiB of 100.0 GiB free)",
             "node pve-b: 81 % of its memory allocated (81.0 GiB of 100.0 GiB);"
-                + " nothing more can be started there",
+                + " no more guests can be started on this node",
             "node pve-c: offline");
     assertThat(health.nodesAtRisk()).containsExactly("pve-a", "pve-b", "pve-c");
   }

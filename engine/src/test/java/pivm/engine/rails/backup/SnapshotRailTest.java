@@ -257,8 +257,7 @@ public class SnapshotRailTest {
     world.step("template", new Operation.ConvertToTemplate(GuestType.QEMU, 310));
     assertThat(said(world.review(), Rail.SNAPSHOT, "310/template"))
         .isEqualTo(
-            "blocked: Proxmox refuses this change while vm 310 db has the snapshot before-upgrade,"
-                + " which PIVM did not create; remove it first");
+            "blocked: Proxmox refuses this change while vm 310 db has the snapshot before-upgrade, which PIVM did not create; remove the snapshot first");
   }
 
   @Test

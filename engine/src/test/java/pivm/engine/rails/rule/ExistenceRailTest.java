@@ -54,8 +54,7 @@ class ExistenceRailTest {
     world.claims.put(210, "the replication job 210-0");
     assertThat(said(world))
         .isEqualTo(
-            "blocked: 210 is not free: the replication job 210-0 refers to it; remove that"
-                + " or choose another id");
+            "blocked: 210 is not free: the replication job 210-0 refers to it; remove that reference or choose another id");
   }
 
   @Test

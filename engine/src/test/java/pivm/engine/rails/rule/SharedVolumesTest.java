@@ -93,16 +93,16 @@ class SharedVolumesTest {
     String both =
         "blocked: zfs:subvol-210-disk-1 of lxc 210 web is also mp3 of lxc 211, which would ";
     assertThat(judged(shared(new Operation.Destroy(LXC, 210))))
-        .isEqualTo(both + "lose it; detach it there first");
+        .isEqualTo(both + "lose it; detach the volume from the other guest first");
     assertThat(judged(shared(new Operation.Rollback(LXC, 210, "mine"))))
-        .isEqualTo(both + "be rolled back with it; detach it there first");
+        .isEqualTo(both + "be rolled back with it; detach the volume from the other guest first");
     for (Operation renames :
         List.of(
             HAND_OVER,
             new Operation.Migrate(LXC, 210, "pve-02", true),
             new Operation.ConvertToTemplate(LXC, 210))) {
       assertThat(judged(shared(renames)))
-          .isEqualTo(both + "no longer find it; detach it there first");
+          .isEqualTo(both + "no longer find it; detach the volume from the other guest first");
     }
     assertThat(judged(shared(configure("unused0"))))
         .startsWith("blocked: zfs:subvol-210-disk-2 of lxc 210 web is also mp4 of lxc 212,");

@@ -112,7 +112,7 @@ public final class EntryFields {
   }
 
   /**
-   * Rejects relative amounts for a change that may be applied more than once.
+   * Rejects relative amounts if the change may be applied more than once.
    *
    * @throws IllegalArgumentException with the absolute value to use instead
    */
@@ -167,7 +167,7 @@ public final class EntryFields {
                 + String.join(".", path)
                 + " from "
                 + elsewhere
-                + "; change it there, or give the guest its own value");
+                + "; change the inherited value, or give the guest its own value");
       }
     }
     return edited;

@@ -47,7 +47,7 @@ public final class EntryUnderDefaults {
           "needs",
           "snapshot");
 
-  /** Logins of containers are only set on creation and never compared. */
+  /** A container's login credentials are only set at creation and are never compared. */
   private static final String MADE_ONLY = "login";
 
   private final SharedFields shared;
@@ -114,7 +114,7 @@ public final class EntryUnderDefaults {
     return fitted.object();
   }
 
-  /** These fields create a cloud-init drive, and so does the group itself unless it is disabled. */
+  /** These fields create a cloud-init drive, and so does the {@code cloud_init} group itself unless it is disabled. */
   private static void impliedDrive(Map<String, JsonTree.Member> fields) {
     JsonTree.Member group = fields.get("cloud_init");
     boolean implied =

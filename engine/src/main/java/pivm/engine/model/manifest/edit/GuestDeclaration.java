@@ -74,7 +74,7 @@ record GuestDeclaration(JsonTree.Obj entry, int index, VmidRange vmids, int vmid
   }
 
   /**
-   * Returns the sort position of names in the entry.
+   * Returns a function that gives each field name its sort position in the entry.
    *
    * @param path of the object that contains them
    */

@@ -70,7 +70,7 @@ public sealed interface ManifestChange {
   }
 
   /**
-   * Declares the current configuration of guests, and adds missing entries.
+   * Writes the current configuration of guests into their entries, and adds any missing entries.
    *
    * @param minimal true to create new entries with only identity and sizes
    */
@@ -152,7 +152,7 @@ public sealed interface ManifestChange {
    * Declares existing objects of a collection.
    *
    * @param collection its word: {@code storages}
-   * @param update true to also change the entries that are there
+   * @param update true to also change the entries that already exist
    */
   record DeclareObjects(String collection, List<Json.Obj> entries, boolean update)
       implements ManifestChange {
@@ -162,7 +162,7 @@ public sealed interface ManifestChange {
   }
 
   /**
-   * Sets fields of an object of a collection, and adds its entry if there is none.
+   * Sets fields of an object in a collection, and adds an entry for the object if it has none.
    *
    * @param collection its word: {@code storages}
    */

@@ -171,7 +171,7 @@ public final class ManifestEditor {
   }
 
   /**
-   * Removes a guest. If it was the last one in its entry, the entry is removed too.
+   * Removes a guest. If it was the last guest in its entry, the entry is removed too.
    *
    * @throws IllegalArgumentException if the text isn't a manifest, or doesn't declare the guest
    */

@@ -91,7 +91,7 @@ public final class NetworkEditor {
     return ObjectFields.member(ObjectFields.member(whole, NODES), node);
   }
 
-  /** Converts a plain list of interfaces to a member, so that other members can be added. */
+  /** Wraps a plain list of interfaces in a JSON object, so that other members can be added. */
   private static String asMember(String text, JsonTree.Arr list) {
     return text.substring(0, list.start())
         + "{ \"interfaces\": "

@@ -16,8 +16,7 @@ import pivm.proxmox.schema.GuestKey;
 import pivm.proxmox.schema.GuestKeys;
 
 /**
- * Finds settings of a guest that are valid individually but not in combination: Proxmox would
- * reject them, not start the guest, or lose data.
+ * Finds settings of a guest that are valid individually but not in combination: Proxmox would reject them, the guest wouldn't start, or data would be lost.
  *
  * @param keys the conflicting config keys, the most important one first
  * @param message the problem and its solution, starting with that key
@@ -39,8 +38,7 @@ public record ContradictionCheck(List<String> keys, String message) {
           "hostpci",
           "host",
           Function.identity(),
-          "passes through the same device as %s, and Proxmox won't start such a VM; remove"
-              + " one");
+          "passes through the same device as %s, and Proxmox won't start such a VM; remove one of the two keys");
     } else {
       search.twice(
           "net",
@@ -59,7 +57,7 @@ public record ContradictionCheck(List<String> keys, String message) {
   }
 
   /**
-   * Proxmox rejects this combination in an update, and a VM created with it can't be changed later
+   * Proxmox rejects this combination in an update, and a VM created with this combination can't be changed later
    * (API2/Qemu.pm).
    */
   private static void balloon(Map<String, String> settings, List<ContradictionCheck> found) {
@@ -73,7 +71,7 @@ public record ContradictionCheck(List<String> keys, String message) {
                   + balloon
                   + " MiB, which is more than memory ("
                   + memory
-                  + " MiB); lower it"));
+                  + " MiB); lower balloon"));
     }
   }
 
@@ -90,7 +88,7 @@ public record ContradictionCheck(List<String> keys, String message) {
                   + used
                   + ", but the VM has only "
                   + cores * sockets
-                  + " (cores × sockets), so it won't start; lower it"));
+                  + " (cores × sockets), so it won't start; lower vcpus"));
     }
   }
 
@@ -107,7 +105,7 @@ public record ContradictionCheck(List<String> keys, String message) {
   private record Search(
       GuestType type, SortedMap<String, String> settings, List<ContradictionCheck> found) {
 
-    /** Finds a part that has the same value in several keys although it must be unique. */
+    /** Finds a value that must be unique but appears in several config keys. */
     void twice(String base, String part, Function<String, String> normal, String message) {
       var first = new HashMap<String, String>();
       settings.forEach((name, text) -> {
@@ -137,7 +135,7 @@ public record ContradictionCheck(List<String> keys, String message) {
                   name
                       + " has the same volume as "
                       + other
-                      + ", and both would write to it; remove one"));
+                      + ", and both would write to it; remove one of the two keys"));
         }
       });
     }

@@ -37,7 +37,7 @@ final class DuplicateAddressCheck {
             card.key()
                 + " has the same MAC address as "
                 + other
-                + "; if both run, neither is reliably reachable; remove it to let Proxmox"
+                + "; if both guests run, neither is reliably reachable; remove the address to let Proxmox"
                 + " choose one");
       }
       for (Subnet network : card.networks()) {
@@ -52,7 +52,7 @@ final class DuplicateAddressCheck {
                   + holder
                   + " on "
                   + card.segment()
-                  + "; give it a unique one");
+                  + "; use a unique address");
         }
       }
     }

@@ -17,7 +17,7 @@ import pivm.proxmox.GuestType;
 
 /** Reads the guests from all files, and finds conflicts between them. */
 final class EntriesReader {
-  /** Used for an entry without a VMID, so that the rest of the entry can be checked. */
+  /** This placeholder is used for an entry without a VMID, so that the rest of the entry can be checked. */
   private static final int SOME_VMID = 999_999_999;
 
   private final KnownKeys keys;
@@ -139,7 +139,7 @@ final class EntriesReader {
             : String.join(", ", vmids.stream().map(String::valueOf).toList());
   }
 
-  /** Two guests with the same name are only an error if both exist, so this is a warning. */
+  /** A duplicate name is only a problem if both guests exist, so it is reported as a warning. */
   private void hostname(Read read, Findings found) {
     DesiredGuest guest = read.guest();
     String hostname = guest.hostname();

@@ -28,7 +28,7 @@ public record EntryRow(
     Set<Integer> without) {
 
   /**
-   * Reads an entry without its lower layers.
+   * Reads an entry without applying its profiles or the defaults.
    *
    * @param type the guests' type in messages
    */

@@ -14,7 +14,7 @@ import pivm.engine.text.JsonTree;
 
 /** Reads fields that are not config keys. Each method returns null after reporting an error. */
 public final class FieldReader {
-  /** Longer than any name in Proxmox. */
+  /** This limit exceeds the length of any name in Proxmox. */
   private static final int LONGEST = 1000;
 
   /** Compiled patterns, shared by thousands of entries. */

@@ -91,7 +91,7 @@ public final class Findings implements VmidText.Listener {
     keep(finding, finding.message());
   }
 
-  /** If a text differs for each guest of a range, only the finding for the first guest is kept. */
+  /** If a value differs for each guest of a range, only the finding for the first guest is kept. */
   private void add(int offset, Finding finding) {
     keep(finding, filled.contains(offset) ? finding.severity().toString() : finding.message());
   }

@@ -15,7 +15,7 @@ record IgnoredFields(GuestType type, KnownKeys keys, Findings findings, FieldRea
   private static final Set<String> OTHERS = Set.of("hostname", "state", "node", "pool", "ha");
 
   /**
-   * Returns the fields by config key, if they have one.
+   * Returns the ignored fields, using a field's config key as its name where it has one.
    *
    * @param member the list in the entry; null if it isn't declared
    */

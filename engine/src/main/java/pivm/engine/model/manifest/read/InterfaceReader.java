@@ -81,7 +81,7 @@ final class InterfaceReader {
     };
   }
 
-  /** True if the entry has a type that PIVM doesn't manage; this adds a warning. */
+  /** Returns true and adds a warning if the entry has a type that PIVM doesn't manage. */
   private static boolean isForeign(JsonTree.Obj entry, Findings findings) {
     JsonTree.Member type = entry.find("type");
     String text = type == null ? null : type.value().scalar();
@@ -136,7 +136,7 @@ final class InterfaceReader {
     return member;
   }
 
-  /** Accepts an address with a netmask if together they match the cidr. Proxmox prints both. */
+  /** Accepts an address with a netmask if together they match the {@code cidr} field. Proxmox prints both. */
   private void address(String suffix, String cidr) {
     JsonTree.Member member = members.get("address" + suffix);
     String address = member == null ? null : member.value().scalar();
@@ -342,7 +342,7 @@ final class InterfaceReader {
     gateway("cidr6", "gateway6");
   }
 
-  /** Proxmox lists this setting if the file contains it, but drops it when it writes the file. */
+  /** Proxmox lists this setting if the file contains it, but drops the setting when rewriting the file. */
   private void idle(String name, String modes) {
     if (set.remove(name) != null) {
       findings.warning(at(name), name + " only applies to " + modes + " and has no effect here");

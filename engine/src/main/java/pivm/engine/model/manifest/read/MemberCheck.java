@@ -18,7 +18,7 @@ public final class MemberCheck {
   }
 
   /**
-   * Returns the members by name. Repeated and unknown ones are reported and left out.
+   * Returns the members by name. Repeated and unknown members are reported and left out.
    *
    * @param unknown returns the message for an unknown name; null for a known one
    */
@@ -63,7 +63,7 @@ public final class MemberCheck {
     return alone;
   }
 
-  /** Returns the members that are defined in a table of fields. */
+  /** Returns the object's members that the given field table defines. */
   public SequencedMap<String, JsonTree.Member> read(
       JsonTree.Obj object, SchemaFields fields, String prefix) {
     return read(

@@ -140,8 +140,7 @@ public final class NetworkReader {
                   one.place(),
                   one.name() + " on every node",
                   key
-                      + " would give every node the same address; write it under each node's"
-                      + " name"));
+                      + " would give every node the same address; set a separate address under each node's name"));
         }
       }
     }

@@ -98,7 +98,7 @@ public final class SettingReader {
     return MemoryKeys.inMib(key.pattern(), text);
   }
 
-  /** An existing guest can have any value, but a sign always means a relative amount. */
+  /** Any value is accepted for an existing guest, except that a leading sign always means a relative amount. */
   private @Nullable Setting amountAsFound(String key, String problem, JsonTree value, String text) {
     if (text.startsWith("+")) {
       findings.error(value.start(), problem);
@@ -141,7 +141,7 @@ public final class SettingReader {
     return null;
   }
 
-  /** Returns the value of {@code secret} if it is the only member. */
+  /** Returns the value of {@code secret} if the object has no other member. */
   private static @Nullable JsonTree alone(JsonTree value) {
     if (!(value instanceof JsonTree.Obj object)) {
       return null;
@@ -170,7 +170,7 @@ public final class SettingReader {
     return String.join("\n", lines);
   }
 
-  /** True if each line is a public key. Existing guests may have other values. */
+  /** True if each line is a public key. Existing guests may have values that aren't public keys. */
   private boolean publicKeys(String shown, String text, int start) {
     for (String line : text.lines().toList()) {
       String problem = PublicKey.problem(line);

@@ -21,7 +21,7 @@ public final class VmidText {
   private static final Pattern REST =
       Pattern.compile("\\s*(?:([+-])\\s*(\\d{1,9}))?\\s*(?::0([1-9]))?\\s*\\}");
 
-  /** Receives placeholders and errors in them. */
+  /** Is notified of placeholders and of any errors in them. */
   public interface Listener {
 
     /** Called for a text that differs for each guest. */

@@ -29,7 +29,7 @@ public final class GuestSchema {
           Json.object().build(),
           List.of("secret"));
 
-  /** Accepts texts with a VMID placeholder, whose final value is unknown. */
+  /** Accepts any text with a VMID placeholder, because the text's final value is unknown. */
   private static final String FILLED = "\\{vmid";
 
   private final KnownKeys keys;
@@ -46,7 +46,7 @@ public final class GuestSchema {
     this.layered = layered;
   }
 
-  /** Returns the schema as the text of a file. */
+  /** Returns the text of the schema file. */
   public static String text(KnownKeys keys) {
     return ManifestFormatter.layOut(new GuestSchema(keys, true).root(), 1, 0) + "\n";
   }
@@ -118,8 +118,7 @@ public final class GuestSchema {
   }
 
   /**
-   * Returns the restrictions for one guest type: only that type's options are allowed, and fields
-   * of the other type are not.
+   * Returns the restrictions for one guest type: only that type's options are allowed, and the other type's fields are rejected.
    */
   private static Json.Obj only(GuestType type) {
     var properties = Json.object();

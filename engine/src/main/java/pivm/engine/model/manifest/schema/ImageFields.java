@@ -67,7 +67,7 @@ public final class ImageFields {
               "checksum_url",
               WEB,
               false,
-              "Address of a checksum list; default: the list next to the image")
+              "Address of a checksum list; default: the list published next to the image")
           .plain(
               "type",
               new FieldShape.Choice(List.of("iso", "vztmpl", "import")),

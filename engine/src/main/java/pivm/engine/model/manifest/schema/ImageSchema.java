@@ -7,7 +7,7 @@ import pivm.proxmox.json.Json;
 /** The JSON Schema (2020-12) of image manifests, generated from the table that the reader uses. */
 public final class ImageSchema {
 
-  /** Returns the schema as the text of a file. */
+  /** Returns the text of the schema file. */
   public static String text() {
     return ManifestFormatter.layOut(root(), 1, 0) + "\n";
   }

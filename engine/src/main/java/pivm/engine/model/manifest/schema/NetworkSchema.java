@@ -11,7 +11,7 @@ public final class NetworkSchema {
 
   private NetworkSchema() {}
 
-  /** Returns the schema as the text of a file. */
+  /** Returns the text of the schema file. */
   public static String text() {
     return ManifestFormatter.layOut(root(), 1, 0) + "\n";
   }

@@ -38,8 +38,7 @@ public final class OptionNames {
   }
 
   /**
-   * Returns the reason why a key does not belong in options, even if Proxmox knows it; null if it
-   * does.
+   * Returns the reason why a key does not belong in options, even if Proxmox knows it; null if the key belongs there.
    */
   public @Nullable String misplaced(String name) {
     String refused = REFUSED.get(name);

@@ -138,7 +138,7 @@ public final class SchemaFields {
                 "([A-Za-z0-9]([A-Za-z0-9-]*[A-Za-z0-9])?\\.)*[A-Za-z0-9]([A-Za-z0-9-]*[A-Za-z0-9])?",
                 "a DNS name: letters, digits and dashes, separated by dots"),
             BOTH,
-            "Hostname of a container, name of a VM")
+            "Hostname of a container or name of a VM")
         .add(
             "template",
             new FieldShape.Template(),
@@ -169,8 +169,7 @@ public final class SchemaFields {
             "storage",
             new FieldShape.RootDisk(),
             BOTH,
-            "Root disk as STORAGE:GIB: rootfs of a container, scsi0 of a VM; it can only be"
-                + " enlarged")
+            "Root disk as STORAGE:GIB: rootfs of a container, scsi0 of a VM; the disk can only be enlarged")
         .key("net[n]", "net[n]", BOTH, "Network device in Proxmox's format: virtio,bridge=vmbr0")
         .add(
             "state",
@@ -209,7 +208,7 @@ public final class SchemaFields {
             new FieldShape.Choice(List.of("any", "pin", "pack")),
             BOTH,
             "pin: running on another node counts as a difference; pack: create guests on"
-                + " the node with the most free memory, even if all go to the same one")
+                + " the node with the most free memory, even if they all end up on the same node")
         .nullable("pool", new FieldShape.Pattern(POOL_NAME, "a pool's name"), BOTH, "Resource pool")
         .nullable(
             "backup_job",
@@ -253,7 +252,7 @@ public final class SchemaFields {
             "Overrides for individual guests in a range, by VMID; null skips a VMID");
   }
 
-  /** Adds a field of an object other than a guest. */
+  /** Adds a field that belongs to an object other than a guest. */
   public SchemaFields plain(String name, FieldShape shape, boolean nullable, String description) {
     return add(new SchemaField(name, shape, BOTH, nullable, description));
   }

@@ -26,13 +26,13 @@ public final class UpdateFields {
               "vms",
               new FieldShape.Names(),
               false,
-              "VMs for pivm update vms and pivm update all, in the same format as include;"
+              "VMs to update with pivm update vms and pivm update all, in the same format as include;"
                   + " default: none")
           .plain(
               "groups",
               new FieldShape.Names(),
               false,
-              "Groups of guests that are updated one at a time; each value has the same"
+              "Groups whose guests are updated one at a time; each value has the same"
                   + " format as include")
           .plain(
               "stopped",
@@ -53,7 +53,7 @@ public final class UpdateFields {
               "reboot",
               new FieldShape.Choice(List.of("if-required", "never")),
               false,
-              "if-required: restart a container if its updates need it")
+              "if-required: restart a container if its updates require a restart")
           .plain(
               "health_check",
               TEXT,
@@ -100,8 +100,7 @@ public final class UpdateFields {
               "upgrade",
               new FieldShape.Choice(List.of("dist-upgrade", "security")),
               false,
-              "dist-upgrade: all packages, as Proxmox recommends; security: only from security"
-                  + " repositories")
+              "dist-upgrade: all packages, as Proxmox recommends; security: only packages from security repositories")
           .plain(
               "reboot",
               new FieldShape.Choice(List.of("if-required", "never", "always")),
@@ -111,8 +110,7 @@ public final class UpdateFields {
               "nodes",
               new FieldShape.Choice(List.of("rolling")),
               false,
-              "rolling: one node at a time; the next one starts when the previous one is"
-                  + " back, healthy and part of the quorum")
+              "rolling: one node at a time; the next node's update starts when the previous node is back, healthy and part of the quorum")
           .plain(
               "drain",
               new FieldShape.Choice(List.of("ha-maintenance", "migrate", "shutdown", "none")),

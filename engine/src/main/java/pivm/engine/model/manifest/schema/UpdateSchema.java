@@ -12,12 +12,12 @@ public final class UpdateSchema {
 
   private UpdateSchema() {}
 
-  /** Returns the schema for container updates as the text of a file. */
+  /** Returns the text of the schema file for container updates. */
   public static String containers() {
     return text("PIVM container patching", UpdateFields.CONTAINERS);
   }
 
-  /** Returns the schema for host updates as the text of a file. */
+  /** Returns the text of the schema file for host updates. */
   public static String hosts() {
     return text("PIVM host update", UpdateFields.HOSTS);
   }

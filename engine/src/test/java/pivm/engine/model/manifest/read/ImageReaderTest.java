@@ -128,8 +128,7 @@ class ImageReaderTest {
         "{'os': 'a', 'url': 'oci:Bad Name:x'}   | 1:21 | write an address",
         "{'os': 'a', 'url': 'https://x/${version}.iso'} | 1:21 | version is not set",
         "{'os': 'a', 'urll': 'https://x/y.iso'} | 1:14 | did you mean url?",
-        "{'os': 'a', 'url': 'https://x/y.iso', 'pattern': 'x'} | 1:40 | remove either it or"
-            + " url",
+        "{'os': 'a', 'url': 'https://x/y.iso', 'pattern': 'x'} | 1:40 | remove either this field or url",
         "{'os': 'a', 'source_page': 'https://x/'} | 1:2 | pattern is missing",
         "{'os': 'a', 'source_page': 'https://x/', 'pattern': '('} | 1:54 | not a regular"
             + " expression",
