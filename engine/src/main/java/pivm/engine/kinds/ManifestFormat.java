@@ -17,7 +17,7 @@ import pivm.engine.model.manifest.schema.SchemaFields;
  *
  * @param reader reads the files and reports all errors
  * @param none the value to use if there is no manifest
- * @param entry the fields of an entry, for the documentation in tools
+ * @param entry the fields of an entry, used to document the assistant tools
  * @param schemaName the name of the JSON schema: {@code pivm schema images}, {@code
  *     schemas/images.json}
  * @param schema the text of the JSON schema
@@ -48,7 +48,7 @@ public record ManifestFormat<T>(
   /**
    * Reads the text of a single file that doesn't refer to other files.
    *
-   * @param file the name of the file in findings
+   * @param file the file name to show in findings
    */
   public ReadManifest<T> read(String file, String text) {
     return reader.read(

@@ -16,7 +16,7 @@ import pivm.engine.model.settings.SettingKey;
 public record ManifestLocation(
     String path, boolean severalFiles, @Nullable SettingKey setting, @Nullable String option) {
 
-  /** A single file that {@code --manifest} or a setting can replace. */
+  /** Returns the location of a single-file manifest. The user can choose another file with {@code --manifest} or a setting. */
   public static ManifestLocation file(String path, @Nullable SettingKey setting) {
     return new ManifestLocation(path, false, setting, null);
   }

@@ -140,7 +140,7 @@ public final class ResourceKinds {
           RequiredPrivileges.on("/nodes", "see nodes", "Sys.Audit"),
           ResourceKind.Apply.NEVER);
 
-  /** The kinds that are rows of {@link ClusterCollections}. */
+  /** The kinds that are defined by the rows of {@link ClusterCollections}. */
   public static final List<ResourceKind<DesiredObjects>> COLLECTIONS =
       ClusterCollections.ALL.stream().map(ResourceKinds::of).toList();
 
@@ -152,7 +152,7 @@ public final class ResourceKinds {
               COLLECTIONS.stream())
           .toList();
 
-  /** Returns the kind of a collection. */
+  /** Returns the resource kind that corresponds to a collection. */
   public static ResourceKind<DesiredObjects> of(ClusterCollection row) {
     return new ResourceKind<>(
         row.kind(),

@@ -19,7 +19,7 @@ import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.RequiredPrivileges;
 
 /**
- * Asks before a guest loses its only backup job, and validates values that Proxmox would accept
+ * Asks for approval before a guest loses its only backup job, and validates values that Proxmox would accept
  * without checking.
  */
 final class BackupJobRules implements CollectionRules {
@@ -132,7 +132,7 @@ final class BackupJobRules implements CollectionRules {
     if (!"1".equals(after.get("all")) && !after.containsKey("pool") && !after.containsKey("vmid")) {
       review.block(
           "it would not back up any existing guest, which Proxmox doesn't allow; set all,"
-              + " pool or vmid, or name the job in a guest's backup_job");
+              + " pool or vmid, or set a guest's backup_job to this job");
     }
     if (change.written().get("storage") instanceof Setting.Value(String id)
         && ClusterCollections.STORAGES.toSee(id).holds(inventory.rights())) {

@@ -17,7 +17,7 @@ final class BackupRetention {
     }
   }
 
-  /** Without a value, the storage's or node's setting applies, which could be anything. */
+  /** If no retention is set, the storage's or node's setting applies, and that setting could have any value. */
   private static boolean keepsAsMany(@Nullable String before, @Nullable String after) {
     if (after == null) {
       return false;

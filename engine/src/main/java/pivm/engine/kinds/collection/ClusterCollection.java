@@ -21,8 +21,7 @@ import pivm.proxmox.schema.ApiTable;
 /**
  * A row of {@link ClusterCollections}: a collection of objects that Proxmox lists, creates, changes
  * and removes. Its fields and their types are the parameters in {@code api-calls.tsv}; the row adds
- * the facts that the API's schema lacks. The setters for these facts are only called from the
- * table.
+ * the facts that the API's schema lacks. The setters for these facts are only called by {@link ClusterCollections}.
  */
 public final class ClusterCollection {
 
@@ -110,13 +109,13 @@ public final class ClusterCollection {
     return this;
   }
 
-  /** Sets the pattern for the ids of new objects. Existing ids may predate Proxmox's rule. */
+  /** Sets the pattern for the ids of new objects. Existing ids may not match it, because they can be older than Proxmox's naming rule. */
   ClusterCollection newIds(String pattern) {
     newIds = pattern;
     return this;
   }
 
-  /** Describes a field for users. Described fields come first, in this order. */
+  /** Describes a field for users. Fields with a description are listed first, in the order of these calls. */
   ClusterCollection field(String name, String description) {
     descriptions.put(name, description);
     return this;
@@ -227,7 +226,7 @@ public final class ClusterCollection {
     return id.matches(newIds);
   }
 
-  /** Returns the pattern that every id must match. An id used in a path can't escape that path. */
+  /** Returns the pattern that every id must match. The pattern ensures that an id inserted into an API path can't point outside that path. */
   String ids() {
     return addressing == Addressing.PARAMETER
         ? "[A-Za-z0-9._-]+(/[A-Za-z0-9._-]+){0,2}"
@@ -286,7 +285,7 @@ public final class ClusterCollection {
     return inPath ? call : call.with(idParameter, id);
   }
 
-  /** Returns the parameters of a method, without the id. */
+  /** Returns the API parameters for an HTTP method, except the object's id. */
   public Map<String, ApiTable.Parameter> parameters(ApiCall.Method method) {
     String at = call(method, "id").path();
     var parameters =
@@ -314,7 +313,7 @@ public final class ClusterCollection {
     return Objects.requireNonNull(fields().get(name), name);
   }
 
-  /** Returns the fields of an object from Proxmox in their normal form, without secrets. */
+  /** Normalizes the fields that Proxmox returned for an object, and leaves out secrets. */
   public SortedMap<String, String> values(Json.Obj seen) {
     var values = new TreeMap<String, String>();
     for (CollectionField field : fields().values()) {

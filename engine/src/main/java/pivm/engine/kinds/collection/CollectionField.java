@@ -134,7 +134,7 @@ public record CollectionField(
         .collect(Collectors.joining(","));
   }
 
-  /** A storage name may look like a boolean. */
+  /** A storage name may look like a boolean, but must not be converted to one. */
   private static String part(String name, String value) {
     return name.equals("storage") ? value : flag(value);
   }

@@ -27,7 +27,7 @@ import pivm.engine.model.plan.RequiredPrivileges;
 import pivm.engine.model.plan.Step;
 
 /**
- * Compares the declared objects of a collection with the cluster's.
+ * Compares the declared objects of a collection with the objects in the cluster.
  *
  * @param guests the guests whose entries may name objects
  * @param seen the state of the collection

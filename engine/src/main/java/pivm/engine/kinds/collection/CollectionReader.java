@@ -92,7 +92,7 @@ public final class CollectionReader {
           .filter(Objects::nonNull)
           .forEach(own ->
               found.error(
-                  own.start(), own.name() + " can't have a default; write it in each entry"));
+                  own.start(), own.name() + " can't have a default; set it in each entry"));
       shared.putAll(settings(members));
     } else if (defaults != null) {
       found.error(
@@ -118,7 +118,7 @@ public final class CollectionReader {
     boolean absent = "absent".equals(reader.choice(members.get("state")));
     if (id == null) {
       if (!members.containsKey("id")) {
-        found.error(entry.start(), "id is missing; write the name of the " + row.kind().noun());
+        found.error(entry.start(), "id is missing; set it to the name of the " + row.kind().noun());
       }
       return;
     }

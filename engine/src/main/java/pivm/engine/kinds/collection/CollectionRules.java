@@ -9,7 +9,7 @@ import pivm.engine.model.plan.RequiredPrivileges;
 import pivm.proxmox.ApiCall;
 
 /**
- * Custom logic for a collection, for anything that its row can't express as data. Free of side
+ * Custom logic for a collection, covering anything that can't be expressed as data in the collection's table row. Free of side
  * effects.
  */
 public interface CollectionRules {
@@ -21,7 +21,7 @@ public interface CollectionRules {
     return false;
   }
 
-  /** Returns the errors of an entry whose individual fields are valid. */
+  /** Returns any further errors in an entry after its individual fields have been validated. */
   default List<String> faults(DesiredObject entry) {
     return List.of();
   }
@@ -33,8 +33,7 @@ public interface CollectionRules {
   default void dropDerived(String id, SortedMap<String, String> values, DesiredState guests) {}
 
   /**
-   * Returns a message for each requirement of a guest's entry that the objects won't meet after the
-   * plan.
+   * Checks that the objects will meet the requirements of a guest's entry once the plan is applied, and returns a message for each unmet requirement.
    */
   default List<String> unmet(DesiredState guests, ObjectFacts then) {
     return List.of();
@@ -59,7 +58,7 @@ public interface CollectionRules {
     return List.of();
   }
 
-  /** Returns the inventory after a change, for planning guests that rely on it. */
+  /** Returns the inventory as it will be after a change, so that guests that rely on the change can be planned. */
   default Inventory provide(ObjectDifference change, Inventory inventory) {
     return inventory;
   }

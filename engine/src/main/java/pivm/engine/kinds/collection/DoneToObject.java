@@ -23,7 +23,7 @@ public record DoneToObject(ClusterCollection row, String id, List<FieldChange> f
     fields = List.copyOf(fields);
   }
 
-  /** Returns the fields that a write changes, for the journal. */
+  /** Returns the fields that an API call changes, so that they can be recorded in the journal. */
   public static List<FieldChange> fields(ObjectDifference change) {
     List<FieldChange> fields = new ArrayList<>();
     if (change.action() != ChangeAction.CHANGE) {

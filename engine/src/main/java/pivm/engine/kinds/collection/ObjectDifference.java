@@ -77,7 +77,7 @@ public record ObjectDifference(
     return after;
   }
 
-  /** True if the object already has all values. */
+  /** True if the object already has all the values to be written. */
   public boolean isMade(ClusterCollection row) {
     return written.entrySet().stream()
         .allMatch(one -> isMet(row.field(one.getKey()), one.getValue(), before));

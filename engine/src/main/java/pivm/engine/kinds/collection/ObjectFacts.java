@@ -29,7 +29,7 @@ public record ObjectFacts(
     List<Step> steps) {
 
   /**
-   * Returns the answer to a call. If there is none, the change is blocked, and the answer is empty.
+   * Returns the answer to a call. If the call has no answer, this method blocks the change and returns an empty answer.
    */
   Json answer(ApiCall call, String about, ObjectReview review) {
     Json answer = answers.get(call);

@@ -21,7 +21,7 @@ import pivm.proxmox.json.Json;
 public record ObjectReview(
     List<String> hindrances, List<ObjectOperation.Risk> risks, SortedSet<String> after) {
 
-  /** Returns the calls whose answers the review of a change needs. */
+  /** Returns the API calls that must be made before a change can be reviewed. */
   public static List<ApiCall> reads(
       ClusterCollection row, ObjectDifference change, Inventory inventory) {
     List<ApiCall> calls = new ArrayList<>(row.rules().reads(change, inventory));
@@ -57,7 +57,7 @@ public record ObjectReview(
     risks.add(new ObjectOperation.Risk(effect, affected));
   }
 
-  /** Waits for the steps that remove an obstacle; if there are none, the change is blocked. */
+  /** Makes the change wait for the steps that remove an obstacle, or blocks the change if there are no such steps. */
   void blockUnless(List<String> steps, String reason) {
     after.addAll(steps);
     if (steps.isEmpty()) {
@@ -92,7 +92,7 @@ public record ObjectReview(
         block(
             "only root@pam may set "
                 + name
-                + ", so PIVM can't; remove it from the entry, or set it on a node");
+                + ", so PIVM can't set it; remove it from the entry, or set it on a node");
       }
     }
   }

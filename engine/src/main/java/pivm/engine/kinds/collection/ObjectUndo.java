@@ -55,7 +55,7 @@ public final class ObjectUndo {
     if (named) {
       remain(
           "it is kept, because guest entries refer to it",
-          "remove it from their entries, then undo again");
+          "remove it from those entries, then repeat the undo");
       return;
     }
     if (now != null
@@ -114,7 +114,7 @@ public final class ObjectUndo {
           .anyMatch(secret -> secret.sentWith().contains(name) && secret.used().test(object))) {
         remain(
             name + " is kept, because its former secret isn't stored in the history",
-            "declare both again, then run: pivm apply " + row.word());
+            "declare the field and the secret again, then run: pivm apply " + row.word());
         continue;
       }
       planned = true;

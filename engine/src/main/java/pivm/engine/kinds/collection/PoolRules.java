@@ -10,7 +10,7 @@ import pivm.engine.model.plan.Operation;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.json.Json;
 
-/** Protects pools in use, and lets guests join a pool created by the same plan. */
+/** Protects pools that are in use, and lets guests join a pool created by the same plan. */
 final class PoolRules implements CollectionRules {
 
   @Override

@@ -35,7 +35,7 @@ import pivm.proxmox.json.Json;
 
 /** The entry point that commands use to patch containers and VMs. */
 public final class ContainerPatching {
-  /** The stage of the restarts that wait until the nodes are updated. */
+  /** The stage for guest restarts that are postponed until the nodes have been updated. */
   public static final int LAST_RESTARTS = 2;
 
   private final NodeShell shell;
@@ -88,7 +88,7 @@ public final class ContainerPatching {
   }
 
   /**
-   * Returns the guests of a plan that another run has patched since. Each run replaces the snapshot
+   * Returns the planned guests that another run has patched since the plan was made. Each run replaces the snapshot
    * of the previous one.
    *
    * @param seen the inventory that the plan is based on
@@ -119,7 +119,7 @@ public final class ContainerPatching {
   }
 
   /**
-   * Prepares part of a plan again.
+   * Prepares to plan some of the guests again.
    *
    * @param planned the guests in the previous plan
    * @param overtaken the guests that another run has patched since
@@ -206,7 +206,7 @@ public final class ContainerPatching {
     records.expire(manifest.keepLogsDays(), now);
   }
 
-  /** Returns the latest results of containers. */
+  /** Returns the latest patch result of each container. */
   public Json.Arr last(@Nullable Instant since, Instant now) {
     return last(GuestType.LXC, since, now);
   }

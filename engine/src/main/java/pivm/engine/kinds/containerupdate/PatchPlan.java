@@ -128,7 +128,7 @@ final class PatchPlan {
   }
 
   /**
-   * Starts long upgrades first, so that the run doesn't have to wait for a single one at the end.
+   * Starts long upgrades first, so that the run doesn't have to wait for one slow upgrade at the end.
    * The durations of a group's guests are added up, and an unknown duration is assumed to be long.
    */
   private void longestFirst() {
@@ -152,15 +152,14 @@ final class PatchPlan {
         : Integer.MAX_VALUE;
   }
 
-  /** Blocks the whole run, since any guest could be the excluded one. */
+  /** An excluded name that matches no guest blocks the whole run, since it could have been meant for any guest. */
   private void blockAll(GuestSelector excluded, List<ObservedGuest> meant) {
     String why = "the manifest excludes " + excluded.word() + ", and no guest has that name";
     obstacles.add(
         new Obstacle(
             null,
             "exclude " + excluded.word(),
-            "no guest has that name, so it is unclear which one is meant; correct or remove"
-                + " it"));
+            "no guest has that name, so it is unclear which guest to exclude; correct or remove the name"));
     meant.forEach(guest -> left.putIfAbsent(guest.vmid(), why));
   }
 
@@ -275,7 +274,7 @@ final class PatchPlan {
   }
 
   /**
-   * Plans only the restart of a guest that an earlier run has upgraded, if it needs one.
+   * For a guest that an earlier run has upgraded, plans only a restart, and only if the guest needs one.
    *
    * @param reason null if the earlier run is part of the same update, which reports the guest
    */

@@ -40,7 +40,7 @@ final class PatchRestart {
       due = result == null || (result.reboot() != null && !guest.ask("restart").isBlank());
       result = result == null ? earlierUpgrade() : result;
     } catch (GuestSession.Silent silent) {
-      return WorkEnd.failed("it is unknown whether it needs a restart: " + silent.getMessage());
+      return WorkEnd.failed("PIVM can't tell whether it needs a restart: " + silent.getMessage());
     }
     if (result == null || result.reboot() == null) {
       return WorkEnd.done("no restart is needed");

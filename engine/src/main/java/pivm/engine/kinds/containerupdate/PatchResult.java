@@ -55,7 +55,7 @@ public record PatchResult(
    */
   public record Changed(String name, @Nullable String from, @Nullable String to) {}
 
-  /** The outcome, with the names used by the script. */
+  /** The outcome of an upgrade. The names are the ones that the upgrade script uses. */
   public enum Outcome {
     UPGRADED,
     CURRENT,

@@ -55,7 +55,7 @@ final class PatchRun {
   }
 
   /**
-   * Stores a guest's result and replaces an earlier one of the same run.
+   * Stores a guest's result and replaces any earlier result for that guest from the same run.
    *
    * @param since start time of the work. For a restart, this is the start of the preceding upgrade
    */

@@ -35,9 +35,9 @@ public record PatchScope(
   /** How a run relates to a node update. */
   public enum Stage {
     ALONE,
-    /** Nodes are updated next, which may restart containers anyway. */
+    /** The nodes are updated next, and that update may restart the containers anyway. */
     BEFORE_NODES,
-    /** The update has reached the nodes, so only restarts are left. */
+    /** The update has already moved on to the nodes, so the only work left for guests is restarting them. */
     AFTER_NODES
   }
 

@@ -19,7 +19,7 @@ import pivm.proxmox.json.Json;
 
 /**
  * Rolls a guest back to the snapshot that this run took before the upgrade. Older snapshots are
- * never used, as that would discard changes made since.
+ * never used, because rolling back to one would discard the changes made after it was taken.
  */
 final class PatchUndo {
   /** Tolerance for clock differences between nodes. */

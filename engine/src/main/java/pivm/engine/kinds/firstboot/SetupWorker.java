@@ -30,10 +30,10 @@ import pivm.proxmox.command.NodeShell;
  * started and finished.
  */
 public final class SetupWorker implements OperationWorker {
-  /** Prefix of the journal entry with the folder's name. */
+  /** Prefix of the journal entry that records the name of the setup's folder. */
   private static final String MARK = "setup ";
 
-  /** Prefix for a setup by cloud-init, which may not have started yet. */
+  /** Prefix of the journal entry for a setup that was passed to cloud-init and may not have started yet. */
   private static final String FIRST = "cloud-init ";
 
   static final Duration LONGEST = Duration.ofHours(1);

@@ -1,6 +1,5 @@
 /**
- * The setup of new guests at their first start: starts it once, follows its progress, and finds it
- * again after an interrupted run.
+ * Sets up new guests at their first start. This package starts each setup once, follows its progress, and finds it again after an interrupted run.
  */
 @NullMarked
 package pivm.engine.kinds.firstboot;

@@ -19,7 +19,7 @@ final class GuestActionProblems {
     return switch (action) {
       case GuestActionPlanner.Migrate(String target) -> immobile(guest, target, inventory);
       case GuestActionPlanner.Start _ when guest.template() ->
-          "it is a template, which can't be started; clone it";
+          "it is a template, which can't be started; clone it instead";
       case GuestActionPlanner.SetUp _ when !guest.running() ->
           "its setup runs inside it, so start it first: pivm guest start " + guest.vmid();
       case GuestActionPlanner.SetUp _ when guest.type() == GuestType.QEMU && !agent(guest) ->

@@ -90,7 +90,7 @@ public final class GuestPlanner implements KindPlanner {
   }
 
   /**
-   * Reports an unfinished re-creation if the guest's data disks are still in a keeper. If the plan
+   * Reports an unfinished re-creation if the guest's data disks are still attached to a keeper (a temporary guest). If the plan
    * has steps, a safety rail blocks them for the same reason.
    */
   private static GuestPlan checkKeeper(
@@ -149,7 +149,7 @@ public final class GuestPlanner implements KindPlanner {
     if (observed.power() == PowerState.UNKNOWN && guest.power() == DesiredGuest.Power.ABSENT) {
       return done(
           GuestPlan.unknown(
-              guest.subject(), "it is unknown whether it is running on " + observed.node()));
+              guest.subject(), "PIVM can't tell whether it is running on " + observed.node()));
     }
     if (guest.power() == DesiredGuest.Power.ABSENT) {
       return done(GuestRemoval.plan(guest, observed, options));
@@ -174,7 +174,7 @@ public final class GuestPlanner implements KindPlanner {
     return _ -> plan;
   }
 
-  /** The entry was written for an existing guest, but the guest doesn't exist. */
+  /** The entry describes an adopted guest that no longer exists. */
   private static GuestPlan unverified(DesiredGuest guest) {
     List<Obstacle> obstacles =
         guest.doubts().values().stream()
@@ -266,10 +266,8 @@ public final class GuestPlanner implements KindPlanner {
   }
 
   /**
-   * Requests the current power state of every guest that the draft touches. The cluster's list is
-   * up to two rounds of pvestatd old, and a guest that was shut down from inside leaves no task in
-   * the log. If the draft touches no guest, nothing is done based on the old state, and the next
-   * plan sees the new one.
+   * Requests the current power state of every guest that the draft touches. The cluster's resource list can lag by up to two pvestatd update cycles, and a guest that was shut down from inside leaves no task in
+   * the log. If the draft touches no guest, an outdated power state does no harm, and the next plan sees the current state.
    */
   @Override
   public PlanningNeeds needs(DesiredState desired, Inventory inventory, List<Step> draft) {

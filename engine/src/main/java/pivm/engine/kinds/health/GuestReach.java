@@ -53,7 +53,7 @@ interface GuestReach {
   }
 
   /**
-   * Rejects addresses of this machine, since guests report their own addresses and could claim any.
+   * Rejects addresses of this machine, since guests report their own addresses and could report a false one.
    */
   private static InetAddress guest(String address) throws IOException {
     InetAddress one = InetAddress.getByName(address);

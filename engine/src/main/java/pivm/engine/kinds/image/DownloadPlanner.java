@@ -122,7 +122,7 @@ final class DownloadPlanner {
   }
 
   /**
-   * Returns why the file can't be stored there; null if no problem is found.
+   * Returns why the file can't be placed on the storage; null if no problem is found.
    *
    * @param promised bytes needed for other files of the plan on this storage
    */

@@ -110,8 +110,7 @@ final class ImageDraft {
   }
 
   /**
-   * Returns the file under which an offered image is stored; null if the name is invalid, which is
-   * reported as an obstacle.
+   * Returns the file in which an offered image is stored. If the file name is invalid, reports an obstacle and returns null.
    */
   private @Nullable ImageFile file(DesiredImage image, OfferedFile offer) {
     try {
@@ -224,7 +223,7 @@ final class ImageDraft {
           place.toString(),
           "another entry needs "
               + WebAddresses.shown(other)
-              + " under the same name; set a filename");
+              + " under the same file name; set a different \"filename\"");
       return;
     }
     if (!held.isClaimedBy(fetching.volume(), entry)) {

@@ -5,7 +5,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The file under which an image is stored. Only names that pve-storage accepts are allowed
+ * The file in which an image is stored. Only names that pve-storage accepts are allowed
  * (src/PVE/Storage.pm).
  *
  * @param name as shown in the storage's listing
@@ -39,7 +39,7 @@ public record ImageFile(String name, String content, Compression packed) {
   }
 
   /**
-   * Determines the stored file for a source file.
+   * Determines the name and content type under which a source file is stored.
    *
    * @param filename the name set in the manifest; null for the source's name
    * @param content the content type set in the manifest; null to detect it from the name

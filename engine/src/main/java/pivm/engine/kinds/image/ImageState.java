@@ -29,7 +29,7 @@ public record ImageState(
     usedBy = List.copyOf(usedBy);
   }
 
-  /** The state of a file, also used in JSON output. */
+  /** The state of a file. These values also appear in JSON output. */
   public enum State {
     PRESENT,
     MISSING,

@@ -48,7 +48,7 @@ final class ImageUses {
     return List.copyOf(users);
   }
 
-  /** Images and templates on a storage from which declared guests are created. */
+  /** The stored images and templates that are used to create declared guests. */
   Set<String> origins(String storage) {
     var origins = new TreeSet<String>();
     for (DesiredGuest guest : desired.guests()) {

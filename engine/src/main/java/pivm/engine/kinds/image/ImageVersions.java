@@ -32,7 +32,7 @@ record ImageVersions(DesiredImage image, @Nullable NamePattern pattern) {
   }
 
   /**
-   * Also tries the name with a compression extension, since the file at the source may have one.
+   * Also tries the name with an extension such as {@code .gz} appended, since the file at the source may be compressed.
    */
   private boolean fits(String name) {
     if (pattern == null) {

@@ -68,7 +68,7 @@ final class PlaceFiles {
     return null;
   }
 
-  /** True if an earlier, equal entry already requires this file. */
+  /** True if an identical earlier entry already requires this file. */
   boolean isClaimedBy(String volume, ImageVersions entry) {
     Claim claim = claims.get(volume);
     return claim != null && claim.entry().equals(entry);

@@ -10,7 +10,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds configurations that Proxmox would reject, and explains them more clearly (pve-common,
+ * Finds configurations that Proxmox would reject, and explains the problems more clearly than Proxmox does (pve-common,
  * src/PVE/Network/Interfaces.pm, __write_etc_network_interfaces; pve-manager, PVE/API2/Network.pm).
  * Returns no problems for a valid network.
  */
@@ -60,7 +60,7 @@ final class InterfacesStructure {
                   + other
                   + " and by "
                   + one.name()
-                  + "; it can only belong to one");
+                  + "; it can only belong to one of them");
         }
       }
     }

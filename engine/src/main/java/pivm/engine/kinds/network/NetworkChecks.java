@@ -13,8 +13,7 @@ import org.jspecify.annotations.Nullable;
 import pivm.proxmox.config.Subnet;
 
 /**
- * Checks that a node stays reachable and its guests stay connected with a new network
- * configuration.
+ * Checks that a new network configuration leaves the node reachable and its guests connected.
  */
 final class NetworkChecks {
   private final String node;

@@ -11,7 +11,7 @@ public record NetworkOptions(int seconds, boolean keep, boolean stageOnly) {
   public static final NetworkOptions DEFAULT =
       new NetworkOptions(NetworkRollback.DEFAULT_SECONDS, false, false);
 
-  /** If HA services are active, the node must be back before it is fenced. */
+  /** If HA services are active, the node must be reachable again before HA fences it. */
   public NetworkOptions with(boolean activeHa) {
     return activeHa
         ? new NetworkOptions(Math.min(seconds, NetworkRollback.MOST_WITH_HA), keep, stageOnly)

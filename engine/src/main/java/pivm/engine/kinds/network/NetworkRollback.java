@@ -12,8 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reverts a network change on the node itself if it is not confirmed in time. Installs a shell
- * script, a timer and a service that systemd runs when the time limit expires and at boot, so the
- * rollback works without PIVM.
+ * script, a timer and a service. Systemd runs the service when the time limit expires and at boot, so the rollback works without PIVM.
  */
 public final class NetworkRollback {
   /** Default time limit for the confirmation, in seconds. */
@@ -77,7 +76,7 @@ public final class NetworkRollback {
 
   /** The state of the automatic rollback. */
   public enum State {
-    /** No change is waiting and none is recorded. */
+    /** No change is waiting for confirmation, and no earlier change is recorded. */
     NONE,
     /** A change is waiting for confirmation. */
     ARMED,

@@ -12,7 +12,7 @@ import pivm.proxmox.json.Json;
 
 /**
  * A node's network configuration in Proxmox. If {@link #pending} is set, these are the pending
- * interfaces, not the active ones: Proxmox's API only returns one of them.
+ * interfaces, not the active ones: Proxmox's API never returns both configurations.
  *
  * @param interfaces by name
  * @param listed the interfaces as returned by Proxmox
@@ -72,7 +72,7 @@ public record NodeNetwork(
     return interfaces;
   }
 
-  /** Finds the configured name of an interface by its name or an alternative name in the kernel. */
+  /** Returns the name under which an interface is configured, given either that name or one of its alternative kernel names. */
   String resolve(String name) {
     if (interfaces.containsKey(name)) {
       return name;

@@ -38,7 +38,7 @@ public record ObservedNetwork(
     return new ObservedNetwork(network, foreign, ours, dns, hosts, facts, read);
   }
 
-  /** Returns the facts of the preflight, one per line. */
+  /** Returns the facts from the preflight check, one per line. */
   List<String> preflightLines() {
     return preflight == null ? List.of() : preflight.lines();
   }

@@ -15,7 +15,7 @@ record CephDaemons(Proxmox proxmox, String node) {
     return osds(node);
   }
 
-  /** The OSDs of any node, as seen from this one. */
+  /** Returns the OSDs of any given node by querying this node. */
   List<Json.Obj> osds(String host) {
     List<Json.Obj> found = new ArrayList<>();
     try {

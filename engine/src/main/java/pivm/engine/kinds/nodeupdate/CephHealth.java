@@ -61,7 +61,7 @@ public final class CephHealth {
       return groups > 0 && (complete > earlier.complete || objects < earlier.objects);
     }
 
-    /** Combines the best figures of both readings. */
+    /** Combines two readings, keeping the better value of each figure. */
     Recovery best(Recovery other) {
       return new Recovery(
           problem, Math.max(complete, other.complete), groups, Math.min(objects, other.objects));

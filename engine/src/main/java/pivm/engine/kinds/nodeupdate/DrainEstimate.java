@@ -12,7 +12,7 @@ import pivm.proxmox.GuestType;
 import pivm.proxmox.Proxmox;
 
 /**
- * The estimated time to empty a node or bring it back.
+ * The estimated time needed to empty a node or return it to service.
  *
  * @param basis what the estimate is based on, as a sentence without a full stop; empty if no guest
  *     is affected

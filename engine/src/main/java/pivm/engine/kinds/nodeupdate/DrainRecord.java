@@ -26,7 +26,7 @@ record DrainRecord(Supplier<Json.Obj> reader, Consumer<UnaryOperator<Json.Builde
   static final String STOPPED = "stopped";
   static final String BY_HA = "movedByHa";
 
-  /** Guests for which start at boot was disabled. */
+  /** Guests whose "Start at boot" option was disabled. */
   static final String AUTOSTART = "autostart";
 
   /** The node's total memory, and the amount allocated to its guests before they left, in bytes. */

@@ -12,7 +12,7 @@ import pivm.engine.run.work.WorkContext;
  * @param parallel the number of guests that move at the same time
  */
 record DrainSettings(FreeMemory room, GuestRelations declared, int parallel) {
-  /** Reads the groups among the cluster's guests. */
+  /** Determines which of the cluster's guests belong to each group. */
   GuestGroups groups(WorkContext context) {
     return declared.groupsIn(context.observer().observe(ObservationRequest.of(new TreeSet<>())));
   }

@@ -13,15 +13,15 @@ import pivm.proxmox.ApiCall;
 import pivm.proxmox.json.Json;
 
 /**
- * Turns HA maintenance mode on or off for a node. In this mode, HA moves its guests away, and
- * neither recovery nor balancing places any guests on the node; afterwards it moves them back
+ * Turns HA maintenance mode on or off for a node. In this mode, HA moves the HA-managed guests off the node, and
+ * neither recovery nor balancing places any guests on the node; when the mode is turned off, HA moves the guests back
  * (pve-ha-manager, src/PVE/HA/Manager.pm {@code select_service_node}).
  */
 record HaMaintenance(NodeUpdate node, DrainRecord record) {
   private static final String MODE = "maintenance";
   private static final Duration PAUSE = Duration.ofSeconds(5);
 
-  /** HA decides every ten seconds. If it moves nothing for this long, it isn't going to. */
+  /** HA makes its decisions every ten seconds. If it hasn't moved any guest for this long, PIVM assumes that it won't move any. */
   private static final Duration STUCK = Duration.ofMinutes(5);
 
   /** If no migration starts for this long, HA has finished moving guests back. */
@@ -93,7 +93,7 @@ record HaMaintenance(NodeUpdate node, DrainRecord record) {
   }
 
   /**
-   * Waits while HA moves its guests back. HA skips them if they were moved again in the meantime.
+   * Waits while HA moves its guests back. HA skips any guest that was moved again in the meantime.
    */
   void awaitReturn(Instant deadline) {
     SortedSet<Integer> expected = DrainRecord.vmids(record.read(), DrainRecord.BY_HA);

@@ -30,7 +30,7 @@ import pivm.engine.rails.review.HostPreflight;
 /** Plans a host update, one node after the other. Free of side effects. */
 final class HostPlan {
   private static final String ALTERNATIVES =
-      "; for all guests, set drain: shutdown, or reboot: never";
+      "; to avoid this for all guests, set drain: shutdown or reboot: never";
 
   private final HostUpdates manifest;
   private final List<String> nodes;
@@ -120,7 +120,7 @@ final class HostPlan {
     }
   }
 
-  /** The node has already restarted, so only its guests are moved back. */
+  /** The node has already restarted, so all that remains is to move its guests back. */
   private void returnGuests(String node) {
     changes.add(
         new Change(
@@ -161,7 +161,7 @@ final class HostPlan {
     return guests(node, fate -> fate.way() == Evacuation.Way.SHUT_DOWN);
   }
 
-  /** An upgrade starts by updating the package lists, so it fails if that is impossible. */
+  /** An upgrade starts by updating the package lists, so it fails if the lists can't be updated. */
   private void sources(String node, HostReader.Report said, HostFacts facts) {
     if (said.stale() != null) {
       obstacle(

@@ -28,7 +28,7 @@ final class HostRecords {
     this.store = store;
   }
 
-  /** The boot id before the node's restart; null if no restart is in progress. */
+  /** The boot id that the node had before its restart; null if no restart is in progress. */
   @Nullable String restartedFrom(String node) {
     String boot = node(node).text(RESTARTED);
     return boot == null || boot.isEmpty() ? null : boot;

@@ -67,7 +67,7 @@ public final class HostUpdate {
   }
 
   /**
-   * Adds the entries and a user's choices, which determine what happens to guests that can't move.
+   * Adds the guests' manifest entries and the user's choices. Together they determine what happens to guests that can't move.
    */
   public HostUpdate with(Supplier<GuestRelations> entries, StayingGuests choices) {
     return new HostUpdate(shell, records, local, entries, choices);
@@ -171,7 +171,7 @@ public final class HostUpdate {
   }
 
   /**
-   * Returns the guests that can't move and that the user hasn't made a choice for yet.
+   * Returns the guests that can't be migrated and still need a decision from the user.
    *
    * @param named empty for every node
    */
@@ -211,8 +211,7 @@ public final class HostUpdate {
   }
 
   /**
-   * Reads the complete configuration of running guests if a node is to be restarted. The plan then
-   * shows if they can be migrated, and which changes a stop would apply.
+   * Reads the complete configuration of running guests if a node is to be restarted. The plan can then show whether the guests can be migrated, and which pending changes would be applied if they were stopped.
    */
   private static Inventory inventory(Observer observer, HostUpdates manifest) {
     Inventory seen = observer.observe(ObservationRequest.of(new TreeSet<>()));

@@ -178,7 +178,7 @@ final class HostWorker implements OperationWorker {
   private WorkEnd drain(NodeUpdate node, HostOperation.Drain drain)
       throws IOException, InterruptedException {
     if (!required(node, drain.always())) {
-      return WorkEnd.done("no restart is needed, so its guests stay");
+      return WorkEnd.done("no restart is needed, so its guests stay on it");
     }
     String unsafe = awaitCeph(node, drain.timeout());
     if (unsafe != null) {
@@ -303,7 +303,7 @@ final class HostWorker implements OperationWorker {
         case HostOperation.Upgrade upgrade -> upgraded(node, upgrade, cutOff);
         case HostOperation.Drain _ ->
             new CallSettlement.NotDone(
-                "the changes to its guests were recorded; to bring them back: " + AGAIN);
+                "the changes to its guests were recorded; to bring the guests back: " + AGAIN);
         case HostOperation.Reboot reboot -> rebooted(node, reboot, cutOff);
         case HostOperation.Undrain _ -> new CallSettlement.NotDone("to resume: " + AGAIN);
       };

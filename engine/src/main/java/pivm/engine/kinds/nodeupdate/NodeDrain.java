@@ -209,7 +209,7 @@ final class NodeDrain {
   }
 
   /**
-   * Turns off {@code onboot} of the stopped guests, so that the node stays empty when it starts.
+   * Turns off {@code onboot} for the stopped guests, so that the node stays empty when it starts.
    * Proxmox has no such switch for a whole node.
    *
    * @return the guests that will start anyway, with the reason

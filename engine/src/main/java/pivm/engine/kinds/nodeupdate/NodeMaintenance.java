@@ -75,7 +75,7 @@ public record NodeMaintenance(
     return new MaintenanceWorker(shell, policy, declared, actor);
   }
 
-  /** The nodes that are out of service. Calls the API only if there are any. */
+  /** The nodes that are out of service. An API call is only made if at least one node is out of service. */
   public List<OutOfService> outOfService(Inventory inventory) {
     List<String> nodes = inventory.cluster().outOfService();
     Map<String, Json.Obj> records;
@@ -167,7 +167,7 @@ public record NodeMaintenance(
         : "it is offline; start it first";
   }
 
-  /** Adds the choices of an interrupted run. */
+  /** Adds the choices that the user made for an interrupted run. */
   private static StayingGuests choices(StayingGuests chosen, Json.@Nullable Obj known) {
     StayingGuests all = chosen;
     for (String list :
@@ -187,7 +187,7 @@ public record NodeMaintenance(
     for (ObservedGuest guest : inventory.guests().values()) {
       DesiredGuest entry = terms.declared().entries().guest(guest.vmid());
       if (guest.config() != null && own.test(guest)) {
-        bound.put(guest.vmid(), "PIVM is running in it; run this from another machine");
+        bound.put(guest.vmid(), "PIVM is running in it; run this command from another machine");
       } else if (entry != null
           && entry.restart() == DesiredGuest.Restart.WINDOW
           && !terms.windowed()
@@ -220,7 +220,7 @@ public record NodeMaintenance(
   }
 
   /**
-   * Ceph only evaluates the nodes that are up, so it can't know that another one is about to stop.
+   * Ceph only evaluates the nodes that are up, so it can't know that another node is about to stop.
    */
   private boolean hasOsds(String node, Inventory inventory, MaintenancePlan plan) {
     var daemons = new CephDaemons(proxmox, node);
@@ -241,7 +241,7 @@ public record NodeMaintenance(
     }
   }
 
-  /** The reasons not to switch the node off. Other nodes that are out of service count as off. */
+  /** The reasons not to switch the node off. Other nodes that are out of service are treated as powered off. */
   private List<String> risks(Evacuation guests, Inventory inventory, Instant now)
       throws InterruptedException {
     String node = guests.node();

@@ -61,7 +61,7 @@ final class NodeRestart {
     return back(before.boot(), before.failed());
   }
 
-  /** True if the node has restarted since that boot, or is shutting down. */
+  /** True if the node is shutting down, or has restarted and no longer has the given boot id. */
   boolean goesDown(String boot) throws InterruptedException {
     Instant until = node.context().now().plus(GRACE);
     while (true) {

@@ -93,7 +93,7 @@ final class NodeUpdate {
     }
   }
 
-  /** Follows an upgrade; returns a running state if the deadline has passed. */
+  /** Follows an upgrade; if the deadline passes first, returns a state that shows the upgrade as still running. */
   ScriptAnswer follow(String id, Instant deadline) throws IOException, InterruptedException {
     int seen = 0;
     while (true) {
@@ -170,7 +170,7 @@ final class NodeUpdate {
 
   /**
    * The guests on the node, without templates. The power states come from the node itself, since
-   * the cluster's list is up to ten seconds old.
+   * the cluster's resource list can be up to ten seconds old.
    */
   List<Guest> present() {
     var states = new HashMap<Long, String>();

@@ -25,8 +25,7 @@ final class StoppedGuests {
   }
 
   /**
-   * Guests that would lose a device because of pending changes. They block the plan, because the
-   * plan doesn't ask about individual guests, so the user has to restart them first.
+   * Guests that would lose a device because of pending changes. The plan doesn't ask for approval for individual guests, so these guests block it until the user has restarted them.
    */
   List<String> losses() {
     List<String> losses = new ArrayList<>();

@@ -53,7 +53,7 @@ public final class TaskTimes {
     }
   }
 
-  /** Reports how many of the guests have a measured time. */
+  /** Reports the number of guests for which a measured duration is available. */
   public static String basis(long measured, int guests) {
     return "measured for "
         + measured

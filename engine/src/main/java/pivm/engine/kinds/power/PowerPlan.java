@@ -131,7 +131,7 @@ final class PowerPlan {
     List<ObservedGuest> onHold =
         running.stream().filter(guest -> held.contains(guest.vmid())).toList();
     if (!onHold.isEmpty()) {
-      notes.add("on hold, but shut down too: " + PowerWaves.names(onHold));
+      notes.add("these guests are on hold, but will also be shut down: " + PowerWaves.names(onHold));
     }
     warnOfAutostart(running);
     running.forEach(this::warnOfPending);
@@ -146,7 +146,7 @@ final class PowerPlan {
             + times.basis(guests)
             + ")");
     notes.add(
-        "a guest that doesn't shut down in time is powered off; if none does, it takes "
+        "a guest that doesn't shut down in time is powered off; if no guest shuts down in time, the shutdown takes "
             + SpelledNumbers.passed(waves.duration(limit::applyAsInt).plus(before)));
     return plan(ChangeAction.STOP, "running", "off");
   }
@@ -155,7 +155,7 @@ final class PowerPlan {
   private void describe(Arming arming, boolean quorate, boolean unattended) {
     if (!quorate && !arming.leavesGuestsAlone()) {
       notes.add(
-          "warning: HA can't be disarmed without quorum; it resets nodes with HA guests within a minute");
+          "warning: HA can't be disarmed without quorum; nodes that have HA guests will be reset within a minute");
       return;
     }
     switch (arming) {
@@ -188,7 +188,7 @@ final class PowerPlan {
             .toList();
     if (!early.isEmpty()) {
       notes.add(
-          "because of onboot, these may start before the guests they depend on: "
+          "these guests have onboot set, so they may start before the guests they depend on: "
               + PowerWaves.names(early));
     }
   }
@@ -245,7 +245,7 @@ final class PowerPlan {
     }
   }
 
-  /** Returns the shut-down guests that can be started now or have already been started. */
+  /** Of the guests that were shut down, returns those that can be started now or have already been started. */
   static List<ObservedGuest> recorded(ShutdownRecord record, Inventory inventory) {
     return inventory.guests().values().stream()
         .filter(guest -> record.guests().contains(guest.vmid()) && !guest.template())
@@ -269,7 +269,7 @@ final class PowerPlan {
           List.of(),
           0,
           new TreeSet<>());
-      notes.add("waits until Ceph serves its data");
+      notes.add("waits until all Ceph data is available");
     }
     PowerWaves waves = PowerWaves.toStart(guests, needs);
     Set<Integer> starting = guests.stream().map(ObservedGuest::vmid).collect(Collectors.toSet());
@@ -309,14 +309,14 @@ final class PowerPlan {
       notes.add(
           "takes about "
               + SpelledNumbers.passed(takes)
-              + ", without the time in which guests boot ("
+              + ", not counting the time that guests need to boot ("
               + times.basis(guests)
               + ")");
     }
     return plan(ChangeAction.START, "off", "running");
   }
 
-  /** Returns the shut-down nodes that aren't back yet. */
+  /** Returns the nodes that were shut down and aren't back online yet. */
   static List<String> missing(ShutdownRecord record, Inventory inventory) {
     return record.nodes().stream()
         .filter(node -> inventory.node(node) != null && !inventory.online(node))

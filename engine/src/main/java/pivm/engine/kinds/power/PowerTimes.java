@@ -43,7 +43,7 @@ record PowerTimes(Map<Integer, Long> measured, boolean starts) {
         starts ? START_SECONDS : guest.type() == GuestType.QEMU ? VM_SECONDS : CONTAINER_SECONDS);
   }
 
-  /** Reports how many of the guests have a measured time. */
+  /** Reports the number of guests for which a measured duration is available. */
   String basis(Collection<ObservedGuest> guests) {
     long known = guests.stream().filter(guest -> measured.containsKey(guest.vmid())).count();
     return TaskTimes.basis(known, guests.size());

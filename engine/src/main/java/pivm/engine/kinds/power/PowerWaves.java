@@ -58,7 +58,7 @@ record PowerWaves(List<List<ObservedGuest>> waves) {
     return new PowerWaves(waves.reversed());
   }
 
-  /** Returns the lane that limits the work on a guest's node. */
+  /** Returns the lane that limits how many steps run in parallel on a guest's node. */
   static SortedSet<String> lane(ObservedGuest guest) {
     return new TreeSet<>(List.of("power:" + guest.node() + "#" + PER_NODE));
   }

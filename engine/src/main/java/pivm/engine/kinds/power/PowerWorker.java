@@ -32,7 +32,7 @@ import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.Upid;
 import pivm.proxmox.command.NodeShell;
 
-/** Executes the steps of a cluster's shutdown and start. All of them can be repeated. */
+/** Executes the steps of a cluster's shutdown and start. Every step can safely be repeated. */
 final class PowerWorker implements OperationWorker {
   private static final Duration HA = Duration.ofMinutes(2);
 
@@ -129,7 +129,7 @@ final class PowerWorker implements OperationWorker {
         "nothing was shut down: " + problem + "; to cancel the request: pivm cluster start");
   }
 
-  /** Never fails, since too many failures would end the run with the nodes still on. */
+  /** This step never fails, since too many failures would end the run with the nodes still on. */
   private static WorkEnd shutDown(PowerOperation.GuestOff off, WorkContext context)
       throws InterruptedException {
     String name = off.type().manifestName() + " " + off.guest();
@@ -328,6 +328,6 @@ final class PowerWorker implements OperationWorker {
   public CallSettlement settle(CutOff cutOff, WorkContext context) {
     return cutOff.marks().contains(TOLD)
         ? new CallSettlement.Unclear("it is unknown which nodes were told to power off")
-        : new CallSettlement.NotDone("the next cluster shutdown or start will finish the rest");
+        : new CallSettlement.NotDone("the next cluster shutdown or start will do the remaining steps");
   }
 }

@@ -19,7 +19,7 @@ import pivm.proxmox.command.NodeShell;
 import pivm.proxmox.config.BooleanText;
 import pivm.proxmox.config.GuestConfig;
 
-/** Applies a trial's changes to a running copy, and leaves it stopped. */
+/** Applies a trial's changes to a running copy, and then leaves the copy stopped. */
 record CopyChange(NodeShell shell, WorkContext context, CopyNetwork network, GuestLocation copy) {
 
   private static final String UPGRADE = InsideCheck.script("upgrade.sh");

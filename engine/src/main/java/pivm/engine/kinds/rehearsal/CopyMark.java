@@ -12,7 +12,7 @@ import pivm.engine.model.manifest.Setting;
 import pivm.proxmox.config.GuestConfig;
 
 /**
- * The marks that identify a copy, even to a manager that has no record of it. They are passed as
+ * The marks that identify a copy, even to a PIVM instance that has no record of the copy. They are passed as
  * parameters of the restore, so every fully restored copy has them.
  */
 final class CopyMark {
@@ -46,7 +46,7 @@ final class CopyMark {
   static @Nullable String kept(ObservedGuest guest) {
     GuestConfig config = guest.config();
     if (config == null || !isOn(guest)) {
-      return "PIVM didn't create it as a copy";
+      return "it is not a copy that PIVM created";
     }
     if (guest.ha() != null || config.isProtected()) {
       return "somebody has " + (config.isProtected() ? "protected it" : "added it to HA");
@@ -57,7 +57,7 @@ final class CopyMark {
         : "its " + connected.getFirst() + " is connected to a network";
   }
 
-  /** Returns the cards that aren't on a rehearsal's bridge. */
+  /** Returns the network cards that aren't on a rehearsal's bridge. */
   static List<String> connected(GuestConfig config) {
     return config.nextValues().entrySet().stream()
         .filter(one -> GuestCopy.isCard(one.getKey()) && !BRIDGE.matcher(one.getValue()).find())

@@ -25,7 +25,7 @@ record CopyRemoval(WorkContext context, GuestUnlocker unlocker) {
 
   private static final Duration PAUSE = Duration.ofSeconds(2);
 
-  /** A backup job for all guests may have picked up the copy. */
+  /** A backup job that covers all guests may have started to back up the copy. */
   private static final Duration LOCK_WAIT = Duration.ofMinutes(10);
 
   /** Sends a call and waits for its task. */
@@ -47,7 +47,7 @@ record CopyRemoval(WorkContext context, GuestUnlocker unlocker) {
   /**
    * Removes a copy that this step has just restored, whatever network it is on.
    *
-   * @return why it is still there; null if it isn't
+   * @return why the copy couldn't be removed; null if it is gone
    */
   @Nullable String own(GuestLocation copy) {
     ObservedGuest guest = idle(copy);
@@ -58,7 +58,7 @@ record CopyRemoval(WorkContext context, GuestUnlocker unlocker) {
    * Removes a copy left by an earlier run, unless someone has started using it.
    *
    * @param restore the last task that this run is known to have started; null if none is known
-   * @return why it is still there; null if it isn't
+   * @return why the copy couldn't be removed; null if it is gone
    */
   @Nullable String left(GuestLocation copy, @Nullable Upid restore) {
     ObservedGuest guest = idle(copy);
@@ -102,7 +102,7 @@ record CopyRemoval(WorkContext context, GuestUnlocker unlocker) {
         .objects();
   }
 
-  /** Reads the guest once no task is working on it. A restore continues even if PIVM is killed. */
+  /** Waits until no task is working on the guest, then reads it. A restore continues even if PIVM is killed. */
   private @Nullable ObservedGuest idle(GuestLocation copy) {
     Instant until = context.now().plus(LOCK_WAIT);
     while (true) {

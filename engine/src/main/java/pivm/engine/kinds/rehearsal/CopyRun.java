@@ -98,7 +98,7 @@ final class CopyRun {
       throw new NotTried(
           "its latest backup is from "
               + plain(name)
-              + ", an earlier guest with this VMID; create a new one: pivm guest backup "
+              + ", an earlier guest with this VMID; create a new backup: pivm guest backup "
               + member.vmid());
     }
     made = new GuestCopy(saved, storage);
@@ -174,7 +174,7 @@ final class CopyRun {
     context.log(member.name() + ": " + action);
   }
 
-  /** Starts the copy, once its isolation is verified, and waits until it is healthy. */
+  /** Verifies that the copy is isolated, then starts it and waits until it is healthy. */
   private InsideCheck.Result start() throws NotTried, IOException, InterruptedException {
     phase = RehearsedCopy.CopyPhase.START;
     GuestConfig config = isolated();

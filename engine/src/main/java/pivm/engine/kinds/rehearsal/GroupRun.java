@@ -62,7 +62,7 @@ final class GroupRun {
         : unknown ? WorkEnd.skipped(message) : WorkEnd.done(message);
   }
 
-  /** Returns false if nothing was learned about the guest. */
+  /** Returns false if the rehearsal gave no result for the guest. */
   private boolean attempt(RehearsalOperation.Member member) throws InterruptedException {
     try {
       rehearse(member);

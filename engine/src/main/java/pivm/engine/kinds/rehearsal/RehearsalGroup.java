@@ -18,7 +18,7 @@ import pivm.engine.model.manifest.StartOrder;
 import pivm.engine.model.plan.RehearsalOperation;
 
 /**
- * Guests that are rehearsed on one node. Dependencies keep running while the other guests are
+ * Guests that are rehearsed on one node. The copies of their dependencies keep running while the other guests are
  * rehearsed in turn.
  *
  * @param needed the dependencies, in the order in which they start
@@ -78,8 +78,7 @@ record RehearsalGroup(
   }
 
   /**
-   * Assumes that the backup has the guest's current configuration; the run checks again with the
-   * real one.
+   * Assumes that the backup has the guest's current configuration; the run checks again with the configuration that is actually in the backup.
    */
   GuestCopy copy(ObservedGuest guest) {
     return new GuestCopy(Objects.requireNonNull(guest.config()), storage);

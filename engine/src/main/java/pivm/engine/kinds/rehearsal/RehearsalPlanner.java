@@ -34,7 +34,7 @@ import pivm.proxmox.GuestType;
 import pivm.proxmox.config.BooleanText;
 import pivm.proxmox.config.GuestConfig;
 
-/** Plans rehearsals, after removing copies left by earlier ones. Free of side effects. */
+/** Plans rehearsals. The plan first removes any copies that earlier rehearsals left behind. Free of side effects. */
 public final class RehearsalPlanner {
 
   private record Placed(RehearsalGroup group, String node) {}
@@ -101,7 +101,7 @@ public final class RehearsalPlanner {
     return Planner.assemble(changes, steps, obstacles, seen.unknown(), new TreeMap<>(), List.of());
   }
 
-  /** Returns why guests that weren't named are left out, by VMID. */
+  /** Returns the reason for skipping each guest that the user didn't name explicitly, by VMID. */
   public SortedMap<Integer, String> leftOut() {
     return new TreeMap<>(left);
   }
@@ -217,7 +217,7 @@ public final class RehearsalPlanner {
         : found;
   }
 
-  /** Returns the nodes that can read a group's backups, those with the least work first. */
+  /** Returns the nodes that can read a group's backups, starting with the least busy node. */
   private List<String> nodes(RehearsalGroup group) {
     List<FoundBackup> backups =
         group.all().stream().map(guest -> Objects.requireNonNull(backup(guest))).toList();
@@ -240,7 +240,7 @@ public final class RehearsalPlanner {
     return group.trial() != null && group.trial().upgrade();
   }
 
-  /** Returns the id of the step in which a guest is the first to be rehearsed. */
+  /** Returns the id of the step that begins by rehearsing the given guest. */
   public static String step(int vmid) {
     return "rehearse/" + vmid;
   }
@@ -348,7 +348,7 @@ public final class RehearsalPlanner {
     return guest.name().isEmpty() || shared ? Integer.toString(guest.vmid()) : guest.name();
   }
 
-  /** Limits the number of parallel groups so that even the largest ones fit together. */
+  /** Limits the number of parallel groups so that there is enough room even if the largest groups run at the same time. */
   private SortedSet<String> lanes(Placed one) {
     String node = one.node();
     var lanes = new TreeSet<String>();

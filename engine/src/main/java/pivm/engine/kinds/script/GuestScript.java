@@ -53,7 +53,7 @@ public final class GuestScript {
   private final String name;
   private final String text;
 
-  /** Returns another script, which runs through a node's shell. */
+  /** Returns a script other than the upgrade or setup script. It runs through a node's shell. */
   public static GuestScript of(NodeShell shell, GuestType type, String name, String text) {
     return new GuestScript(shell, null, type, name, text);
   }
@@ -71,7 +71,7 @@ public final class GuestScript {
     this(shell, null, GuestType.LXC, NAME, TEXT);
   }
 
-  /** Returns the upgrade script for VMs. It runs through the API, so a token is enough. */
+  /** Returns the upgrade script for VMs. It runs through the API, so it only needs an API token. */
   public static GuestScript throughAgent(AgentShell agent) {
     return new GuestScript(NodeShell.none(), agent, GuestType.QEMU, NAME, TEXT);
   }
@@ -185,7 +185,7 @@ public final class GuestScript {
     return result.output();
   }
 
-  /** Parses the guest agent's response. Without an exit code, the command is still running. */
+  /** Parses the guest agent's response. If the response has no exit code, the command is still running. */
   private static NodeShell.Result inside(String answer) throws IOException {
     try {
       Json.Obj said = JsonText.read(answer).asObject();

@@ -1,6 +1,5 @@
 /**
- * Runs long jobs inside guests or on nodes with a detached script. A job is started once, followed,
- * and found again after an interruption. Updates and first-boot setups are built on it.
+ * Uses a detached script to run long jobs inside guests or on nodes. PIVM starts each job once, follows its progress, and finds it again after an interruption. Updates and first-boot setups are built on this package.
  */
 @NullMarked
 package pivm.engine.kinds.script;

@@ -272,7 +272,7 @@ class RehearsalTest {
     Proposal clean = world.plan(0);
     assertThat(clean.settled())
         .hasSize(2)
-        .anyMatch(one -> one.contains("203") && one.contains("didn't create it"))
+        .anyMatch(one -> one.contains("203") && one.contains("not a copy that PIVM created"))
         .anyMatch(one -> one.contains("9001") && one.contains("protected"));
     world.run(clean);
     assertThat(world.vmids()).containsExactly(201, 202, 203, 9001);

@@ -17,7 +17,7 @@ import pivm.proxmox.json.Json;
 
 /**
  * Compares the declared objects of a collection with those in the cluster. This takes one API call;
- * only removals need more.
+ * only removals need additional calls.
  *
  * @param guests the guests whose entries may name objects
  */

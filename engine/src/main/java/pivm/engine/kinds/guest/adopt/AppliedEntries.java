@@ -27,7 +27,7 @@ public final class AppliedEntries {
   private AppliedEntries() {}
 
   /**
-   * Returns the record after a run.
+   * Returns the record of applied entries as it stands after a run.
    *
    * @param done the changes that the run was meant to make
    * @param inventory the guests after the run

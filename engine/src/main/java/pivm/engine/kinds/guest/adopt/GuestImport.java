@@ -50,7 +50,7 @@ public final class GuestImport {
     }
   }
 
-  /** Keys with a field of their own, in the order of the entry's fields. */
+  /** Config keys that have their own field in an entry, listed in the order of those fields. */
   private static final List<String> SIZE_FIELDS = List.of("memory", "swap", "cores", "sockets");
 
   /** Maps a VM's config keys to the fields of {@code cloud_init}. */
@@ -75,7 +75,7 @@ public final class GuestImport {
   private static final Set<String> COUNTS =
       Set.of("cores", "sockets", "vcpus", "cpuunits", "shares");
 
-  /** Keys that hold text, even if it consists of digits. */
+  /** Keys whose values are treated as text, even if they consist only of digits. */
   private static final Set<String> WORDS = Set.of("description", "tags", "searchdomain");
 
   /** Keys that are either declared in another field or never declared at all. */
@@ -299,7 +299,7 @@ public final class GuestImport {
   }
 
   /**
-   * Declares the absence of settings that Proxmox or PIVM gives to new guests by default.
+   * Declares settings as unset if the guest lacks them but Proxmox or PIVM adds them to new guests by default.
    * Otherwise, re-creating the guest from this entry would add them.
    */
   private void disableDefaults(Json.Builder options) {

@@ -14,7 +14,7 @@ import pivm.proxmox.json.Json;
 import pivm.proxmox.json.JsonText;
 
 /**
- * The guests in a Terraform or OpenTofu state, found by the resource types of the providers
+ * The guests in a Terraform or OpenTofu state, identified by the resource types of the providers
  * bpg/proxmox and Telmate/proxmox. Everything else in the state is ignored, as it may contain
  * secrets.
  *

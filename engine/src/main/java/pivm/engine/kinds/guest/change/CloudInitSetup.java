@@ -18,7 +18,7 @@ import pivm.engine.model.plan.SetupHandOver;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.config.GuestConfig;
 
-/** Passes a VM's setup to cloud-init, which needs it before the first start. */
+/** Passes a VM's setup to cloud-init, which must receive it before the VM's first start. */
 public final class CloudInitSetup {
   private static final Set<String> WITH_FILES = Set.of("dir", "nfs", "cifs", "cephfs", "btrfs");
 
@@ -82,7 +82,7 @@ public final class CloudInitSetup {
     }
     // The other two formats support vendor data (qemu-server, Cloudinit.pm).
     return "opennebula".equals(config.next("citype"))
-        ? "its setup can't be passed to cloud-init in the format opennebula; remove citype"
+        ? "its setup can't be passed to cloud-init in the opennebula format; remove citype"
         : null;
   }
 

@@ -46,8 +46,7 @@ final class DiskProtection {
                 desired.vmid(),
                 desired.subject(),
                 desired.subject()
-                    + " is protected (protection: 1), so Proxmox refuses to remove its disks or to"
-                    + " change a container's; set \"protection\": 0 and apply that"
+                    + " is protected (protection: 1), so Proxmox refuses to remove its disks or, if it is a container, to change them; set \"protection\": 0 and apply that"
                     + " first"))
         : Optional.empty();
   }
@@ -94,7 +93,7 @@ final class DiskProtection {
         "unprotect", new Operation.Configure(desired.type(), desired.vmid(), set, delete), effect);
   }
 
-  /** Removes the protection flag from a later call if it was already sent. */
+  /** Removes the protection flag from a later call if an earlier call has already sent the flag. */
   void withoutGivenUp(
       List<KeyDifference> differences, Map<String, Setting> set, Set<String> delete) {
     if (hinders(differences)) {

@@ -124,8 +124,7 @@ public final class GuestChangePlanner {
           + name
           + "' on "
           + observed.node()
-          + "; to manage and rename that guest, set \"template\" to \"EXISTING\", otherwise"
-          + " give the entry another vmid";
+          + "; to manage and rename that guest, set \"template\" to \"EXISTING\"; otherwise, give the entry another vmid";
     }
     if (observed.template()
         && (desired.power() == Power.RUNNING || desired.power() == Power.STOPPED)) {
@@ -298,7 +297,7 @@ public final class GuestChangePlanner {
         unseen);
   }
 
-  /** Mentions the automatic rollback, since approving the change also approves the rollback. */
+  /** Mentions the automatic rollback in the plan, since approving the change also approves the rollback. */
   private void announceRollback() {
     GuestHealth health = desired.health();
     if (health != null && observed.running() && desired.power() != Power.STOPPED) {

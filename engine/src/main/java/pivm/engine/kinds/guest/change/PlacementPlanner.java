@@ -46,7 +46,7 @@ public final class PlacementPlanner {
     this.obstacles = obstacles;
   }
 
-  /** Constructor for a guest that the plan creates. Its pool is set on creation. */
+  /** Creates a planner for a guest that doesn't exist yet. The guest's pool is set when the guest is created. */
   public PlacementPlanner(
       DesiredGuest desired,
       StepChain chain,
@@ -109,7 +109,7 @@ public final class PlacementPlanner {
               observed.node(),
               target,
               ChangeEffect.PENDING,
-              "moving a running container restarts it, and restart is not 'allowed'"));
+              "moving a running container restarts it, but restart is not set to 'allowed'"));
       return;
     }
     ChangeEffect effect =
@@ -127,7 +127,7 @@ public final class PlacementPlanner {
   /**
    * Reports a guest that is not on its declared node. Without {@code node_policy: pin}, an entry's
    * node is only where the guest was created: administrators and balancers may have migrated it
-   * since, so it stays where it is. HA guests are placed by HA.
+   * since, so PIVM leaves the guest where it is. HA guests are placed by HA.
    */
   private void reportOtherNode(ObservedGuest observed) {
     String declared = desired.node();
@@ -191,8 +191,7 @@ public final class PlacementPlanner {
   }
 
   /**
-   * Reports a changed HA state together with its effect on the guest, which HA starts or shuts
-   * down.
+   * Reports a changed HA state together with its effect: HA will start the guest or shut it down.
    */
   private void power(@Nullable String from, @Nullable String to) {
     if (to == null || to.equals(from)) {

@@ -17,7 +17,7 @@ final class ReportedDifferenceAdvice {
       notes.add(
           "its entry has node "
               + desired.node()
-              + ", which only applies when it is created; to move it: pivm guest migrate "
+              + ", but that only applies when the guest is created; to move it: pivm guest migrate "
               + desired.vmid()
               + " "
               + desired.node());

@@ -47,8 +47,7 @@ public final class BootOrder {
   }
 
   /**
-   * Adds the changes to the steps. The boot order is set in a separate call if Proxmox would change
-   * it as well.
+   * Adds the changes to the steps. The boot order is set in a separate call if Proxmox would also change the order automatically.
    */
   public void configure(
       Map<String, Setting> set,

@@ -22,7 +22,7 @@ public final class CloudInitDrive {
         .anyMatch(one -> is(one.getKey(), one.getValue()));
   }
 
-  /** True if this value of a VM's key is a cloud-init drive. */
+  /** True if the given VM config value describes a cloud-init drive. */
   static boolean is(String name, @Nullable String text) {
     if (text == null || !DiskSetting.isDisk(GuestType.QEMU, name)) {
       return false;

@@ -213,7 +213,7 @@ final class DiskComparison {
     }
   }
 
-  /** True if both are the same disk, apart from size, storage and options. */
+  /** True if the two values describe the same disk, ignoring size, storage and options. */
   private static boolean isSameDisk(DiskSetting declared, DiskSetting present) {
     return switch (declared) {
       case DiskSetting.Allocate _, DiskSetting.Import _ -> present instanceof DiskSetting.Attach;

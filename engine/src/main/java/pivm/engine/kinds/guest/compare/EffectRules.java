@@ -10,7 +10,7 @@ import pivm.proxmox.config.LiveChangeRules;
 import pivm.proxmox.schema.ApplyRule;
 import pivm.proxmox.schema.GuestKey;
 
-/** Predicts the effect of a change on a guest, with the reason shown in the plan. */
+/** Predicts how a change will affect a guest, and provides the reason that the plan shows. */
 public final class EffectRules {
 
   /**

@@ -94,7 +94,7 @@ public final class GuestDiff {
   }
 
   /**
-   * The guest's name. The config takes precedence over the cluster's list, which is updated later.
+   * The guest's name. The config takes precedence over the cluster's resource list, which is updated with a delay.
    */
   public static String nameOf(ObservedGuest guest) {
     GuestConfig config = guest.config();
@@ -127,8 +127,7 @@ public final class GuestDiff {
   }
 
   /**
-   * Reports parts of a key that its entry doesn't declare and that may not be removed without
-   * approval.
+   * Reports the parts of a config value that the guest's entry doesn't declare and that must not be removed without approval.
    */
   private void reportOmittedParts(
       GuestKey key, String name, String declared, List<KeyDifference> found) {
@@ -151,7 +150,7 @@ public final class GuestDiff {
   }
 
   /**
-   * True if the config has exactly the declared text. This is the common case and avoids parsing.
+   * True if the config has exactly the declared text. This is the common case, and checking for it first avoids parsing the value.
    */
   private boolean isIdentical(String name, Setting declared) {
     return declared instanceof Setting.Value(String text)

@@ -47,7 +47,7 @@ public sealed interface KeyDifference {
       List<FieldChange> fields)
       implements KeyDifference {
 
-    /** Extracts the changed options from a change that sets the disk's full value. */
+    /** Takes a change that sets the disk's full value, and extracts the options that differ. */
     public static Options of(Set change, DiskSetting declared) {
       var without = new TreeSet<String>();
       for (FieldChange field : change.fields()) {
@@ -90,7 +90,7 @@ public sealed interface KeyDifference {
   /** Proxmox already holds the value and will apply it at the guest's next stop. */
   record Waiting(String key, List<FieldChange> fields) implements KeyDifference {}
 
-  /** The change is only possible while the guest is stopped, and the guest is running. */
+  /** The change is only possible while the guest is stopped, but the guest is currently running. */
   record NeedsStop(String key, List<FieldChange> fields) implements KeyDifference {}
 
   /**

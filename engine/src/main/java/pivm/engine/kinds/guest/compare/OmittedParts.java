@@ -9,7 +9,7 @@ import pivm.proxmox.config.GuestConfig;
 import pivm.proxmox.config.ProxmoxWrittenParts;
 import pivm.proxmox.schema.GuestKey;
 
-/** Decides what to do with parts of a declared key that its entry leaves out. */
+/** Decides what to do with the parts of a config value that the guest's entry leaves out when it declares the key. */
 public final class OmittedParts {
 
   /** The action for an undeclared part. */

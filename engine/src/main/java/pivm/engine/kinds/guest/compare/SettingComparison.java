@@ -9,7 +9,7 @@ import pivm.engine.model.plan.FieldChange;
 import pivm.proxmox.config.GuestConfig;
 import pivm.proxmox.schema.GuestKey;
 
-/** Compares a declared key other than a disk with a guest's config. */
+/** Compares a declared setting with a guest's config. Disks are compared separately. */
 final class SettingComparison {
   private static final String CUTS = "may interrupt its connections";
   private static final EffectRules.Outcome TAKEN_BACK =

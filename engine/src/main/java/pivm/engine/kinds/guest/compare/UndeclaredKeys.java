@@ -23,8 +23,7 @@ import pivm.proxmox.schema.GuestKey;
 import pivm.proxmox.schema.GuestKeys;
 
 /**
- * Finds config keys that a guest has but its entry doesn't declare. Only keys that were added later
- * count, not those that Proxmox or PIVM set when the guest was created.
+ * Finds config keys that a guest has but its entry doesn't declare. Keys that Proxmox or PIVM set when the guest was created are ignored; only keys that were added later count.
  */
 final class UndeclaredKeys {
 
@@ -95,8 +94,7 @@ final class UndeclaredKeys {
   }
 
   /**
-   * Returns the keys in order; the value is true if the key is removed and false if it is only
-   * reported.
+   * Returns the undeclared keys in order. Each key maps to true if it is to be removed, or to false if it is only reported.
    */
   SortedMap<String, Boolean> found() {
     var found = new TreeMap<String, Boolean>();
@@ -129,8 +127,7 @@ final class UndeclaredKeys {
   }
 
   /**
-   * True for a disk that a manifest can't express. The import has already reported it, and it can't
-   * be declared.
+   * True for a disk that a manifest can't express. Such a disk was already reported when the guest was imported.
    */
   private boolean isUnreadable(GuestKey key, String name, String value) {
     return key.holdsVolume()

@@ -15,7 +15,7 @@ import pivm.proxmox.schema.ValueKind;
 
 /**
  * Compares a declared value with a config value. Property strings are compared part by part; {@link
- * OmittedParts} decides about undeclared parts.
+ * OmittedParts} decides what happens to undeclared parts.
  */
 final class ValueComparer {
 
@@ -25,7 +25,7 @@ final class ValueComparer {
   /** Limits that Proxmox stores in MiB, under another name. */
   private static final Set<String> IN_BYTES = Set.of("bps", "bps_rd", "bps_wr");
 
-  /** Parts of a network device that determine its connection. */
+  /** The settings of a network device that determine how it is connected. */
   private static final Set<String> CONNECTION =
       Set.of("bridge", "tag", "trunks", "ip", "gw", "ip6", "gw6");
 
@@ -62,7 +62,7 @@ final class ValueComparer {
   }
 
   /**
-   * A property string that only repeats defaults doesn't require a change, unless it adds a device.
+   * A property string that contains only default values doesn't require a change, unless it adds a device.
    */
   private boolean defaultsOnly(String declared) {
     return !key.numbered() && ValueComparison.normalParts(key, declared).isEmpty();

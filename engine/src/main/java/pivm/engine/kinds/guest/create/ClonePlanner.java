@@ -75,7 +75,7 @@ final class ClonePlanner {
     if (origin.linked() && !source.template()) {
       return "a linked clone needs a template, and "
           + source.subject()
-          + " is not one; convert it ('state': 'template'), or leave out \"clone\": \"linked\"";
+          + " is not a template; convert it ('state': 'template'), or leave out \"clone\": \"linked\"";
     }
     String unlinkable = origin.linked() ? linkedCloneProblem(source) : null;
     if (unlinkable != null) {
@@ -95,7 +95,7 @@ final class ClonePlanner {
     return null;
   }
 
-  /** The raw files of a container's volumes don't support linked clones. */
+  /** Container volumes that are stored as raw files don't support linked clones. */
   private @Nullable String linkedCloneProblem(ObservedGuest source) {
     GuestConfig config = source.config();
     if (guest.type() != GuestType.LXC || config == null) {
@@ -227,7 +227,7 @@ final class ClonePlanner {
     return lanes;
   }
 
-  /** Changes inherited settings to the declared ones. */
+  /** Replaces the settings inherited from the source with the declared values. */
   private void applyDeclaration(
       StepChain chain,
       @Nullable String storage,
@@ -322,7 +322,7 @@ final class ClonePlanner {
         guest, guest.settings(), bare.withConfig(inherited(fullCopyStorage())));
   }
 
-  /** Secrets can't be compared, so a new guest always gets them. */
+  /** Secrets can't be compared, so they are always sent to a new guest. */
   private void addSecrets(Map<String, Setting> set, List<FieldChange> fields) {
     guest
         .settings()

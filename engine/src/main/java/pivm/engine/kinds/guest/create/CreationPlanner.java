@@ -59,7 +59,7 @@ public final class CreationPlanner {
   /** Number of guests that PIVM has chosen to place on each node. */
   private final Map<String, Integer> spread = new HashMap<>();
 
-  /** The predicted guests after this plan, by VMID. */
+  /** The predicted state of the guests after this plan is applied, by VMID. */
   private final Map<Integer, Supplier<ObservedGuest>> predictions = new HashMap<>();
 
   /** Declared guests that this plan can't create. */
@@ -87,7 +87,7 @@ public final class CreationPlanner {
             inventory);
   }
 
-  /** The predicted guest after this plan; null if the plan doesn't include it. */
+  /** Returns the guest's predicted state after this plan is applied; null if the plan doesn't include the guest. */
   private @Nullable ObservedGuest predicted(int vmid) {
     Supplier<ObservedGuest> outcome = predictions.get(vmid);
     return outcome == null ? null : outcome.get();
@@ -182,7 +182,7 @@ public final class CreationPlanner {
     return created(guest, choice, chain, fields, obstacles, notes);
   }
 
-  /** The step that downloads the image first; empty if it is already there. */
+  /** The step that downloads the image first; empty if the image is already on the storage. */
   private List<String> awaiting(@Nullable String volume, String node) {
     return volume == null || options.incoming().steps(volume, node).isEmpty()
         ? List.of()

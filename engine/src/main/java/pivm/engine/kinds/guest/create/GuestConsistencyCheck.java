@@ -17,8 +17,7 @@ import pivm.proxmox.GuestType;
 import pivm.proxmox.config.GuestConfig;
 
 /**
- * Rejects plans that would leave a guest with incompatible settings, including undeclared ones, or
- * start a VM with more processors than its node has.
+ * Rejects plans that would leave a guest with incompatible settings, including undeclared ones. Also rejects plans that would start a VM with more processors than its node has.
  */
 final class GuestConsistencyCheck {
   private GuestConsistencyCheck() {}
@@ -79,7 +78,7 @@ final class GuestConsistencyCheck {
             + step.node()
             + " only has "
             + there
-            + ", so Proxmox would not start it there; declare fewer cores, or another node";
+            + ", so Proxmox would not start it there; declare fewer cores or choose another node";
       }
     }
     return null;

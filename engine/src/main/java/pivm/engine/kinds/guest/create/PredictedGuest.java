@@ -112,7 +112,7 @@ final class PredictedGuest {
     };
   }
 
-  /** The declared disk in config format. If no size is declared, the current one is kept. */
+  /** Returns the declared disk in config format. If no size is declared, the disk keeps its current size. */
   private static String disk(
       DesiredGuest guest, String key, String text, @Nullable String present) {
     DiskSetting disk = DiskSetting.parse(guest.type(), key, text);

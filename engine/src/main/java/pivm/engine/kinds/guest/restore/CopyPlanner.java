@@ -59,7 +59,7 @@ public record CopyPlanner(int vmid, int copy, RestoreOptions choices, boolean by
     shared.addAll(made.disksLeftOnOriginal());
     String problem = made.problem(found.node(), inventory);
     if (desired.guest(copy) != null || copy == vmid) {
-      problem = copy + " belongs to another guest; choose a free VMID, or --as next";
+      problem = copy + " belongs to another guest; choose a free VMID, or use --as next";
     } else if (problem == null && choices.isLive()) {
       problem =
           shared.isEmpty()

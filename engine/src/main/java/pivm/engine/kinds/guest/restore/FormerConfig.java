@@ -27,7 +27,7 @@ import pivm.proxmox.schema.ValueKind;
 
 /**
  * A guest's configuration with the changes of a run undone. Any part of a value that someone else
- * changed later is kept, and so are changes that can't be undone.
+ * changed later is kept, as is any change that can't be undone.
  */
 final class FormerConfig {
   private static final Pattern FIELD =
@@ -172,8 +172,7 @@ final class FormerConfig {
   }
 
   /**
-   * Restores a removed key. The volume of a detached disk is kept as unused, unless it was deleted
-   * too.
+   * Restores a removed key. A detached disk's volume still exists as an unused disk, unless the volume was also deleted.
    */
   private void removed(@Nullable GuestKey key, String name, String before) {
     if (key == null || !key.holdsVolume()) {

@@ -59,8 +59,7 @@ public record GuestCopy(GuestConfig saved, @Nullable String storage) {
   }
 
   /**
-   * Returns the parameters of the restore. Every network card is specified in full and {@code
-   * unique} is not used, because it would give a container the cards from its backup, regardless of
+   * Returns the parameters of the restore. Every network card is specified in full. The option {@code unique} is not used, because it would give a container the cards from its backup, regardless of
    * the parameters (pve-container, src/PVE/LXC/Create.pm {@code sanitize_and_merge_config}). If a
    * container's disks are specified explicitly, Proxmox doesn't restore its bind mounts.
    *
@@ -136,7 +135,7 @@ public record GuestCopy(GuestConfig saved, @Nullable String storage) {
     return keys;
   }
 
-  /** Returns the bind mounts, devices and disks whose data the backup lacks. */
+  /** Returns the bind mounts, devices and disks whose data is not in the backup. */
   public List<String> lacking() {
     return GuestDisk.of(saved).stream()
         .filter(disk -> !disk.inBackup())
@@ -162,7 +161,7 @@ public record GuestCopy(GuestConfig saved, @Nullable String storage) {
     if (raw != null) {
       return "a copy would share the resource in \""
           + raw
-          + "\" with the original, and Proxmox can't omit that line";
+          + "\" with the original, and Proxmox can't leave that line out of the restore";
     }
     if (saved.type() == GuestType.LXC) {
       if (disks().stream().noneMatch(disk -> disk.key().equals("rootfs"))) {
@@ -184,7 +183,7 @@ public record GuestCopy(GuestConfig saved, @Nullable String storage) {
     return null;
   }
 
-  /** A container gets an empty volume for a mount point that the backup lacks; a VM gets none. */
+  /** A container gets an empty volume for a mount point that the backup lacks; a VM gets no volume for a missing disk. */
   private List<GuestDisk> disks() {
     return GuestDisk.of(saved).stream()
         .filter(disk -> disk.setting() != null)

@@ -40,9 +40,7 @@ import pivm.proxmox.GuestType;
 
 /**
  * Plans the re-creation of a guest from its manifest, at a user's request. An existing guest is
- * backed up and destroyed first. Proxmox destroys all volumes together with their guest, so its
- * data disks are first moved to a keeper, an empty guest created for this purpose, and moved back
- * afterwards.
+ * backed up and destroyed first. Proxmox destroys all volumes together with their guest, so the data disks are first moved to a keeper (an empty guest created for this purpose). They are moved back afterwards.
  */
 public final class RecreationPlanner {
   private final int vmid;
@@ -76,7 +74,7 @@ public final class RecreationPlanner {
     }
     if (entry.origin() instanceof Origin.Existing) {
       return refused(
-          "its entry has no template to create it from; add one, or restore it from a backup:"
+          "its entry names no template from which to create the guest; add one, or restore it from a backup:"
               + " pivm guest restore "
               + vmid);
     }

@@ -36,7 +36,7 @@ import pivm.proxmox.config.GuestConfig;
 
 /**
  * Plans the restore of a guest from a backup, at a user's request. An existing guest is backed up
- * first, then destroyed or, if it has HA or replication, overwritten. Unless the restore is live,
+ * first, and then destroyed. If it uses HA or replication, it is overwritten instead of being destroyed. Unless the restore is live,
  * the guest is left stopped, and the memory check happens when it is started.
  */
 public record RestorePlanner(int vmid, RestoreOptions choices) {
@@ -45,8 +45,7 @@ public record RestorePlanner(int vmid, RestoreOptions choices) {
   static final String LEAVES_JOBS =
       "backup jobs that listed its VMID no longer back it up; add it to those jobs again";
   static final String RUNS_AT_ONCE =
-      "it runs while its data is restored; if the restore fails, anything it has written"
-          + " since is lost";
+      "it runs while its data is restored; if the restore fails, anything it has written in the meantime is lost";
 
   /** Reads the configuration stored in a backup; null if a node can't read it. */
   public interface Saved {
@@ -156,7 +155,7 @@ public record RestorePlanner(int vmid, RestoreOptions choices) {
     }
     if (inventory.cluster().withHaOrReplication().contains(old.vmid())) {
       notes.add(
-          "it is removed from HA and replication; to keep both, restore it on its own node without --live");
+          "it is removed from HA and replication; to keep it in both, restore it on its own node without --live");
     }
     return notes;
   }

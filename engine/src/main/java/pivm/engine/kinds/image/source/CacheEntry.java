@@ -35,7 +35,7 @@ final class CacheEntry {
     this.name = name;
   }
 
-  /** The partial download in its original format. */
+  /** The partially downloaded file, before any decompression. */
   Path part() {
     return folder.resolve(key + ".part");
   }

@@ -30,8 +30,7 @@ import pivm.engine.observe.Observer;
 import pivm.proxmox.Proxmox;
 
 /**
- * Reads the state that declared images are compared with: storages, sources, and guests that use
- * files to be deleted.
+ * Reads the current state for comparison with the declared images. This covers the storages, the sources, and any guests that use files that are to be deleted.
  */
 public final class ImageKind implements KindObserver {
   private final DesiredImages declared;

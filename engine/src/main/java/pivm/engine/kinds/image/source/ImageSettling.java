@@ -116,7 +116,7 @@ final class ImageSettling {
     }
     if (sending.size() != size) {
       return new CallSettlement.NotDone(
-          transfer.volume() + " has different content, so someone else created it");
+          transfer.volume() + " has different content, so someone else must have created it");
     }
     stored.record(
         transfer, cutOff.node(), sending.source(), transfer.origin().mark(), size, context);
@@ -124,8 +124,7 @@ final class ImageSettling {
   }
 
   /**
-   * Returns a result if the file doesn't exist or the task failed, since a failed task leaves no
-   * file behind.
+   * Returns a result if the file doesn't exist or the task failed. A failed task leaves no file behind.
    */
   private static @Nullable CallSettlement notStored(
       ImageOperation.Fetch fetch, @Nullable TaskEnd end, @Nullable Long size) {

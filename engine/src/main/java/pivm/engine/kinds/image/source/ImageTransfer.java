@@ -35,7 +35,7 @@ public final class ImageTransfer {
     this.copies = new NodeCopies(shell);
   }
 
-  /** Rechecks that the name is still unused, and returns null if so. */
+  /** Checks again that the file name is unused, and returns null if it is. */
   @FunctionalInterface
   interface LastLook {
     @Nullable WorkEnd taken();

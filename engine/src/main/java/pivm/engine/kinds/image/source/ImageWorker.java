@@ -9,7 +9,7 @@ import pivm.engine.run.work.WorkContext;
 import pivm.engine.run.work.WorkEnd;
 
 /**
- * Uploads and deletes images. Never writes to an existing name: Proxmox overwrites files without
+ * Uploads and deletes images. Never writes to a file name that is already in use: Proxmox overwrites files without
  * warning, and would compare a decompressed file with the checksum of its archive.
  */
 public final class ImageWorker implements OperationWorker {

@@ -15,7 +15,7 @@ import pivm.proxmox.json.Json;
 
 /** Lists the images on storages. */
 final class StorageFiles {
-  /** Time limit for a storage, so that one that hangs doesn't block the others. */
+  /** Time limit for listing a storage, so that a storage that hangs doesn't block the others. */
   static final Duration LIMIT = Duration.ofSeconds(15);
 
   private static final List<String> CONTENT = List.of("iso", "vztmpl", "import");

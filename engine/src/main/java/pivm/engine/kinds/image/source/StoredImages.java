@@ -102,7 +102,7 @@ final class StoredImages {
               + size
               + " bytes instead of "
               + fetched.size()
-              + ": someone else has written to it; find out who, then delete the file and"
+              + ": someone else has written to it; find out who did, then delete the file and"
               + " try again");
     }
     Checksum known = checksum(fetch);
@@ -120,7 +120,7 @@ final class StoredImages {
   }
 
   /**
-   * Waits until the file stops growing. Another manager may be writing the same file, which Proxmox
+   * Waits until the file stops growing. Another PIVM instance may be writing the same file, which Proxmox
    * doesn't prevent.
    */
   private @Nullable Long written(String volume, String node, long from, WorkContext context) {

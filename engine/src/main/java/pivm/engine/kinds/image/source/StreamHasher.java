@@ -12,8 +12,7 @@ import java.util.concurrent.LinkedBlockingDeque;
 import pivm.engine.model.manifest.Checksum;
 
 /**
- * Computes a checksum in a separate thread, in parallel with reading and writing. A single thread
- * borrows buffers with {@link #buffer}; they are reused after hashing.
+ * Computes a checksum in a separate thread, in parallel with reading and writing. Only one thread may borrow buffers with {@link #buffer}. Each buffer is reused once its content has been hashed.
  */
 final class StreamHasher implements AutoCloseable {
   static final int BUFFER = 1 << 18;
@@ -72,7 +71,7 @@ final class StreamHasher implements AutoCloseable {
     }
   }
 
-  /** Returns an empty buffer; waits if hashing is too slow. */
+  /** Returns an empty buffer; waits for one if hashing has fallen behind. */
   byte[] buffer() throws InterruptedException {
     byte[] back = free.pollFirst();
     if (back != null) {

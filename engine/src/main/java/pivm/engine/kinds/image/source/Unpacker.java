@@ -11,7 +11,7 @@ import pivm.engine.kinds.image.Compression;
 import pivm.engine.model.manifest.Checksum;
 
 /**
- * Decompresses files: gzip in Java, other formats with the command line tools of Debian, which are
+ * Decompresses files. Gzip is handled in Java. Other formats are handled by Debian's command-line tools, which are
  * faster than any Java library and always support the current format.
  */
 final class Unpacker {
@@ -26,7 +26,7 @@ final class Unpacker {
   }
 
   /**
-   * Decompresses a file into another one, computes its checksum and writes zeros as holes.
+   * Decompresses a file into a sparse file, and computes the checksum of the decompressed data.
    *
    * @return the SHA-256 checksum of the decompressed file
    * @throws IOException if the format is invalid or the disk is full

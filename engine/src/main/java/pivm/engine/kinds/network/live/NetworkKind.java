@@ -33,7 +33,7 @@ import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.config.Subnet;
 import pivm.proxmox.json.Json;
 
-/** Reads the declared nodes for the kind "network", a few nodes at a time. */
+/** Reads the network of each node that has a network declaration, a few nodes at a time. */
 public final class NetworkKind implements KindObserver {
   private static final int AT_ONCE = 4;
 

@@ -79,7 +79,7 @@ final class NetworkStaging {
   }
 
   /**
-   * Returns the network without pending changes. Reverts any pending changes that PIVM made
+   * Returns the network configuration as it is without pending changes. Reverts any pending changes that PIVM made
    * earlier.
    */
   private NodeNetwork withoutOwnChanges(NetworkOperation.Stage stage)
@@ -165,7 +165,7 @@ final class NetworkStaging {
   }
 
   /**
-   * Reverts a partial write unless others have made changes too; returns null if nothing is left
+   * Reverts a partial write unless someone else has also made changes; returns null if nothing is left
    * pending.
    */
   private @Nullable String takeBack(NetworkOperation.Stage stage, NodeNetwork before, int done)

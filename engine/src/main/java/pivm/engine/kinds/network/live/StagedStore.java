@@ -11,8 +11,7 @@ import pivm.engine.store.Store;
 import pivm.proxmox.json.Json;
 
 /**
- * Records the pending changes that PIVM has written on each node. This is the only way to
- * distinguish them from manual edits, and to know the active network while changes are pending.
+ * Records the pending changes that PIVM has written on each node. Without this record, PIVM could neither distinguish its changes from manual edits nor know the active network while changes are pending.
  */
 public final class StagedStore {
   private static final String DOCUMENT = "network";
@@ -31,7 +30,7 @@ public final class StagedStore {
    */
   public record Staged(String diff, NodeNetwork before) {
 
-    /** True if the pending changes are exactly these. */
+    /** True if the node's pending changes are exactly the recorded ones. */
     public boolean is(@Nullable String pending) {
       return pending != null && !diff.isEmpty() && PendingDiff.fingerprint(pending).equals(diff);
     }

@@ -35,7 +35,7 @@ public record UnfinishedNetworkChange(String node, boolean applied, @Nullable In
   }
 
   /**
-   * Checks the nodes that were changed from this machine, and the local node.
+   * Checks the local node and every node whose network was changed from this machine.
    *
    * @param local the node that PIVM runs on; null if it doesn't run on a node
    */

@@ -46,7 +46,7 @@ class RecreationPlannerTest {
     assertThat(refusal(absent)).startsWith("it is not in any manifest");
     assertThat(absent.obstacles().getFirst().subject()).isEqualTo("vm 310 db");
     assertThat(refusal(recreate(world(), entry("vm", "'template': 'local:iso/EXISTING'"))))
-        .startsWith("its entry has no template");
+        .startsWith("its entry names no template");
     assertThat(refusal(recreate(world(), vm("").replace("local-lvm", "nowhere"))))
         .contains("storage 'nowhere' doesn't exist");
     assertThat(refusal(recreate(world().stoppedContainer(310, ROOT), vm(""))))
