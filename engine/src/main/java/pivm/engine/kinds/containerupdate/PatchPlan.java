@@ -128,7 +128,7 @@ final class PatchPlan {
   }
 
   /**
-   * Starts long upgrades first, so that the run doesn't have to wait for one slow upgrade at the end.
+   * Starts long upgrades first, so that the run doesn't end up waiting for one slow upgrade.
    * The durations of a group's guests are added up, and an unknown duration is assumed to be long.
    */
   private void longestFirst() {
@@ -152,7 +152,7 @@ final class PatchPlan {
         : Integer.MAX_VALUE;
   }
 
-  /** An excluded name that matches no guest blocks the whole run, since it could have been meant for any guest. */
+  /** An unknown name in the exclusions blocks the whole run, since it could mean any guest. */
   private void blockAll(GuestSelector excluded, List<ObservedGuest> meant) {
     String why = "the manifest excludes " + excluded.word() + ", and no guest has that name";
     obstacles.add(

@@ -87,7 +87,7 @@ public final class CreationPlanner {
             inventory);
   }
 
-  /** Returns the guest's predicted state after this plan is applied; null if the plan doesn't include the guest. */
+  /** Predicts a guest's state after this plan; null if the plan doesn't include the guest. */
   private @Nullable ObservedGuest predicted(int vmid) {
     Supplier<ObservedGuest> outcome = predictions.get(vmid);
     return outcome == null ? null : outcome.get();
