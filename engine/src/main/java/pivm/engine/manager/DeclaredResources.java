@@ -80,7 +80,7 @@ public final class DeclaredResources {
                 + " manifest "
                 + kind.path()
                 + " in this folder or its subfolders.",
-            "Select another one with --manifest; " + kind.docs() + " describes the format."),
+            "Select a manifest in another location with --manifest; " + kind.docs() + " describes the format."),
         null);
   }
 

@@ -62,7 +62,7 @@ final class ManifestEdits {
           List.of(
               "The guests were changed, but a manifest can't be written: "
                   + SafeFile.why(unwritable)
-                  + ". The next apply would redo what was undone.",
+                  + ". The next apply would repeat the changes that were just undone.",
               "Once that is fixed, run the same command again to change the manifest."),
           unwritable);
     }

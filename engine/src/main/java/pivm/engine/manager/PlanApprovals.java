@@ -130,7 +130,7 @@ public final class PlanApprovals {
     if (!(around.actor() instanceof Actor.Human)) {
       throw new IllegalArgumentException(
           around.actor().label()
-              + " cannot approve removing what entries leave out: only a person can");
+              + " cannot approve removing the parts of guests that their entries omit: only a person can");
     }
     new DeclaredStore(around.store()).takeWhole(vmids);
   }

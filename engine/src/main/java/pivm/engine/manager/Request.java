@@ -63,7 +63,7 @@ public sealed interface Request {
       return new Act(vmids, action, manner);
     }
     throw new IllegalArgumentException(
-        "only changing, starting, stopping and moving guests can be done one by one");
+        "guests can only be handled one by one when they are changed, started, stopped or moved");
   }
 
   /** True if it has precedence over other runs, and doesn't need quorum. */

@@ -106,7 +106,7 @@ public final class MetricsText {
     }
     gauge(
         "pivm_backup_unknown",
-        "Guests whose backups or jobs could not be read",
+        "Guests whose backups or backup jobs could not be read",
         status.in(GuestBackup.State.UNKNOWN).size());
   }
 

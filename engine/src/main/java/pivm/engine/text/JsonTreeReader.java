@@ -65,7 +65,7 @@ public final class JsonTreeReader {
     try (JsonParser parser = FACTORY.createParser(ObjectReadContext.empty(), plain)) {
       JsonToken first = parser.nextToken();
       if (first == null) {
-        throw new Malformed(1, 1, "is empty; write [] or a list");
+        throw new Malformed(1, 1, "is empty; write a list, or [] to declare nothing");
       }
       JsonTree tree = new JsonTreeReader(plain, parser).value(first);
       if (parser.nextToken() != null) {

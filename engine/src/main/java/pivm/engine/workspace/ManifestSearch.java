@@ -106,7 +106,7 @@ record ManifestSearch(Workspace site, ResourceKind<?> kind, boolean alone) {
         ExitCode.BAD_MANIFEST,
         List.of(
             "There is no manifest at " + place + ".",
-            "pivm init creates a manifest folder; --manifest selects another one."),
+            "pivm init creates a manifest folder; --manifest selects a manifest in another location."),
         null);
   }
 

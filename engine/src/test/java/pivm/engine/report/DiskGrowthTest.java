@@ -61,7 +61,7 @@ final class DiskGrowthTest {
     assertThat(step(disks, new FileSystemUse("/", 100, 95, "ext4", "/dev/sda1", "scsi0")))
         .isEqualTo(
             "To grow scsi0: set storage=ceph:40. cloud-init enlarges the file system when the VM"
-                + " next starts; without a restart, run in the VM: growpart /dev/sda 1 &&"
+                + " next starts; to enlarge it without a restart, run this in the VM: growpart /dev/sda 1 &&"
                 + " resize2fs /dev/sda1");
     assertThat(step(disks, new FileSystemUse("/srv", 100, 95, "xfs", "/dev/sdb1", "scsi1")))
         .isEqualTo(
@@ -73,7 +73,7 @@ final class DiskGrowthTest {
   void noCommandIsGuessedForALogicalVolumeOrAStrangePath() {
     var disk = Map.of("scsi0", "ceph:vm-103-disk-0,size=32G", "ide2", "ceph:cloudinit");
     String plain =
-        "The file system doesn't grow with it: enlarge the partition and file system in the VM.";
+        "The file system doesn't grow with the disk: enlarge the partition and file system in the VM.";
     assertThat(step(disk, new FileSystemUse("/", 100, 95, "ext4", "", "scsi0"))).endsWith(plain);
     assertThat(step(disk, new FileSystemUse("/a;b", 100, 95, "xfs", "/dev/sda1", "scsi0")))
         .endsWith(plain);

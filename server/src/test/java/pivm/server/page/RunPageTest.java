@@ -26,7 +26,7 @@ class RunPageTest {
   void theReasonOfAStepGoesBeforeWhatDependsOnIt() {
     assertThat(
             page(
-                leftOut(StepOmission.DEPENDENT, "it depends on a step that is left out"),
+                leftOut(StepOmission.DEPENDENT, "it depends on a step that is skipped in this run"),
                 leftOut(StepOmission.NONE, "ram: pve-1 is full")))
         .contains("ram: pve-1 is full")
         .doesNotContain("it depends on");

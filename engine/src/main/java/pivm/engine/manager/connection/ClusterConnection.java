@@ -232,7 +232,7 @@ public record ClusterConnection(
           ExitCode.FAILED,
           List.of(
               "Proxmox VE at " + place + " doesn't provide its cluster's certificate.",
-              "Without it PIVM can't tell which holds and approvals belong to this"
+              "Without the certificate, PIVM can't tell which holds and approvals belong to this"
                   + " cluster. To check, run on a node: pvenode cert info"),
           null);
     }

@@ -70,7 +70,7 @@ public final class NewerKeys {
         | IllegalArgumentException
         | JsonText.Malformed unreadable) {
       site.remark(
-          "note: the node's list of config keys could not be read, so PIVM uses its own: "
+          "note: the node's list of config keys could not be read, so PIVM uses its built-in list: "
               + unreadable.getMessage());
       return Map.of();
     }

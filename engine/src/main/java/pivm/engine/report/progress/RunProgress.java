@@ -185,7 +185,7 @@ public final class RunProgress {
     long left = items.stream().filter(item -> !item.done() && !item.failed()).count();
     count(left, "was left out", "were left out", said);
     if (end.result().tooManyFailures()) {
-      said.add("Too many steps failed, so the rest were not started.");
+      said.add("Too many steps failed, so the remaining steps were not started.");
     }
     return String.join(" ", said);
   }

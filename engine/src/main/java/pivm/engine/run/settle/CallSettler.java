@@ -81,7 +81,7 @@ public final class CallSettler {
         }
       } catch (ProxmoxException refused) {
         return new CallSettlement.OutOfReach(
-            "Proxmox won't return the result: " + refused.getMessage());
+            "Proxmox refused to report the result: " + refused.getMessage());
       }
       patience.whileRunning(limits.pauseAfter(tries));
     }
@@ -123,7 +123,7 @@ public final class CallSettler {
           new CallSettlement.Failed(
               gone + ", and the guest is unchanged", "the task had no effect", List.of());
       case UNCLEAR ->
-          new CallSettlement.Unclear(gone + ", and the guest's state doesn't show the result");
+          new CallSettlement.Unclear(gone + ", and the guest's state doesn't show whether the step succeeded");
     };
   }
 

@@ -143,7 +143,7 @@ public final class TaskLeftovers {
           ? List.of()
           : List.of(
               guest.subject()
-                  + " may be incomplete, so it stays locked; unlock and restore it again");
+                  + " may be incomplete, so it stays locked; unlock it, then restore it again");
     }
 
     private List<String> halfMade(int vmid) {

@@ -113,7 +113,7 @@ public final class SecretSource implements SecretReader {
               + opened.key()
               + " of guest "
               + String.join(", ", opened.vmids().stream().map(String::valueOf).toList()),
-          "encrypt one for this guest: pivm secret encrypt " + vmid);
+          "encrypt a secret for this guest: pivm secret encrypt " + vmid);
     }
     return opened.value();
   }
@@ -122,7 +122,7 @@ public final class SecretSource implements SecretReader {
     ClusterKey known = key.get();
     if (known == null) {
       throw new SecretUnavailable(
-          reference, "this machine has no key for secrets", "create one: pivm secret init");
+          reference, "this machine has no key for decrypting secrets", "create one: pivm secret init");
     }
     return known.key();
   }
@@ -133,7 +133,7 @@ public final class SecretSource implements SecretReader {
       throw new SecretUnavailable(
           reference,
           "there is no environment variable " + reference.locator(),
-          "set it for this command, or add it to the unit with EnvironmentFile=");
+          "set the variable for this command, or add it to the systemd unit with EnvironmentFile=");
     }
     return value;
   }
