@@ -20,7 +20,7 @@ public enum ExitCode {
   UNREACHABLE(69, "Proxmox can't be reached"),
   NOT_PERMITTED(77, "not permitted");
 
-  /** Order of precedence if a command has several results. */
+  /** The order in which exit codes take precedence if a command has several results. */
   private static final List<ExitCode> BY_WEIGHT =
       List.of(
           WRONG_USAGE,

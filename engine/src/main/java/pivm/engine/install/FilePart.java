@@ -39,8 +39,7 @@ public record FilePart(
   }
 
   /**
-   * Returns a checksum to detect edits. It doesn't need to be cryptographic, because there is no
-   * benefit in forging it.
+   * Returns a checksum to detect edits. The checksum doesn't need to be cryptographic, because nobody would benefit from forging it.
    */
   private static String mark(String text) {
     var sum = new CRC32();

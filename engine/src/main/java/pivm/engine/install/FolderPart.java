@@ -40,7 +40,7 @@ public record FolderPart(Path place, String path, String mode, boolean kept)
     Files.setPosixFilePermissions(place, PosixFilePermissions.fromString(mode));
   }
 
-  /** Removes the folder only if it is empty, to keep other people's files. */
+  /** Removes the folder only if it is empty, so that other people's files are kept. */
   @Override
   public String remove() throws IOException {
     try {

@@ -15,9 +15,9 @@ public interface InstallPart {
     MISSING,
     /** It exists and is correct. */
     THERE,
-    /** It exists but differs; creating it again corrects this. */
+    /** The object exists but isn't set up as intended; creating it again corrects this. */
     OTHER,
-    /** It exists but doesn't belong to PIVM, or it can't be created on this machine. */
+    /** The object exists but doesn't belong to PIVM, or it can't be created on this machine. */
     BARRED
   }
 
@@ -38,7 +38,7 @@ public interface InstallPart {
   /** The object's path or ID. */
   String name();
 
-  /** Information needed to remove it later; may be empty. */
+  /** Information needed to remove the object later; may be empty. */
   default String detail() {
     return "";
   }
@@ -56,7 +56,7 @@ public interface InstallPart {
     return false;
   }
 
-  /** Returns true if set-up on another node is known to have created the object. */
+  /** Returns true if the object is known to have been created when PIVM was set up on another node. */
   default boolean fromOtherSetup() throws IOException {
     return false;
   }

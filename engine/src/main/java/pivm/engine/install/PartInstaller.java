@@ -6,15 +6,15 @@ import java.util.List;
 import java.util.function.Consumer;
 import pivm.engine.install.SetupRecord.Progress;
 
-/** Installs parts in order. It writes an entry to the set-up record before and after each one. */
+/** Installs parts in order. It writes an entry to the set-up record before and after it creates each part. */
 public final class PartInstaller {
 
   /** The possible actions for a part. */
   public enum Action {
     MAKE,
-    /** Create it again: it belongs to PIVM but differs. */
+    /** Create the object again, because it belongs to PIVM but isn't set up as intended. */
     CHANGE,
-    /** Record the existing object as PIVM's. */
+    /** Record that the existing object belongs to PIVM. */
     CLAIM,
     NOTHING,
     LEAVE

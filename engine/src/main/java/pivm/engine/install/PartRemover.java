@@ -35,7 +35,7 @@ public final class PartRemover {
   }
 
   /**
-   * Removes the objects. Continues if one of them fails.
+   * Removes the objects. If one object can't be removed, the others are still removed.
    *
    * @param tell receives each result
    * @return the objects that were kept

@@ -44,7 +44,7 @@ public final class PivmRole {
           "VM.Snapshot",
           "VM.Snapshot.Rollback");
 
-  /** Optional privileges, with the feature that needs them. */
+  /** The optional privileges, each listed with the feature that needs it. */
   public static final SequencedMap<String, String> OPTIONAL = optional();
 
   private static SequencedMap<String, String> optional() {
@@ -63,7 +63,7 @@ public final class PivmRole {
 
   /**
    * Returns the additional privileges for the declared images. The privilege to delete images is
-   * granted on individual storages instead, because on the whole cluster it would also allow
+   * granted on individual storages instead, because granting it for the whole cluster would also allow
    * changing storage definitions.
    */
   public static List<String> forImages(DesiredImages declared) {

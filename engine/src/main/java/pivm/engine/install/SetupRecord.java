@@ -63,16 +63,14 @@ public final class SetupRecord {
   }
 
   /**
-   * Returns a record that is never written to disk, for objects that an uninstall on this machine
-   * must not remove.
+   * Returns a record that is never written to disk. It is used for objects that must be kept when PIVM is uninstalled from this machine.
    */
   public static SetupRecord unwritten() {
     return new SetupRecord(null);
   }
 
   /**
-   * An incomplete last line means that the process was killed while writing it, before it did
-   * anything else.
+   * An incomplete last line means that the process was killed while writing that line, and did nothing after that.
    */
   private void take(String line) {
     try {

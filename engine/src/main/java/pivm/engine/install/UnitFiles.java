@@ -5,7 +5,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Generates the systemd units of jobs and the logrotate configuration for their log. */
+/** Generates the systemd units for jobs, and the logrotate configuration for the jobs' log file. */
 public final class UnitFiles {
   private static final String HEAD =
       "# Written by pivm setup, which overwrites it each time. Put your own changes into\n"
@@ -18,8 +18,7 @@ public final class UnitFiles {
   public static final String PAGE = "pivm-serve";
 
   /**
-   * The folder for the socket between the web page's two processes. The listening process runs as
-   * the user nobody and needs access to it.
+   * The folder for the socket between the web page's two processes. The listening process runs as the user {@code nobody} and needs access to this folder.
    */
   private static final String MEETING = "/run/pivm-serve";
 
@@ -129,7 +128,7 @@ public final class UnitFiles {
 
   /**
    * Returns the unit's command. Jobs that change something wait for each other; read-only jobs
-   * don't wait. The process that acquires the lock is replaced by PIVM. As a result, stopping the
+   * don't wait. After {@code flock} has acquired the lock, it replaces itself with PIVM in the same process. As a result, stopping the
    * unit signals only PIVM ({@code KillMode}), and the commands that PIVM is waiting for can
    * finish.
    */
@@ -240,7 +239,7 @@ public final class UnitFiles {
       """;
 
   /**
-   * Rotates logs daily and keeps seven. The agent and the web page keep their log file open for
+   * Rotates the logs daily and keeps the last seven files. The agent and the web page keep their log file open for
    * months, so the file is copied and truncated instead of renamed.
    */
   public String rotation() {

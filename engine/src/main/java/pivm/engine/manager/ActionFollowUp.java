@@ -16,8 +16,7 @@ import pivm.engine.model.manifest.HighAvailability;
  */
 public final class ActionFollowUp {
   /**
-   * Returns the fields, in the form that users type, for each entry that declares a different
-   * value.
+   * Returns the fields to change in each entry that declares a different value. The fields are written as a user would type them.
    */
   public static SortedMap<Integer, List<String>> fields(
       DesiredState entries, GuestActionPlanner action) {

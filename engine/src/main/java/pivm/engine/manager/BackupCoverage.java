@@ -50,7 +50,7 @@ public final class BackupCoverage {
   }
 
   /**
-   * Sends a notification for each kind of gap. The backups aren't read if no notification would be
+   * Sends a notification for each kind of gap in the backup coverage. The backups aren't read if no notification would be
    * sent.
    */
   public static void notify(

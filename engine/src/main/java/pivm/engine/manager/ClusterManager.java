@@ -101,7 +101,7 @@ public final class ClusterManager implements AutoCloseable {
     }
   }
 
-  /** Resolves a word to a single guest. */
+  /** Resolves a search term, such as a name or VMID, to a single guest. */
   public int guest(String word) {
     SortedSet<Integer> found = guests(List.of(word));
     if (found.size() > 1) {
@@ -146,7 +146,7 @@ public final class ClusterManager implements AutoCloseable {
   }
 
   /**
-   * Plans everything that is declared, for display. Only guests that seem to have changed since an
+   * Plans everything that is declared; the plan is only meant to be displayed. Only guests that seem to have changed since an
    * earlier observation are read again.
    */
   public Proposal plan(Request.Reconcile request, EarlierObservation earlier)
@@ -160,8 +160,7 @@ public final class ClusterManager implements AutoCloseable {
   }
 
   /**
-   * This variant reads the answers later, because PIVM only knows where they are stored once the
-   * cluster has responded.
+   * This variant reads the answers later, because PIVM only knows where the answers are stored after the cluster has responded.
    */
   private Proposal plan(
       Request request, Supplier<PlanApprovals> answers, @Nullable EarlierObservation earlier)
@@ -194,7 +193,7 @@ public final class ClusterManager implements AutoCloseable {
   }
 
   /**
-   * Applies as much of a request as the client and the answers to its questions allow.
+   * Applies the parts of a request that the client permits and that either need no approval or have been approved.
    *
    * @param ids of questions that this call answers
    */
@@ -206,7 +205,7 @@ public final class ClusterManager implements AutoCloseable {
     return applier().apply(request, ids, face);
   }
 
-  /** Completes an interrupted run, and restores guests that it broke. */
+  /** Completes an interrupted run, and rolls back the guests that stopped working because of that run. */
   public void settle(ApplyClient face) throws InterruptedException {
     applier().settle(face);
   }
@@ -275,7 +274,7 @@ public final class ClusterManager implements AutoCloseable {
   }
 
   /**
-   * Lists the containers that a run has shut down for a restart and that no run is starting again.
+   * Lists the containers that were shut down for a restart and that no current run is going to start again.
    */
   public List<String> openRestarts() {
     List<String> open = new History(around().store()).openRestarts();

@@ -181,8 +181,7 @@ final class ClusterParts {
   }
 
   /**
-   * Identifies the manager that is changing the cluster from any machine. If there is none,
-   * identifies a run on this machine.
+   * Identifies the manager that is changing the cluster, whichever machine it runs on. If there is no such manager, identifies the run that is in progress on this machine.
    */
   @Nullable String changing() {
     String holder = lock.holder();
@@ -290,8 +289,7 @@ final class ClusterParts {
   }
 
   /**
-   * Returns the context for a request's run. After a restart, an update of everything is resumed as
-   * a whole.
+   * Returns the context for a request's run. If a run updates both guests and nodes, that whole update is resumed after a restart.
    */
   PipelineContext around(Request request) {
     if (request.urgent()) {

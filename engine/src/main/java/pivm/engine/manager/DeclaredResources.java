@@ -55,7 +55,7 @@ public final class DeclaredResources {
   }
 
   /**
-   * Returns the declared resources of the only kind that a request is about.
+   * Returns the declared resources for a request that concerns only one kind of resource.
    *
    * @throws PivmException if there is no manifest, or it has errors
    */
@@ -150,8 +150,7 @@ public final class DeclaredResources {
   }
 
   /**
-   * Returns the declared guests. If the manifests have not been read yet, returns all VMIDs that
-   * they seem to contain.
+   * Returns the declared guests. If the manifests have not been parsed yet, returns all VMIDs that a quick scan of their text finds.
    */
   synchronized SortedSet<Integer> named() {
     ManifestFile.Declared<?> read = known.get(ResourceKinds.GUESTS);

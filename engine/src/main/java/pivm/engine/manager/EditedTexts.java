@@ -16,7 +16,7 @@ import pivm.engine.model.manifest.Finding;
 import pivm.engine.workspace.FileEdits;
 import pivm.engine.workspace.Workspace;
 
-/** Edited texts of manifests. They are checked before they replace their files. */
+/** Edited texts of manifests. The edited texts are checked before they are written to their files. */
 final class EditedTexts {
   /** The text of a manifest that declares nothing. */
   static final String EMPTY_LIST = "[]\n";
@@ -82,7 +82,7 @@ final class EditedTexts {
   }
 
   /**
-   * Returns the texts that differ from the files, by their paths in the workspace's folder.
+   * Returns the edited texts that differ from the files on disk, keyed by path within the workspace's folder.
    *
    * @throws PivmException if one of them has an error
    */
@@ -101,7 +101,7 @@ final class EditedTexts {
   }
 
   /**
-   * Writes the texts that differ from their files.
+   * Writes each edited text to its file, unless the file already has that content.
    *
    * @throws PivmException if one of them has an error; nothing is written then
    */

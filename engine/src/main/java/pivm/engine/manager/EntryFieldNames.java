@@ -1,6 +1,6 @@
 package pivm.engine.manager;
 
-/** Translates the names of fields between drift and entries. */
+/** Translates between the field names in drift reports and those in manifest entries. */
 final class EntryFieldNames {
   /**
    * Converts a field name used in drift reports to the name used in entries. Keys are compared as a

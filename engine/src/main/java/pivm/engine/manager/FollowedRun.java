@@ -17,7 +17,7 @@ record FollowedRun(PlanApplier application, ApplyClient face, @Nullable String c
     implements AutoCloseable {
 
   /**
-   * Makes sure that nothing else on this machine changes the cluster now.
+   * Makes sure that no other process on this machine is changing the cluster.
    *
    * @throws PivmException if another run does
    */

@@ -9,7 +9,7 @@ import pivm.engine.rails.Actor;
 import pivm.engine.store.Store;
 
 /**
- * The repository that a cluster follows, readable by all of its managers.
+ * Records which repository a cluster follows, so that all of the cluster's managers can look it up.
  *
  * @param notice for managers on other machines; null on a node, whose managers share the store
  */

@@ -58,7 +58,7 @@ public record GitSource(
     return new GitSource(repository, branch, by, since, other);
   }
 
-  /** Returns the pause at the given time; null if there is none. */
+  /** Returns the pause that is in effect at the given time; null if there is none. */
   public @Nullable Pause pauseAt(Instant now) {
     return pause != null && now.isBefore(pause.until()) ? pause : null;
   }

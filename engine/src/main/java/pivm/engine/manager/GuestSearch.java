@@ -18,8 +18,7 @@ import pivm.engine.report.GuestAspect;
 import pivm.proxmox.Proxmox;
 
 /**
- * Searches the guests of a cluster, for the guest lists shown on the command line and to
- * assistants.
+ * Searches the guests of a cluster, to produce the guest lists for the command line and for assistants.
  */
 public record GuestSearch(ClusterManager manager) {
   /**
@@ -37,7 +36,7 @@ public record GuestSearch(ClusterManager manager) {
   }
 
   /**
-   * Finds the guests that match all words.
+   * Finds the guests that match all search terms.
    *
    * @param show one of {@link GuestAspect#WORDS}; empty for none
    */

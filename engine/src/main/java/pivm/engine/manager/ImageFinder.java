@@ -168,7 +168,7 @@ final class ImageFinder {
         usual + ":import/" + image.file(), entry.put("type", "import").put("node", node).build());
   }
 
-  /** Selects a node to download an image that no node has yet. */
+  /** Selects the node that will download an image if no node has that image yet. */
   private static String roomiest(Inventory inventory) {
     List<Node> online = new ArrayList<>(inventory.nodes().values());
     online.removeIf(node -> !node.online());

@@ -82,8 +82,7 @@ public final class MaintenanceRequests {
   }
 
   /**
-   * Any run for a node cancels the maintenance scheduled for that node, which would otherwise start
-   * later without asking.
+   * Any run for a node cancels that node's scheduled maintenance. Otherwise, the maintenance would start later without asking the user.
    */
   PlanRenewal unscheduling(String node) {
     return agreed -> {

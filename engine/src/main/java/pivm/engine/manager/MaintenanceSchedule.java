@@ -53,7 +53,7 @@ public record MaintenanceSchedule(Store store) {
                 : all);
   }
 
-  /** Removes a node's entry with its approval; returns false if it has none. */
+  /** Removes a node's scheduled maintenance and its approval; returns false if nothing is scheduled for the node. */
   public boolean cancel(String node) {
     if (!store.read(DOCUMENT).asObject().has(node)) {
       return false;

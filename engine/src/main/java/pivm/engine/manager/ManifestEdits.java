@@ -31,7 +31,7 @@ final class ManifestEdits {
   }
 
   /**
-   * Edits the entries of guests for which all steps succeeded.
+   * Edits a guest's manifest entry only if all of the guest's steps succeeded.
    *
    * @param result null if nothing had to be run
    */

@@ -42,8 +42,7 @@ import pivm.engine.workspace.Workspace;
 import pivm.proxmox.json.Json;
 
 /**
- * The manifests of a folder with changes applied. All other text is preserved, and nothing is
- * written before {@link #write}.
+ * The text of a folder's manifests after changes have been applied to it. All other text is preserved, and nothing is written until {@link #write} is called.
  *
  * <p>{@link #apply} is the only way to apply a {@link ManifestChange}, whether to the folder
  * itself, to the copy that a plan is made from, or to the manifests of a commit.
@@ -307,7 +306,7 @@ public final class ManifestTexts {
   }
 
   /**
-   * Returns the changed texts by their paths in the workspace's folder.
+   * Returns the changed texts, keyed by path within the workspace's folder.
    *
    * @throws PivmException if one of them has an error
    */
@@ -316,7 +315,7 @@ public final class ManifestTexts {
   }
 
   /**
-   * Writes the texts that differ from their files.
+   * Writes each edited text to its file, unless the file already has that content.
    *
    * @throws PivmException if one of them has an error; nothing is written then
    */

@@ -4,7 +4,7 @@ import pivm.engine.store.Store;
 import pivm.proxmox.json.Json;
 
 /**
- * Keeps a record of an undo until it is complete, which includes updating the manifests. If the
+ * Keeps a record of an undo until the undo is complete and the manifests have been updated. If the
  * process was killed before it wrote the manifests, the journal alone would show a successful run.
  */
 final class OpenUndo {

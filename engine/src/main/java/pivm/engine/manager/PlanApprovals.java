@@ -22,8 +22,7 @@ import pivm.engine.rails.review.Rails;
 import pivm.engine.workspace.Workspace;
 
 /**
- * Handles the answers to plans for all interfaces. It stores the questions, records approvals and
- * declines, passes them to the review, and uses them up when the run starts.
+ * Handles the answers to plans for all interfaces. It stores the questions, records approvals and declines, and passes these answers to the review. When the run starts, it marks the approvals as used.
  */
 public final class PlanApprovals {
   private final PipelineContext around;
@@ -55,7 +54,7 @@ public final class PlanApprovals {
   }
 
   /**
-   * Keeps a plan with its questions, so that it can be approved and answered by id.
+   * Stores a plan and its questions, so that users can approve the plan or answer a question by giving its id.
    *
    * @throws java.io.UncheckedIOException if the store is not writable
    */
@@ -74,7 +73,7 @@ public final class PlanApprovals {
   }
 
   /**
-   * Approves a plan as it was shown, for its next run. The approval also covers any permanent
+   * Approves a plan exactly as it was shown; the approval applies to the plan's next run. The approval also covers any permanent
    * permissions in the manifests that the plan relies on.
    *
    * @param answers must include the questions for which a guest's name is typed; all others are
@@ -136,7 +135,7 @@ public final class PlanApprovals {
   }
 
   /**
-   * Finds a question that requires typing a guest's name and is not answered; null if there is
+   * Finds an unanswered question that requires the user to type a guest's name; null if there is
    * none.
    */
   public static @Nullable Question unanswered(Proposal shown, List<Answer> answers) {
@@ -162,7 +161,7 @@ public final class PlanApprovals {
   }
 
   /**
-   * Declines questions. They are not asked again until the planned change is different.
+   * Declines questions. A declined question is not asked again unless a different change is planned.
    *
    * @throws IllegalArgumentException if the actor is not a person
    */
@@ -211,7 +210,7 @@ public final class PlanApprovals {
   }
 
   /**
-   * Approvals are only used up right before the run. The wait for the run can take hours, and users
+   * Approvals are not marked as used until just before the run starts. The wait for the run can take hours, and users
    * may change their minds in that time.
    */
   void use(PlanningResult planned) {

@@ -14,8 +14,7 @@ import pivm.proxmox.json.Json;
 
 /**
  * A plan that is stored by its id until it is applied or expires. Users, timers and git create
- * plans with a {@link Request}, which is planned again when it is approved or applied. Assistants
- * request changes of manifests and tasks, which are planned in a copy of the manifests.
+ * plans with a {@link Request}, which is planned again when it is approved or applied. Assistants request tasks and manifest changes, and PIVM plans these using a copy of the manifests.
  *
  * @param asked the assistant's original request; empty for others
  * @param resolved the assistant's request with all defaults filled in, so that it means the same
@@ -65,9 +64,9 @@ public record PlanRecord(
     RUNNING,
     DONE,
     FAILED,
-    /** Its effects have changed since it was planned. */
+    /** The plan would now have different effects than when it was made. */
     STALE,
-    /** It was proposed in git, and is applied after the merge. */
+    /** The change was proposed in git, and will be applied once it is merged. */
     PROPOSED,
     /** A user has declined it. */
     DECLINED
@@ -85,7 +84,7 @@ public record PlanRecord(
       return name().toLowerCase(Locale.ROOT);
     }
 
-    /** Parses a requirement. Plans of earlier versions have none and need a person. */
+    /** Parses a requirement. Plans stored by earlier versions don't record this requirement, so they need a person's approval. */
     static Needs of(String word) {
       for (Needs one : values()) {
         if (one.word().equals(word)) {
@@ -118,14 +117,14 @@ public record PlanRecord(
         Needs.NOTHING);
   }
 
-  /** Returns the options of a workspace that name manifests. */
+  /** Returns the workspace's options that specify where manifests are. */
   public static Map<String, String> manifests(Workspace site) {
     var options = new TreeMap<>(site.options());
     options.keySet().retainAll(Workspace.MANIFESTS);
     return options;
   }
 
-  /** True if an assistant asked for it. */
+  /** True if an assistant requested this plan. */
   boolean ofAssistant() {
     return !asked.members().isEmpty();
   }
@@ -148,7 +147,7 @@ public record PlanRecord(
     return !person.isEmpty();
   }
 
-  /** True if it needs an answer from a user. */
+  /** True if the plan needs an answer from a user. */
   public boolean waitsForPerson() {
     return state == State.OPEN && !approved() && needs == Needs.PERSON;
   }

@@ -34,8 +34,7 @@ public record PlanRecords(Store store) {
   private static final int SHORTEST = 6;
 
   /**
-   * Start times of plans that ran without approval. They are kept independently of the plans, to
-   * detect loops.
+   * The start times of the plans that ran without needing approval. These times are stored separately from the plans, so that an assistant that is stuck in a loop can be detected.
    */
   private static final String BEGUN = "assistant-begun";
 
@@ -84,7 +83,7 @@ public record PlanRecords(Store store) {
     return store.read(DOCUMENT).objects().stream().map(PlanRecord::of).toList();
   }
 
-  /** Finds an assistant's plan by its id, an unambiguous prefix, or its run; null if not found. */
+  /** Finds an assistant's plan by its id, an unambiguous prefix of the id, or the id of its run; null if not found. */
   public @Nullable PlanRecord find(String id) {
     if (id.length() < SHORTEST) {
       return null;
@@ -95,7 +94,7 @@ public record PlanRecords(Store store) {
   }
 
   /**
-   * Expires a plan whose effect has changed, along with its approval.
+   * Marks a plan and its approval as expired, because the plan's effect has changed.
    *
    * @return true if the plan was still open; a plan that was started in the meantime continues
    */
@@ -138,8 +137,7 @@ public record PlanRecords(Store store) {
   }
 
   /**
-   * Approves a plan as it was shown, but not a different plan that has since been given the same
-   * id.
+   * Approves a plan exactly as it was shown. If a different plan has since been given the same id, that plan isn't approved.
    *
    * @throws IllegalArgumentException if the actor is not a person
    */
@@ -184,7 +182,7 @@ public record PlanRecords(Store store) {
   }
 
   /**
-   * Returns who approved an assistant's plan, or answered a question of its run.
+   * Returns the person who approved an assistant's plan or answered a question for that plan's run.
    *
    * @param vmid limits the questions to those about this guest; 0 for all
    */
@@ -204,13 +202,13 @@ public record PlanRecords(Store store) {
     return List.copyOf(people);
   }
 
-  /** Withdraws an approval; the plan waits for a person again. */
+  /** Withdraws an approval; the plan then needs a person's approval again. */
   public void withdraw(String id) {
     changeOpen(id, one -> true, one -> one.approvedBy(""));
   }
 
   /**
-   * Marks a plan as running. Only one of several callers succeeds, so that nothing is done twice.
+   * Marks a plan as running. If there are several concurrent callers, only one succeeds, so that nothing is done twice.
    * It fails if the same plan has since been requested again, because the approval was for the
    * first request.
    *
@@ -254,8 +252,7 @@ public record PlanRecords(Store store) {
   }
 
   /**
-   * Stores the result of a run. If the same plan has been requested again in the meantime, it stays
-   * open.
+   * Stores the result of a run. If the same plan has been requested again in the meantime, the new request stays open.
    */
   public void end(PlanRecord begun, State state, String run, String told) {
     change(

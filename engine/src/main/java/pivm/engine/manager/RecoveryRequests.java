@@ -66,8 +66,7 @@ record RecoveryRequests(
   }
 
   /**
-   * Always returns the same VMID while nothing changes, because plans are confirmed by an id that
-   * depends on it.
+   * Returns the same VMID each time as long as nothing changes, because the id that confirms a plan depends on the VMID.
    */
   int spare(Inventory seen) {
     return spare(seen, 0);

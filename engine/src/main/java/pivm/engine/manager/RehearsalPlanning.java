@@ -105,7 +105,7 @@ public record RehearsalPlanning(
     return proposal(request, planner, planner.plan(vmids, vmids.size(), false), trials.untried());
   }
 
-  /** Makes each container's upgrade depend on the same upgrade succeeding on a copy first. */
+  /** Ensures that each container is only upgraded after the same upgrade has succeeded on a copy of it. */
   public Plan triedFirst(Plan updates, Inventory seen) {
     var trials = new TreeMap<Integer, RehearsalOperation.Trial>();
     for (Step step : updates.steps()) {

@@ -17,13 +17,12 @@ import pivm.engine.rails.move.StayingGuests;
 import pivm.engine.workspace.Workspace;
 
 /**
- * A request to the manager, as data. It can be planned again, to check if a plan is still current
- * and if anything is left after its run.
+ * Describes what the manager is asked to do. A request can be planned again, to check whether its plan is still current or whether any work remains after the run.
  */
 public sealed interface Request {
 
   /**
-   * True if planning it again after its run shows what is left. A one-off action is not repeated.
+   * True if the request can be planned again after its run to find out what remains to be done. A one-off action is not repeated.
    */
   default boolean lasts() {
     return switch (this) {
@@ -66,12 +65,12 @@ public sealed interface Request {
         "guests can only be handled one by one when they are changed, started, stopped or moved");
   }
 
-  /** True if it has precedence over other runs, and doesn't need quorum. */
+  /** True if the request's run takes precedence over other runs and doesn't need quorum. */
   default boolean urgent() {
     return this instanceof ShutDownCluster down && down.options().unattended();
   }
 
-  /** True if it must be done completely or not at all. */
+  /** True if the request must be carried out completely or not at all. */
   default boolean atomic() {
     return switch (this) {
       case Recreate _, Restore _, RevertNetwork _, Maintenance _ -> true;
@@ -149,12 +148,12 @@ public sealed interface Request {
       return new Reconcile(new TreeSet<ResourceKind<?>>(List.of(resources)), new TreeSet<>());
     }
 
-    /** Applies all kinds that are applied by default. */
+    /** Applies the manifests of every resource kind that is included by default. */
     public static Reconcile usual() {
       return new Reconcile(new TreeSet<>(ResourceKinds.applied()), new TreeSet<>());
     }
 
-    /** Variant for callers that can't confirm networks. */
+    /** Variant for callers that can't confirm a network change. */
     public static Reconcile unattended(
         SortedSet<ResourceKind<?>> resources, SortedSet<Integer> guests, Workspace settings) {
       return new Reconcile(resources, guests, Request.unattended(settings));
@@ -195,7 +194,7 @@ public sealed interface Request {
   /** Re-creates a guest from its entry and keeps its data disks. */
   record Recreate(int vmid) implements Request {}
 
-  /** Restores a guest from a backup, in its place or as a new guest. */
+  /** Restores a guest from a backup, either replacing the existing guest or creating a new one. */
   record Restore(int vmid, RestoreOptions options) implements Request {}
 
   /**
@@ -318,7 +317,7 @@ public sealed interface Request {
   }
 
   /**
-   * Takes a node out of service, or brings it back.
+   * Takes a node out of service, or returns it to service.
    *
    * @param end true to bring it back
    * @param reason for other users; may be empty
@@ -361,7 +360,7 @@ public sealed interface Request {
       this(node, NetworkOptions.DEFAULT);
     }
 
-    /** Variant for callers that can't confirm the network. */
+    /** Variant for callers that can't confirm a network change. */
     public static RevertNetwork unattended(String node, Workspace settings) {
       return new RevertNetwork(node, Request.unattended(settings));
     }

@@ -12,7 +12,7 @@ import pivm.engine.kinds.network.NetworkOptions;
 import pivm.engine.rails.move.StayingGuests;
 
 /**
- * The actions that can be requested by name. The page and assistants translate their input into a
+ * The actions that can be requested by name. The web page and assistants translate their input into a
  * {@link Request} here, so that names, limits and defaults are the same for both.
  */
 public enum RequestAction {
@@ -57,7 +57,7 @@ public enum RequestAction {
       RestoreOptions restore,
       StayingGuests staying) {
 
-    /** No details, for actions on everything that is declared. */
+    /** An empty set of details, used for actions that apply to everything that is declared. */
     public static final Details NONE =
         new Details(new TreeSet<>(), List.of(), "", "", NetworkOptions.DEFAULT);
 

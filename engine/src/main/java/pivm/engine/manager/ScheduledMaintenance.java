@@ -5,7 +5,7 @@ import pivm.engine.report.DateText;
 import pivm.engine.report.PrintableText;
 
 /**
- * Maintenance that is scheduled and waiting for its window. Its approval is stored like any other.
+ * Maintenance that is scheduled and waiting for its window. The approval for the maintenance is stored like any other approval.
  *
  * @param by the user who has scheduled it
  * @param opens the start of the window
@@ -14,12 +14,12 @@ import pivm.engine.report.PrintableText;
 public record ScheduledMaintenance(
     Request.Maintenance request, String by, Instant opens, String problem) {
 
-  /** True if its window has opened, and it hasn't been tried yet. */
+  /** True if the maintenance window has opened and the maintenance hasn't been attempted yet. */
   public boolean isDue(Instant now) {
     return problem.isEmpty() && !now.isBefore(opens);
   }
 
-  /** Describes it as a sentence without a full stop. */
+  /** Describes the scheduled maintenance in a sentence without a full stop. */
   public String words(DateText dates) {
     String done = request.end() ? "brought back " : "emptied ";
     if (!problem.isEmpty()) {

@@ -11,8 +11,7 @@ import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.json.Json;
 
 /**
- * Publishes the repository that a cluster follows in the comment of an empty resource pool, where
- * managers on other machines can read it. Nodes use the cluster file system instead.
+ * Uses the comment of an empty resource pool to tell managers on other machines which repository the cluster follows. Managers that run on nodes read this from the cluster file system instead.
  */
 final class SourceNotice {
   private static final String POOL = "pivm-source";

@@ -35,7 +35,7 @@ final class UndoTarget {
   }
 
   /**
-   * Parses a run followed by guests; both are optional.
+   * Parses a run id followed by a list of guests; both are optional.
    *
    * @param guests resolves words to guests
    */

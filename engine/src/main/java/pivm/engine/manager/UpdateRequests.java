@@ -70,7 +70,7 @@ record UpdateRequests(
         renewal);
   }
 
-  /** Returns a note if the update of everything skips running VMs; otherwise nothing. */
+  /** Returns a note only if the combined update of guests and nodes skips running VMs. */
   private List<String> unselectedVms(Inventory seen) {
     ContainerUpdates settings = declared.of(ResourceKinds.CONTAINER_UPDATES);
     long left =

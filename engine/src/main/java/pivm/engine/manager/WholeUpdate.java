@@ -17,7 +17,7 @@ import pivm.proxmox.json.Json;
 
 /**
  * The update of guests and nodes in one run. Guests are upgraded first, then the nodes. Containers
- * that weren't already restarted by a move are restarted last.
+ * that weren't already restarted by a migration are restarted last.
  *
  * <p>Only its start time is stored. The results recorded for guests and nodes since that time show
  * what remains to be done.
@@ -27,7 +27,7 @@ public record WholeUpdate(Store store, ContainerPatching patching, HostUpdate ho
   private static final int NODES = ContainerPatching.LAST_RESTARTS - 1;
 
   /**
-   * Returns the time at which the last such update was started from this machine; null if there was
+   * Returns the time at which the last update of guests and nodes was started from this machine; null if there was
    * none.
    */
   public @Nullable Instant began() {

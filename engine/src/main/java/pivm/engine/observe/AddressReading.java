@@ -12,12 +12,11 @@ import pivm.engine.model.inventory.UnreadPart;
 import pivm.proxmox.Proxmox;
 
 /**
- * Uses the API to read the configurations that the first request left out. Proxmox has no list of
- * addresses: they are only in each guest's configuration.
+ * Uses the API to read the configurations that the first request left out. Proxmox has no list of all addresses; they can only be read from each guest's configuration.
  */
 final class AddressReading {
 
-  /** An offline node can have hundreds of guests, so only the first ones are listed. */
+  /** An offline node can have hundreds of guests, so only the first few are listed. */
   private static final int SHOWN = 5;
 
   private AddressReading() {}

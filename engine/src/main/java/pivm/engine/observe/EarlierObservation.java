@@ -18,7 +18,7 @@ import pivm.proxmox.config.GuestConfig;
 
 /**
  * An observation whose configurations are used again, so that only guests that seem to have changed
- * are read. Proxmox has no list of changed configurations. The cluster's list and its tasks show
+ * are read. Proxmox has no list of changed configurations. The cluster's resource list and task list show
  * most changes, but not, for example, a different network interface of a container. The earlier
  * observation must therefore be recent, and must only be used for display, never for changing a
  * cluster.
@@ -43,7 +43,7 @@ public record EarlierObservation(Inventory inventory, Duration age, SortedSet<In
   }
 
   /**
-   * Returns the volumes of the guests that seem unchanged, by VMID; empty if they weren't all read.
+   * Returns the volumes of the guests that seem unchanged, by VMID; empty if the volumes of some guests weren't read.
    */
   Map<Integer, List<VolumeUses.Use>> uses(Collection<ObservedGuest> listed, RecentTasks tasks) {
     Map<Integer, List<VolumeUses.Use>> kept = new HashMap<>();

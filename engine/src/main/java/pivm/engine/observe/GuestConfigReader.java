@@ -29,8 +29,7 @@ final class GuestConfigReader {
   private static final int LOOKS = 3;
 
   /**
-   * Number of consecutive failures after which a node isn't queried again, because each failure can
-   * take half a minute.
+   * The number of consecutive failures after which a node is no longer queried. The limit exists because each failure can take half a minute.
    */
   private static final int NODE_FAILURES = 2;
 
@@ -96,7 +95,7 @@ final class GuestConfigReader {
   }
 
   /**
-   * Adds missing names. The cluster's list has no names for guests on nodes that have not reported
+   * Adds missing names. The cluster's resource list has no names for guests on nodes that have not reported
    * their status recently. Guests that can't be read stay unchanged.
    */
   void readNames(SortedMap<Integer, ObservedGuest> guests) {

@@ -9,13 +9,12 @@ import pivm.engine.model.inventory.PowerState;
 import pivm.proxmox.config.GuestConfig;
 import pivm.proxmox.json.Json;
 
-/** Replaces facts from the cluster's list with more accurate ones. */
+/** Replaces facts from the cluster's resource list with more accurate ones. */
 final class GuestFacts {
   private GuestFacts() {}
 
   /**
-   * Adds the configuration to a guest and updates the values that the configuration contains. The
-   * list takes name, memory and template flag from statistics that can be ten seconds old.
+   * Adds the configuration to a guest, and replaces the guest's listed values with those from the configuration. The resource list takes the name, memory and template flag from statistics that can be ten seconds old.
    */
   static ObservedGuest with(ObservedGuest guest, GuestConfig config) {
     String name = config.name();

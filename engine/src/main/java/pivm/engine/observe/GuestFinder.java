@@ -40,7 +40,7 @@ public record GuestFinder(Proxmox proxmox, Observer observer) {
       List<UnreadPart> unread) {}
 
   /**
-   * Returns the guests that match all words.
+   * Returns the guests that match all search terms.
    *
    * @param words each a {@link NetworkQuery}, a {@link GuestSelector}, or a part of a name or tag
    * @param configs true to read the configurations even if the words don't need them

@@ -28,7 +28,7 @@ import pivm.proxmox.json.Json;
 /** Reads the load of guests and nodes from the statistics that Proxmox records. */
 public final class LoadReader {
 
-  /** Images that are always full because they are read-only. */
+  /** File system images that always appear full because they are read-only. */
   private static final Set<String> IMAGES = Set.of("squashfs", "iso9660", "udf", "erofs", "cramfs");
 
   private static final Pattern SERIAL = Pattern.compile("drive-([a-z]+\\d+)$");
@@ -54,8 +54,7 @@ public final class LoadReader {
   }
 
   /**
-   * Reads the last 24 hours with one call, and the file systems of a VM with another. Also reads
-   * the guest's node, but only if the guest is short of a resource.
+   * Reads a guest's load for the last 24 hours in one call; for a VM, a second call reads the file systems. Also reads the load of the guest's node, but only if the guest is short of a resource.
    *
    * @param guest with its configuration, which tells if the guest agent is enabled
    */
@@ -97,7 +96,7 @@ public final class LoadReader {
     return found == null ? List.of() : found;
   }
 
-  /** Reads the last week of a guest, in steps of half an hour; null if it can't be read. */
+  /** Reads a guest's load for the last week at half-hour intervals; returns null if the load can't be read. */
   public @Nullable LoadSeries week(ObservedGuest guest) {
     return week(new GuestLocation(guest.type(), guest.vmid(), guest.node()).path());
   }
@@ -112,7 +111,7 @@ public final class LoadReader {
     return rows == null ? null : series(rows);
   }
 
-  /** Reads the last 24 hours of a node, and its running tasks. */
+  /** Reads a node's running tasks and its load for the last 24 hours. */
   public NodeLoad node(String name) {
     return node(name, "day");
   }
@@ -157,7 +156,7 @@ public final class LoadReader {
     return shares;
   }
 
-  /** Reads the last hour of several nodes, with one call for each. */
+  /** Reads the load of several nodes for the last hour, with one call per node. */
   public List<NodeLoad> nodes(Collection<String> names) {
     return ParallelReads.mapSlow(List.copyOf(names), name -> pressure(name, "hour"));
   }
@@ -218,8 +217,7 @@ public final class LoadReader {
   }
 
   /**
-   * The agent lists the partitions of a file system (QEMU, qga/commands-linux.c). QEMU's default
-   * serial number of a SCSI disk ends with its config key.
+   * The agent lists the partitions of a file system (QEMU, qga/commands-linux.c). The default serial number that QEMU gives a SCSI disk ends with the disk's config key.
    */
   private static FileSystemUse fileSystem(Json.Obj row, long total, long used) {
     List<Json.Obj> disks = row.has("disk") ? row.get("disk").objects() : List.of();

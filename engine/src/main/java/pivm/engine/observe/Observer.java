@@ -25,7 +25,7 @@ public interface Observer {
   Inventory observe(ObservationRequest request);
 
   /**
-   * Returns all guests from the cluster's list, with name, tags and pool but without configuration.
+   * Returns all guests from the cluster's resource list, with name, tags and pool but without configuration.
    * Over the API, this is a single call.
    *
    * @throws ProxmoxException as {@link #observe}
@@ -34,7 +34,7 @@ public interface Observer {
     return observe(ObservationRequest.of(new TreeSet<>())).guests().values();
   }
 
-  /** Returns the rights of a user; null without the permission to read them. */
+  /** Returns the rights of a user; null if PIVM isn't allowed to read them. */
   static @Nullable AccessRights rightsOf(Proxmox proxmox, String user) {
     try {
       return ClusterReading.rights(
@@ -88,8 +88,7 @@ public interface Observer {
   @Nullable ObservedGuest guest(int vmid);
 
   /**
-   * Reads a guest like {@link #guest(int)}, but first tries the expected node. This usually avoids
-   * reading the cluster's list. The pool is known only if the list was read.
+   * Reads a guest like {@link #guest(int)}, but first tries the expected node. This usually avoids reading the cluster's resource list. The guest's pool is only known if the resource list was read.
    */
   default @Nullable ObservedGuest guest(GuestLocation expected) {
     return guest(expected.vmid());

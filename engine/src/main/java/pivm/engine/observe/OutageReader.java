@@ -174,7 +174,7 @@ public final class OutageReader {
     return replicas;
   }
 
-  /** Nodes that see the same content on a storage. */
+  /** A group of nodes for which a storage has the same content. */
   private record Listing(String storage, List<String> nodes) {}
 
   private Map<String, Set<String>> images(Inventory inventory, Set<String> storages) {

@@ -11,13 +11,13 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 
-/** Runs reads in parallel, using no more connections than actually speed Proxmox up. */
+/** Runs reads in parallel, but only opens additional connections if they make the reads faster. */
 final class ParallelReads {
 
   /** Beyond this number of connections, a Proxmox node doesn't process quick reads any faster. */
   static final int QUICK = 4;
 
-  /** The number of quick reads that take about as long as opening another TLS connection. */
+  /** The number of quick reads that together take about as long as opening another TLS connection. */
   private static final int WORTH_A_CONNECTION = 16;
 
   /**

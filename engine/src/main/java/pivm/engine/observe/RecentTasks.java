@@ -12,8 +12,7 @@ import pivm.proxmox.Upid;
 import pivm.proxmox.json.Json;
 
 /**
- * Finds guests whose listed power state may be outdated. The list shows the state from the last
- * update by pvestatd, which is ten seconds old, or more if a storage hangs. If a task has changed a
+ * Finds guests whose listed power state may be outdated. The resource list shows the state as of pvestatd's last update, which can be ten seconds old, or older if a storage hangs. If a task has changed a
  * guest since, the guest may have stopped, or been replaced by another guest with the same VMID.
  *
  * <p>Tasks count as recent if they are close in time to the node's newest task. This rule covers
@@ -21,7 +20,7 @@ import pivm.proxmox.json.Json;
  */
 final class RecentTasks {
 
-  /** Seconds after which pvestatd has certainly updated the list. */
+  /** The number of seconds within which pvestatd is certain to update the resource list. */
   private static final long ROUNDS = 60;
 
   /**

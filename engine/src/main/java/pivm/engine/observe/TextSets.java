@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 final class TextSets {
   private TextSets() {}
 
-  /** Returns the words of a list, sorted; empty for null. */
+  /** Returns the words of a list in sorted order; the result is empty if the text is null. */
   static SortedSet<String> of(@Nullable String text) {
     return new TreeSet<>(pivm.proxmox.config.WordList.split(text));
   }

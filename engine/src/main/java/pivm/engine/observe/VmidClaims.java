@@ -7,7 +7,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Collects references to VMIDs that don't belong to any guest. */
+/** Collects references to VMIDs that no existing guest uses. */
 final class VmidClaims {
   private final SortedSet<Integer> existing;
   private final SortedMap<Integer, String> found = new TreeMap<>();

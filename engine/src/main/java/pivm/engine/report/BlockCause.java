@@ -13,13 +13,13 @@ public enum BlockCause {
   /** A person has to decide, for example about a guest that no longer exists. */
   DECISION("on hold"),
   WINDOW("waits"),
-  /** Its node is out of service. */
+  /** The guest's node is out of service. */
   OUT_OF_SERVICE("waits"),
   NOT_IN_GIT("not in git"),
   ADDRESS("address"),
   /** The declared guest no longer exists. */
   GONE("gone"),
-  /** Another change has to be made first, and is blocked. */
+  /** This change depends on another change, which is blocked. */
   DEPENDENCY("waits"),
   UNREADABLE("unknown"),
   /** Any other reason, explained in the notes. */

@@ -12,8 +12,7 @@ import pivm.engine.model.inventory.Node;
 import pivm.engine.model.plan.CountedNouns;
 
 /**
- * Collects the problems of a cluster. The most urgent one becomes its title, regardless of the
- * order in which they are added.
+ * Collects the problems of a cluster. The most urgent problem becomes the title, regardless of the order in which the problems are added.
  */
 public final class ClusterHeadline {
   private static final int MOST_NAMES = 3;
@@ -25,7 +24,7 @@ public final class ClusterHeadline {
     return this;
   }
 
-  /** Adds the number of affected changes or guests; does nothing if it is zero. */
+  /** Adds the number of affected changes or guests; does nothing if that number is zero. */
   public ClusterHeadline add(ClusterConcern concern, long number) {
     return number == 0 ? this : add(concern, concern.sentence(number));
   }

@@ -10,7 +10,7 @@ import pivm.engine.rails.GuestDisk;
 import pivm.proxmox.GuestType;
 
 /**
- * Makes room in a guest's full file system by enlarging its disk by a quarter.
+ * Makes room in a guest's full file system by making the underlying disk 25 % larger.
  *
  * @param disks the disks that may hold the file system; usually one
  */
@@ -96,7 +96,7 @@ public record DiskGrowth(ObservedGuest guest, FileSystemUse full, List<GuestDisk
   }
 
   /**
-   * Variant for runs that get no options, such as those of the git agent.
+   * Variant for runs that can't be given command-line options, such as those of the git agent.
    *
    * @param automatic true if the settings make every run enlarge file systems
    */

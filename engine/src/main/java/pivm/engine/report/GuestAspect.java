@@ -18,7 +18,7 @@ public sealed interface GuestAspect {
   /** The names that users type to select an aspect. */
   List<String> WORDS = List.of("network", "load", "start");
 
-  /** Returns the fact about a guest. */
+  /** Returns the value of this property for a guest. */
   String text(ObservedGuest guest);
 
   Comparator<ObservedGuest> order();

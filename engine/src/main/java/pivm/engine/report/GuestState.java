@@ -3,7 +3,7 @@ package pivm.engine.report;
 /** The state of a guest compared with its manifest. Each guest has exactly one. */
 public enum GuestState {
   SYNC("in sync"),
-  /** Changes at its next restart, or in the next maintenance window. */
+  /** The guest will change at its next restart, or in the next maintenance window. */
   SCHEDULED("waits for restart"),
   APPROVAL("needs approval"),
   BLOCKED("blocked"),

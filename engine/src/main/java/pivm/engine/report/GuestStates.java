@@ -32,7 +32,7 @@ public final class GuestStates {
     return Collections.unmodifiableSortedMap(states);
   }
 
-  /** The number of guests that could not be compared although their node is online. */
+  /** The number of guests that could not be compared even though their nodes are online. */
   public static long unchecked(PlanReport report, Inventory seen, DateText dates) {
     return of(report, dates).entrySet().stream()
         .filter(one -> one.getValue() == GuestState.UNKNOWN)

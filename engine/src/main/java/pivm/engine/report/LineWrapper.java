@@ -4,8 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Wraps text at spaces or, failing that, after commas. Text without either, such as an id, path or
- * number, is never broken even if it is too long, so that it can be copied.
+ * Wraps text at spaces or, failing that, after commas. Text with no spaces or commas, such as an id, path or number, always stays on one line so that it can be copied, even if it is too long.
  */
 final class LineWrapper {
 

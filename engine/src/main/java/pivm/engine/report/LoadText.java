@@ -145,7 +145,7 @@ public record LoadText(DateText dates, UnaryOperator<String> path) {
   }
 
   /**
-   * Returns what the node's own figures say about the same resource. If a guest waits for a CPU
+   * Describes the node's load for the resource that the guest is short of. If a guest waits for a CPU
    * while its node has idle CPUs, the guest's own limit is the cause.
    */
   private static String onNode(Shortage one, @Nullable NodeLoad node) {

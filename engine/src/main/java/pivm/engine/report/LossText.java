@@ -41,8 +41,7 @@ final class LossText {
   }
 
   /**
-   * Describes how to recover data that is lost although the guest remains, for example in a
-   * rollback.
+   * Describes how to recover data after a change that keeps the guest but loses data, such as a rollback.
    */
   static String recovery(Preflight check, DateText dates) {
     var losses = new LossText(check, dates);

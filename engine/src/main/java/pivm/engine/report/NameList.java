@@ -46,7 +46,7 @@ public final class NameList {
     return parts;
   }
 
-  /** The length of a sequence of consecutively numbered names. */
+  /** The number of names in a consecutively numbered sequence. */
   private static int row(List<String> names, int from) {
     Matcher first = NUMBERED.matcher(names.get(from));
     if (!first.matches()) {

@@ -110,7 +110,7 @@ public record PlanGroup(Category category, List<Line> lines) {
   }
 
   /**
-   * Returns the groups for a user who may not see all guests.
+   * Returns the groups as they are shown to a user who is only allowed to see some guests.
    *
    * @param known tests whether the user is allowed to see the guest with a given VMID
    */

@@ -40,8 +40,7 @@ final class PlanHeadline {
   }
 
   /**
-   * The reason why no changes are possible at all. Problems of individual guests don't matter in
-   * this case.
+   * The reason why no changes are possible at all. If no changes are possible at all, problems with individual guests don't matter.
    */
   private static Optional<String> nothing(List<PlanLine> changes) {
     return changes.stream()

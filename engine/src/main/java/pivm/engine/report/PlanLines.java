@@ -37,7 +37,7 @@ import pivm.engine.report.PlanGroup.Category;
 import pivm.engine.report.PlanReport.Standing;
 import pivm.engine.report.PlanReport.StepLine;
 
-/** Groups a plan's changes by the decision they need. */
+/** Groups a plan's changes by the kind of decision that the user has to make. */
 final class PlanLines {
   private final PlanReport report;
   private final DateText dates;
@@ -213,7 +213,7 @@ final class PlanLines {
         .toList();
   }
 
-  /** Adds the consequences of releasing a hold if the guest is stopped. */
+  /** For a stopped guest, adds a note on what will happen when its hold is released. */
   private List<String> held(Change change, List<Verdict> against, List<StepLine> steps) {
     List<String> notes = new ArrayList<>(sentences(change, against));
     if (steps.stream().noneMatch(line -> line.step().operation() instanceof Operation.Shutdown)
@@ -388,7 +388,7 @@ final class PlanLines {
   }
 
   /**
-   * Formats a sentence. If it ends with a command, the full stop is omitted so that the command can
+   * Formats a sentence. If the text ends with a command, the full stop is omitted so that the command can
    * be copied.
    */
   private String sentence(String message) {

@@ -63,7 +63,7 @@ public final class PlanText {
   }
 
   /**
-   * Formats a plan that another user or program made and that the reader has to approve in full.
+   * Formats a plan that was made by another user or program and that the reader has to approve as a whole.
    */
   public static String ofAnother(PlanReport report, OutputMedium screen) {
     return of(new PlanText(report, screen, true, "Changes"), null);

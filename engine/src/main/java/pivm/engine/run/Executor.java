@@ -136,7 +136,7 @@ public final class Executor {
       }
     }
 
-    /** Records the notes about nodes that the plan showed, before any step changes the nodes. */
+    /** Records the plan's notes about nodes before any step changes those nodes. */
     private void recordPreflights() {
       for (Change change : plan.plan().changes()) {
         if (change.vmid() == null && !change.notes().isEmpty()) {

@@ -44,9 +44,8 @@ import pivm.proxmox.TimeSource;
 import pivm.proxmox.Upid;
 
 /**
- * Determines the results of steps that were in progress when a run was killed or abandoned. It
- * repeats none of them: the next plan contains whatever is still missing. The exception is a
- * container that was shut down for a restart: it is started again, because no plan would do so.
+ * Determines the results of steps that were in progress when a run was killed or abandoned. It doesn't repeat any of these steps; the next plan will include any work that remains. The exception is a
+ * container that was shut down for a restart: it is started again, because no later plan would start it.
  */
 public final class RunResumer {
 

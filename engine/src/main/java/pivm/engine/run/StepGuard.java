@@ -10,7 +10,7 @@ import pivm.engine.rails.Verdict;
 public interface StepGuard {
 
   /**
-   * Checks a step against current readings. Resources for an accepted step (such as memory on a
+   * Checks a step against the current state of the cluster. Resources for an accepted step (such as memory on a
    * node) stay reserved until {@link #ended}.
    *
    * @param node the node on which the step will run

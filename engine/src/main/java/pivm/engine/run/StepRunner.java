@@ -21,7 +21,7 @@ import pivm.proxmox.ProxmoxException;
 
 /**
  * Executes a step: reads the guest, compares it with the plan, checks the safety rails, sends the
- * call and waits for the result. Repeats this if an attempt had no effect.
+ * call and waits for the result. Starts over if an attempt had no effect.
  */
 final class StepRunner {
 
@@ -81,7 +81,7 @@ final class StepRunner {
   }
 
   /**
-   * Returns true if the step could not start, for a reason that doesn't rule out another attempt.
+   * Returns true if the step could not start but may be attempted again.
    */
   private boolean isUntried(StepAttempt.End end) {
     return switch (end.status()) {

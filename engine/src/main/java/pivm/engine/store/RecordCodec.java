@@ -27,8 +27,7 @@ import pivm.proxmox.json.Json;
 
 /**
  * Converts records to JSON and back. Each component becomes a member with the same name, unless its
- * value is null. Components are texts, numbers, flags, enums, records, and lists, sorted sets and
- * maps of those, and the types with a {@link Spelling}.
+ * value is null. A component can be a string, number, boolean, enum, record or any type with a {@link Spelling}. It can also be a list, sorted set or map of these types.
  *
  * @param names of members that differ from their component: by {@code component}, or by {@code
  *     Record.component}
@@ -66,7 +65,7 @@ public record RecordCodec(
   public record Spelling<T>(
       Class<T> type, Function<T, Json> write, Function<Json, ? extends @Nullable T> read) {
 
-    /** Reads a missing text as an empty one. */
+    /** Reads a missing string as an empty string. */
     public static final Spelling<String> TEXT_OR_EMPTY =
         new Spelling<>(String.class, Json::of, json -> Objects.toString(json.asText(), ""));
 
@@ -190,7 +189,7 @@ public record RecordCodec(
   }
 
   /**
-   * Reads a record. Missing members are null, 0, false or empty.
+   * Reads a record. A missing member is read as null, 0, false or empty, depending on its type.
    *
    * @throws IllegalArgumentException if the JSON doesn't fit the record
    */
@@ -230,7 +229,7 @@ public record RecordCodec(
     return json.objects().stream().map(form -> read(type, form)).toList();
   }
 
-  /** Reads an object with a value for each name; empty if there is none. */
+  /** Reads a JSON object as a map from names to values; returns an empty map if the object is missing. */
   public <T> SortedMap<String, T> map(Class<T> type, Json json) {
     var map = new TreeMap<String, T>();
     json.asObject()

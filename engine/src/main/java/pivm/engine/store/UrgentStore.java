@@ -19,7 +19,7 @@ public final class UrgentStore implements Store {
     this.store = store;
   }
 
-  /** True if no other run on this machine had the lock. */
+  /** True if no other run on this machine was holding the lock. */
   public boolean locked() {
     return locked;
   }

@@ -86,7 +86,7 @@ public final class JsonTreeReader {
   }
 
   /**
-   * Parses a text, for callers that need only an error message.
+   * Parses a text; this variant is for callers that only need a message if parsing fails.
    *
    * @throws IllegalArgumentException if it is not valid JSON; the message includes line and column
    */

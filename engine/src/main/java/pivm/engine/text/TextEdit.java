@@ -72,7 +72,7 @@ public final class TextEdit {
         member.value().start(), member.value().end(), layOut(value, 0, indentAt(member.start())));
   }
 
-  /** Inserts text into a list or object that is empty or contains only comments. */
+  /** Inserts text into a list or object which is empty or contains only comments. */
   private String into(JsonTree parent, String shown, String inner) {
     String gap = text.substring(parent.start() + 1, parent.end() - 1).stripTrailing();
     String outer = indentAt(parent.start());

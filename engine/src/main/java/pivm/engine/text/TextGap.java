@@ -82,7 +82,7 @@ record TextGap(List<Comment> comments, int comma, int newlines) {
       return end;
     }
 
-    /** Returns true if only comments follow on the line, and the gap continues on the next one. */
+    /** Returns true if the rest of the line contains only comments and the gap continues on the next line. */
     private boolean lineEnds(int from) {
       int at = from;
       while (at < to && text.charAt(at) != '\n') {

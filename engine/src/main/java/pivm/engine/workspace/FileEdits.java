@@ -7,7 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Changes to several files. Either all of them are written, or none. */
+/** Changes to several files. Either all of the files are written, or none of them is. */
 public final class FileEdits {
   private final List<Edit> edits = new ArrayList<>();
 

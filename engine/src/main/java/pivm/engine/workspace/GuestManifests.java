@@ -142,7 +142,7 @@ public final class GuestManifests {
   }
 
   /**
-   * Returns the declared guests, and passes warnings on.
+   * Returns the declared guests, and reports any warnings.
    *
    * @param keys the config keys that a guest can have
    * @throws PivmException if a manifest has errors; the message lists them all

@@ -42,8 +42,7 @@ public final class ManifestEditLock {
   }
 
   /**
-   * Returns null if the lock file can't be created. Then only the check for changed files prevents
-   * conflicts.
+   * Returns null if the lock file can't be created. In that case, conflicts are only prevented by checking whether a file has changed.
    */
   private static @Nullable FileChannel open(Path state) {
     try {

@@ -17,9 +17,7 @@ import pivm.engine.model.manifest.read.ReadManifest;
 import pivm.engine.model.manifest.schema.KnownKeys;
 
 /**
- * The manifest of one kind of resource in a workspace: a single file, or several for guests. Its
- * location is taken from an option, a setting or the manifest folder, in this order. Only files
- * that no other user can write are read.
+ * The manifest of one kind of resource in a workspace: a single file, or several for guests. PIVM looks for the manifest's location first in the options, then in the settings, and finally in the manifest folder. A file is only read if no other user can write to it.
  */
 public final class ManifestFile<T> {
   private static final List<String> EXTENSIONS = List.of(".json", ".yaml", ".yml");
@@ -114,7 +112,7 @@ public final class ManifestFile<T> {
   }
 
   /**
-   * Reads the manifest and reports all findings. Without a file, nothing is declared.
+   * Reads the manifest and reports all findings. If there is no manifest file, no resources are declared.
    *
    * @throws PivmException if a file can't be read
    */
@@ -138,7 +136,7 @@ public final class ManifestFile<T> {
   }
 
   /**
-   * Returns the declared resources, and passes warnings on.
+   * Returns the declared resources, and reports any warnings.
    *
    * @throws PivmException if the manifest has errors; the message lists them all
    */

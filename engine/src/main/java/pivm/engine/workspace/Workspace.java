@@ -154,8 +154,7 @@ public final class Workspace {
   }
 
   /**
-   * True if PIVM's own sources are used as the manifest folder, because the current folder has
-   * none.
+   * True if PIVM's own sources are used as the manifest folder, because the current folder isn't in a manifest folder.
    */
   public boolean borrowsSources() {
     return home.equals(shipped)

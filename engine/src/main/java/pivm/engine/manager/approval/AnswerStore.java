@@ -84,7 +84,7 @@ public final class AnswerStore {
     return CODEC.read(Question.class, entry.form());
   }
 
-  /** Finds a question by its id, which stays valid; null if not found. */
+  /** Finds a question by its id without using the id up; returns null if there is no such question. */
   public @Nullable Question find(String id) {
     for (Entry entry : read()) {
       if (entry.kind().equals(CONFIRMATION) && id.equals(entry.form().text("id"))) {
@@ -117,7 +117,7 @@ public final class AnswerStore {
   }
 
   /**
-   * Stores approvals and declines, including standing ones. Each replaces earlier answers to the
+   * Stores approvals and declines, including standing ones. Each answer replaces earlier answers to the
    * same question; expired approvals are deleted.
    */
   public void answer(Collection<Answer> answers, Instant now) {

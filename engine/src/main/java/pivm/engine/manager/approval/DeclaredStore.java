@@ -13,7 +13,7 @@ import pivm.engine.store.Store;
 import pivm.proxmox.json.Json;
 
 /**
- * Stores how guests were declared before. If this record is missing, for example on another
+ * Stores the previous declaration of each guest. If this record is missing, for example on another
  * machine, parts that an entry omits are reported but not removed.
  */
 public final class DeclaredStore {

@@ -50,7 +50,7 @@ public final class ConfiguredEndpoints {
     file = stateFolder.resolve("nodes").resolve(names + ".json");
   }
 
-  /** Returns the addresses in the settings, without anything after the port. */
+  /** Returns the configured addresses, each cut off after its port number. */
   public static List<URI> addresses(Settings settings) {
     @Nullable String text = settings.text(SettingKeys.ENDPOINT);
     return words(text)
@@ -121,7 +121,7 @@ public final class ConfiguredEndpoints {
     return nodes;
   }
 
-  /** Updates the list of nodes if it is old. Errors are ignored. */
+  /** Updates the list of nodes if it is out of date. Errors are ignored. */
   private void refresh(HttpsProxmox proxmox) {
     if (isFresh() || named.stream().anyMatch(ConfiguredEndpoints::isTunnel)) {
       return;

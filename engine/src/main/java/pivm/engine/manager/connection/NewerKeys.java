@@ -88,7 +88,7 @@ public final class NewerKeys {
     }
   }
 
-  /** Reads the API schema over HTTPS, or from a file if this is a node. */
+  /** Reads the API schema over HTTPS, or from a file if PIVM is running on a node. */
   private byte[] script(ClusterConnection connection) throws IOException {
     Settings settings = site.settings();
     @Nullable String endpoint = settings.text(SettingKeys.ENDPOINT);

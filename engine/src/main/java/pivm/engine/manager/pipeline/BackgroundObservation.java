@@ -10,7 +10,7 @@ import pivm.engine.observe.Observer;
 
 /**
  * An observation of the cluster that runs in the background, for example while manifests are read.
- * Closing it cancels what is no longer needed.
+ * Closing the observation cancels any reads that are still in progress.
  */
 public final class BackgroundObservation implements AutoCloseable {
   private final Observer observer;

@@ -22,7 +22,7 @@ final class BackupTimes {
   private static final int MOST = 500;
 
   /**
-   * Returns the duration of the last backup that contained only this guest, by VMID. Guests without
+   * Returns, for each VMID, the duration of the last backup that contained only that guest. Guests without
    * such a backup are omitted.
    */
   static SortedMap<Integer, Duration> of(Plan plan, Proxmox proxmox) {

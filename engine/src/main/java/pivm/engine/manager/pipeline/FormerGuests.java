@@ -30,7 +30,7 @@ final class FormerGuests {
     return found;
   }
 
-  /** Uses the newest run that changed the guest. */
+  /** Uses the most recent run that changed the guest. */
   private FormerGuestRecord of(int vmid) {
     for (Run run : new History(around.store()).runsAbout(vmid)) {
       FormerGuestRecord told = told(run, vmid);

@@ -10,8 +10,7 @@ public interface KindObserver {
   ObjectKind kind();
 
   /**
-   * Reads the current state. Unreadable parts are reported as unknown in the plan, and reading
-   * takes a few seconds at most.
+   * Reads the current state. Reading must take no more than a few seconds. Anything that can't be read is reported as unknown in the plan.
    *
    * @throws pivm.proxmox.ProxmoxException if the cluster can't be reached or refuses the login
    * @throws InterruptedException if the thread is interrupted

@@ -9,7 +9,7 @@ import pivm.engine.model.plan.PlanningNeeds;
 
 /**
  * New guests that are not in Proxmox's statistics yet. For about ten seconds after a guest was
- * created, the cluster's list contains neither its power state nor its memory.
+ * created, the cluster's resource list contains neither its power state nor its memory.
  */
 final class UnreportedGuests {
   private UnreportedGuests() {}

@@ -14,11 +14,11 @@ import pivm.engine.model.plan.PlanningNeeds;
 import pivm.engine.model.plan.Step;
 
 /**
- * Reports a kind that could not be read, and plans nothing for it. Other kinds are not affected.
+ * Reports that the resources of one kind could not be read, and plans no changes for them. Other kinds are not affected.
  */
 public record UnseenKind(ObjectKind kind, String reason) implements KindPlanner {
 
-  /** The exact number is unknown, but at least one is declared. */
+  /** The exact number of resources is unknown, but at least one is declared. */
   @Override
   public int declares(DesiredState desired, Inventory inventory) {
     return 1;

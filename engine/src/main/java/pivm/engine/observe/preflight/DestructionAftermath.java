@@ -137,7 +137,7 @@ final class DestructionAftermath {
   }
 
   /**
-   * Returns what else is removed when the guest is destroyed with purge; empty if no volume is at
+   * Returns the other objects that are removed when the guest is destroyed with the purge option; empty if no volume is at
    * risk.
    */
   Reading<List<String>> goesToo(Inventory inventory) {

@@ -103,7 +103,7 @@ public final class PreflightReader {
   record Answer(Json data, @Nullable String refusal) {}
 
   /**
-   * Sends a call and returns the reason if it is refused. Throws an exception only if the
+   * Sends an API call; if Proxmox refuses the call, returns the reason. Throws an exception only if the
    * connection fails.
    */
   private Answer ask(ApiCall call) {

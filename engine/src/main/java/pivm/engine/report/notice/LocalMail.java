@@ -6,8 +6,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Sends mail through the local mail system, which every Proxmox node has. It queues mail while a
- * server is unavailable.
+ * Sends mail through the local mail system, which every Proxmox node has. The mail system queues messages while the receiving server is unavailable.
  *
  * @param program {@code sendmail} or a compatible program
  */

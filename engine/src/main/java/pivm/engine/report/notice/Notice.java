@@ -18,7 +18,7 @@ import pivm.engine.model.plan.CountedNouns;
 public record Notice(Event event, String title, List<String> details, String next, String link) {
   private static final int DIGITS = 8;
 
-  /** The type of event. Settings choose which of them are sent. */
+  /** The type of event. The settings determine which types of notification are sent. */
   public enum Event {
     /** Changes need a person's approval. */
     APPROVAL,
@@ -71,8 +71,7 @@ public record Notice(Event event, String title, List<String> details, String nex
   }
 
   /**
-   * Returns the text, shortened to a number of bytes. It states how many lines were left out, and
-   * keeps the next command and the link.
+   * Returns the text, shortened to a number of bytes. The shortened text says how many lines were left out, and still includes the suggested command and the link.
    */
   public String text(int bytes) {
     if (size(text()) <= bytes) {

@@ -45,8 +45,7 @@ public final class NoticeSender {
   private static final Duration PAUSE_OF_REFUSED = Duration.ofHours(1);
 
   /**
-   * This is longer than any channel needs to send a notification. After this time, the sending
-   * process must have been killed.
+   * This is longer than any channel needs to send a notification. If a notification is still being sent after this time, PIVM assumes that the sending process was killed.
    */
   private static final Duration LONGEST = Duration.ofMinutes(2);
 
@@ -57,7 +56,7 @@ public final class NoticeSender {
       RecordCodec.COMMON.withNames(Map.of("Refusal.at", "refused"));
 
   /**
-   * An entry is stored with the members of its notification and of its refusal, where these exist.
+   * A stored entry directly contains the JSON members of its notification and, if it was refused, those of the refusal.
    */
   private static final RecordCodec CODEC =
       MEMBERS
@@ -197,7 +196,7 @@ public final class NoticeSender {
       @Nullable Instant taken,
       @Nullable Refusal refusal) {
 
-    /** True if it should be retried now. */
+    /** True if it is time to try sending the notification again. */
     boolean isDue(Instant now) {
       return refusal == null
           || Duration.between(refusal.at(), now).abs().compareTo(PAUSE_OF_REFUSED) >= 0;

@@ -14,7 +14,7 @@ import pivm.engine.report.progress.RunSummary;
 public final class PlanNotices {
 
   /**
-   * Returns notifications about changes that need a person.
+   * Returns notifications about changes that need a person's attention.
    *
    * @param dates in a time zone that all recipients know
    */

@@ -187,7 +187,7 @@ record SmtpMail(URI server, @Nullable String password, String from, List<String>
       return expect(good);
     }
 
-    /** Reads all lines of a reply. The last one has a space after its code. */
+    /** Reads all lines of a reply. The last line has a space after its status code. */
     String expect(String good) throws IOException {
       var said = new StringBuilder();
       for (int i = 0; i < MOST_LINES; i++) {

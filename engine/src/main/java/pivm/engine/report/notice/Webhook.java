@@ -26,7 +26,7 @@ record Webhook(URI address, @Nullable String token, @Nullable String template)
   /** ntfy turns longer messages into attachments or rejects them (server/config.go). */
   private static final int MOST_OF_NTFY = 4096;
 
-  /** HTTP status codes for timeout, too early and too many requests. */
+  /** The HTTP status codes "Request Timeout", "Too Early" and "Too Many Requests". */
   private static final Set<Integer> LATER = Set.of(408, 425, 429);
 
   @Override

@@ -99,7 +99,7 @@ final class TrackedObject {
         (_, one) -> new Running(one.name(), one.doing(), far.percent(), far.amount(), one.since()));
   }
 
-  /** A step may report a wait before it has started. */
+  /** A step may report that it is waiting even before it has started. */
   void waits(String step, Instant at, String reason) {
     Running one = running.get(step);
     Instant since = one == null ? at : one.since();
@@ -125,7 +125,7 @@ final class TrackedObject {
     return List.copyOf(running.values());
   }
 
-  /** True if no step for this object was started and none will be. */
+  /** True if no step for this object has been started or will be started. */
   boolean leftOut() {
     return !begun && open.isEmpty();
   }

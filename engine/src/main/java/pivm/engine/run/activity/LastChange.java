@@ -22,7 +22,7 @@ import pivm.proxmox.config.RedactedValue;
  * @param manual a later change without PIVM; null if none is known
  */
 public record LastChange(@Nullable OwnChange run, @Nullable Manual manual) {
-  /** The maximum time by which the clock of a node may be behind. */
+  /** The maximum amount by which a node's clock is assumed to be slow. */
   private static final Duration SKEW = Duration.ofSeconds(30);
 
   private static final Set<ActivityType> ANY_SETTING =

@@ -22,7 +22,7 @@ final class LoggedEdits {
    */
   private static final Pattern EDIT = Pattern.compile("update VM (\\d+): (-.+)", Pattern.DOTALL);
 
-  /** A value extends to the next parameter, and may contain anything else. */
+  /** A value continues up to the next parameter, and may contain any characters. */
   private static final Pattern PARAMETER =
       Pattern.compile("-([a-z][a-z0-9_-]*) (.*?)(?= -[a-z][a-z0-9_-]* |$)", Pattern.DOTALL);
 

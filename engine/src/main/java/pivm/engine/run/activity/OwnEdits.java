@@ -21,7 +21,7 @@ import pivm.proxmox.GuestType;
 
 /**
  * Reads the container edits, updates and node maintenance that PIVM performed, from the journals of
- * its runs. Proxmox records them neither as a task nor in the cluster log (pve-container,
+ * its runs. Proxmox records these changes neither as a task nor in the cluster log (pve-container,
  * src/PVE/API2/LXC/Config.pm).
  */
 final class OwnEdits {

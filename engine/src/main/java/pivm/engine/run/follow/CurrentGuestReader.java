@@ -55,7 +55,7 @@ public final class CurrentGuestReader {
     return observer.guest(vmid);
   }
 
-  /** Returns a guest's snapshots, without the entry "current" that Proxmox adds. */
+  /** Returns a guest's snapshots, without the "current" entry that Proxmox adds. */
   public List<Snapshot> snapshots(ObservedGuest guest) {
     List<Snapshot> snapshots = new ArrayList<>();
     String path = path(guest.type(), guest.node(), guest.vmid()) + "/snapshot";

@@ -29,7 +29,7 @@ public final class TaskFollower {
   private static final int MOST = 500;
   private static final Duration TURN = Duration.ofSeconds(2);
 
-  /** The assumed clock difference of a node if its clock can't be read. */
+  /** The clock offset that is assumed for a node whose clock can't be read. */
   private static final Duration SKEW = Duration.ofSeconds(60);
 
   private final Proxmox proxmox;
@@ -43,7 +43,7 @@ public final class TaskFollower {
   }
 
   /**
-   * Waits for a task to end. If its node doesn't answer, it keeps trying for some minutes.
+   * Waits for a task to end. If the task's node doesn't respond, this method keeps trying for a few minutes.
    *
    * @param log receives the lines of the task's log
    * @throws ProxmoxException if the node stays unreachable, or doesn't know the task
@@ -74,7 +74,7 @@ public final class TaskFollower {
     }
   }
 
-  /** Makes the client's waits end when the user abandons a task. */
+  /** Makes the Proxmox client stop waiting when the user abandons a task. */
   private record PatientTime(RunWaits patience) implements TimeSource {
     @Override
     public Instant now() {
@@ -88,8 +88,7 @@ public final class TaskFollower {
   }
 
   /**
-   * Returns the tasks for an object that a node has started since a point in time, including
-   * running ones, oldest first.
+   * Returns a node's tasks for an object, oldest first. Only tasks that started after the given time are included, whether or not they have finished.
    *
    * @param types the task types to include
    */
@@ -234,9 +233,8 @@ public final class TaskFollower {
   }
 
   /**
-   * Returns true if the task is the backup that has these notes. The check is needed because a
-   * scheduled job may be backing up the same guest. The task's log contains the command as soon as
-   * no other backup runs on the node (pve-manager, PVE/VZDump.pm {@code exec_backup}).
+   * Returns true if this task creates the backup with the given notes. The check is needed because a
+   * scheduled job may be backing up the same guest. The command appears in the task's log once no other backup is running on the node (pve-manager, PVE/VZDump.pm {@code exec_backup}).
    */
   public boolean isBackupWith(Upid upid, String notes) {
     while (true) {

@@ -188,7 +188,7 @@ public final class DriftLog {
    * @param until time at which the difference was first seen
    */
   public record Changed(@Nullable Instant after, Instant until) {
-    /** True if an event at that time can have caused the change. */
+    /** True if an event at that time could have caused the change. */
     public boolean covers(Instant moment) {
       return after != null && moment.isAfter(after) && !moment.isAfter(until);
     }
@@ -206,7 +206,7 @@ public final class DriftLog {
     return changed;
   }
 
-  /** Returns the differing fields whose author was not looked up yet. */
+  /** Returns the fields that differ from git and for which PIVM hasn't yet looked up who changed them. */
   public SortedSet<Field> unasked() {
     var unasked = new TreeSet<Field>();
     read(store.read(DOCUMENT))
@@ -218,7 +218,7 @@ public final class DriftLog {
     return unasked;
   }
 
-  /** Returns the authors of the differences, if known. */
+  /** Returns the users who caused the differences, if they are known. */
   public SortedMap<Field, String> authors() {
     var authors = new TreeMap<Field, String>();
     read(store.read(DOCUMENT))

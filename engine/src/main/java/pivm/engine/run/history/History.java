@@ -38,8 +38,7 @@ public final class History {
   }
 
   /**
-   * Returns the name for a new run. It must have a unique suffix, because users refer to runs by
-   * the last characters, and the same plan may be run twice.
+   * Returns the name for a new run. The name must have a unique suffix, because users refer to a run by the last characters of its name, and the same plan may be run twice.
    *
    * @param plan the id of the plan
    */
@@ -58,7 +57,7 @@ public final class History {
     return newestFirst().stream().map(this::read).toList();
   }
 
-  /** Returns all runs, newest first. Each one is only read when it is needed. */
+  /** Returns all runs, newest first. Each run's journal is only read when it is needed. */
   public Iterable<Run> latestFirst() {
     return () -> newestFirst().stream().map(this::read).iterator();
   }
@@ -74,7 +73,7 @@ public final class History {
   }
 
   /**
-   * Returns the runs with steps on a guest, newest first. Each one is only read when it is needed.
+   * Returns the runs with steps on a guest, newest first. Each run's journal is only read when it is needed.
    */
   public Iterable<Run> runsAbout(int vmid) {
     return () ->
@@ -122,7 +121,7 @@ public final class History {
   }
 
   /**
-   * Names contain the start time to the second. For runs that started in the same second, the
+   * A run's name contains its start time, accurate to one second. For runs that started in the same second, the
    * journals determine the order.
    */
   private List<String> newestFirst() {

@@ -15,7 +15,7 @@ import pivm.engine.store.RecordVariants;
 import pivm.proxmox.json.Json;
 
 /**
- * The JSON format of journal records. New versions only add members, and unknown ones are ignored.
+ * The JSON format of journal records. New versions only add JSON members, and unknown members are ignored.
  */
 final class RecordForm {
   private static final RecordCodec CODEC =

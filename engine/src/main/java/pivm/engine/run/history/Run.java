@@ -69,7 +69,7 @@ public record Run(String id, List<JournalRecord> records, int damaged) {
       return outcome != null && outcome.result().equals(result);
     }
 
-    /** Returns the VMID of its guest; 0 if there is none. */
+    /** Returns the VMID of the guest that the call affects; 0 if it doesn't affect a guest. */
     public int vmid() {
       String of = step.replaceFirst("/.*", "");
       return of.matches("\\d{1,9}") ? Integer.parseInt(of) : 0;

@@ -28,7 +28,7 @@ public interface ClusterLock {
     void close();
   }
 
-  /** Called at each check while waiting for the lock. */
+  /** Called each time a waiting manager checks whether the lock is free. */
   @FunctionalInterface
   interface Waiting {
 
@@ -84,7 +84,7 @@ public interface ClusterLock {
 
   /**
    * Acquires the lock immediately, even if another manager holds it; that manager then stops
-   * writing. If that fails, as it does without quorum, the caller goes on without the lock.
+   * writing. If that fails, for example because there is no quorum, the caller continues without the lock.
    *
    * @param storeLocked false if another run with the same store may be alive
    * @return a lock that is never lost

@@ -13,8 +13,7 @@ import pivm.proxmox.ProxmoxException;
 
 /**
  * The resource pools that implement {@link PoolLock}. Proxmox creates and removes pools one at a
- * time under its own lock. It refuses a second pool with the same name, a pool inside one that
- * doesn't exist, and the removal of a pool that contains another (pve-manager, {@code
+ * time under its own lock. It refuses to create a pool whose name is taken or whose parent doesn't exist, and to remove a pool that contains another pool (pve-manager, {@code
  * PVE/API2/Pool.pm}).
  */
 final class LockPools {
@@ -104,7 +103,7 @@ final class LockPools {
   }
 
   /**
-   * Returns true if the user lacks the permission to see the pool; it is then missing from the
+   * Returns true if the user isn't allowed to see the pool, in which case the pool is missing from the
    * list.
    */
   boolean isHidden(String pool) {

@@ -264,7 +264,7 @@ public final class PoolLock implements ClusterLock {
           + time.now().plus(LIFETIME).truncatedTo(ChronoUnit.SECONDS);
     }
 
-    /** Returns null if another manager was faster. */
+    /** Returns null if another manager acquired the lock first. */
     @Nullable Held take() throws InterruptedException {
       own.add(mark);
       renewed = time.now();
@@ -298,8 +298,7 @@ public final class PoolLock implements ClusterLock {
     }
 
     /**
-     * Reads the pools until this one appears, because another node may show it slightly later;
-     * returns null if it never does.
+     * Reads the pool list repeatedly until this pool appears, because other nodes may show it after a short delay; returns null if it never appears.
      */
     private LockPools.@Nullable View untilSeen(String pool) throws InterruptedException {
       for (int tries = 0; tries < TRIES_TO_SEE; tries++) {

@@ -9,7 +9,7 @@ record SeizedLock(ClusterLock.Held held) implements ClusterLock.Held {
 
   /** One attempt to take the lock over. */
   interface Attempt {
-    /** Returns null if another manager was faster. */
+    /** Returns null if another manager acquired the lock first. */
     ClusterLock.@Nullable Held take() throws InterruptedException;
   }
 

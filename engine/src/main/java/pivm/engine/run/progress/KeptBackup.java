@@ -7,10 +7,10 @@ import pivm.engine.model.plan.Operation;
 import pivm.engine.rails.backup.LastBackup;
 import pivm.engine.rails.backup.RequestedBackup;
 
-/** Finds the backup that a step creates by reading the log of the step's task. */
+/** Reads the log of a step's task to find the backup that the step created. */
 public final class KeptBackup {
   /**
-   * Matches vzdump's log line with the archive: a file path in any folder of the storage, or the
+   * Matches the line in vzdump's log that names the archive: a file path in any folder of the storage, or the
    * full name on a Proxmox Backup Server.
    */
   private static final Pattern ARCHIVE =

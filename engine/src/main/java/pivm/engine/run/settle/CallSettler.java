@@ -22,8 +22,7 @@ import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.Upid;
 
 /**
- * Determines the result of a call whose answer was lost. It uses the call's task if that is known,
- * then the node's task list, and finally the guest itself. An existing guest counts as created by
+ * Determines the result of a call whose answer was lost. It checks the call's task if that task is known, then the node's task list, and finally the guest's state. An existing guest counts as created by
  * this run only if one of the run's tasks created it.
  */
 public final class CallSettler {

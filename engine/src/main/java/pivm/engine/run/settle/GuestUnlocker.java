@@ -13,8 +13,7 @@ public interface GuestUnlocker {
   boolean unlock(String node, GuestType type, int vmid);
 
   /**
-   * Destroys a VM despite its lock ({@code qm destroy --skiplock}). Unlike removing the lock first,
-   * this never leaves an incomplete VM unlocked, which others could mistake for a usable one.
+   * Destroys a VM despite its lock ({@code qm destroy --skiplock}). Removing the lock first could leave an incomplete VM unlocked, and other users might mistake it for a usable VM.
    * Proxmox offers this for VMs only (pve-container, src/PVE/API2/LXC.pm {@code destroy_vm}).
    *
    * @return true if the VM is gone

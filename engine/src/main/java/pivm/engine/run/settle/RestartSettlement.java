@@ -15,7 +15,7 @@ import pivm.proxmox.Upid;
 
 /**
  * Decides if a container must be started again after an interrupted run shut it down for a restart.
- * It isn't started if someone else has changed its state since.
+ * The container isn't started if someone else has changed its state in the meantime.
  */
 public final class RestartSettlement {
 

@@ -19,7 +19,7 @@ import pivm.proxmox.TimeSource;
 import pivm.proxmox.Upid;
 
 /**
- * The services that a worker uses to wait, log and record its progress. There is one for each step.
+ * The services that a worker uses to wait, log and record its progress. Each step has its own context.
  */
 public final class WorkContext {
   private static final int LOG_KEPT = 50;
@@ -92,7 +92,7 @@ public final class WorkContext {
     return patience.stopping();
   }
 
-  /** Reports a log line; the last ones are recorded in the journal. */
+  /** Reports a log line; the last few lines are recorded in the journal. */
   public void log(String line) {
     synchronized (log) {
       log.addLast(line);

@@ -28,7 +28,7 @@ public record WorkEnd(StepStatus status, String message) {
     return new WorkEnd(StepStatus.SKIPPED, message);
   }
 
-  /** The work may have had an effect; the next run tries to find out. */
+  /** The work may have had an effect; the next run tries to find out whether it did. */
   public static WorkEnd unsettled(String message) {
     return new WorkEnd(StepStatus.UNSETTLED, message);
   }

@@ -1,4 +1,4 @@
-/** Workers for operations on guests and nodes that consist of several calls. */
+/** Workers for guest and node operations that need several API calls. */
 @NullMarked
 package pivm.engine.run.work;
 

@@ -36,7 +36,7 @@ public final class AgeKey {
   }
 
   /**
-   * Parses {@code AGE-SECRET-KEY-1…}, also in a file with comments.
+   * Parses {@code AGE-SECRET-KEY-1…}, even if it is in a file with comments.
    *
    * @return null if there is no key
    */

@@ -45,7 +45,7 @@ public final class SecretSource implements SecretReader {
   }
 
   /**
-   * Returns a copy for manifests from a repository, which may use only the listed references.
+   * Returns a copy that allows only the listed secret references; it is used for manifests from a repository.
    *
    * @param references allowed references such as {@code env:WEB_PASSWORD}
    */
