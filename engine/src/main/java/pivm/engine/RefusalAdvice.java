@@ -14,10 +14,10 @@ public final class RefusalAdvice {
           "Use the address of a node, usually with port 8006: PIVM_ENDPOINT=https://NODE:8006.";
       case ProxmoxException.Unauthenticated _ ->
           "The token is wrong, has expired or was deleted. Check Datacenter > Permissions"
-              + " > API Tokens, then set PIVM_TOKEN. To create two new tokens instead: pivm setup"
+              + " > API Tokens, then set PIVM_TOKEN; or create two new ones: pivm setup"
               + " --token-only --new-token";
       case ProxmoxException.Forbidden forbidden when forbidden.rootOnly() ->
-          "Only root@pam may do this, regardless of the token's role: run PIVM as root on a node.";
+          "Only root@pam may do this, whatever the token's role: run PIVM as root on a node.";
       case ProxmoxException.Forbidden _ ->
           "Grant the token this privilege under Datacenter > Permissions, or with pveum acl"
               + " modify.";

@@ -29,7 +29,7 @@ import pivm.proxmox.config.GuestConfig;
 import pivm.proxmox.json.Json;
 
 /**
- * Removes what a failed task of this run left behind. Proxmox cleans up by itself unless the task was
+ * Removes what a failed task of this run left behind. Proxmox does this itself unless the task was
  * interrupted. This class only touches objects that this run provably created: the task is known
  * and has ended, no other task is working on the guest, and the lock is of the type that this task
  * sets. An incomplete guest is removed only while it still has the lock from its creation, since
@@ -82,7 +82,7 @@ public final class TaskLeftovers {
   }
 
   /**
-   * Removes leftovers. If the cluster doesn't respond, this method keeps trying until a time limit is reached.
+   * Removes leftovers. If the cluster doesn't respond, retries until a time limit is reached.
    *
    * @param flight the call of a known, failed task
    * @param removing the fingerprint of an incomplete guest whose removal had started; null for none
@@ -136,7 +136,7 @@ public final class TaskLeftovers {
       };
     }
 
-    /** The guest stays locked, because it is unknown whether it still has its original disks or only partly restored ones. */
+    /** The guest stays locked, because its disks may be either intact or only half restored. */
     private List<String> halfOverwritten(int vmid) {
       ObservedGuest guest = guests.find(vmid);
       return guest == null || !guest.beingMade()
@@ -310,8 +310,8 @@ public final class TaskLeftovers {
   }
 
   /**
-   * Removes volumes whose VMID doesn't belong to any guest. Proxmox writes a new guest's config before it
-   * creates the volumes. So if there is still no config after the volumes have been listed, the volumes don't belong to any guest.
+   * Removes volumes with a VMID that no guest uses. Proxmox writes a new guest's config before it
+   * creates the volumes. So if no config exists after listing the volumes, they belong to no guest.
    */
   private List<String> removeVolumes(SentCall flight, Upid upid) {
     int vmid = flight.operation().vmid();
