@@ -119,7 +119,7 @@ final class AllClusters {
       throw new PivmException(
           ExitCode.FAILED,
           List.of(
-              "No cluster follows git from this machine, so there is no list of clusters.",
+              "No cluster is set up on this machine to follow a git repository, so there is no list of clusters.",
               "To add one: pivm gitops enable URL --name NAME --endpoint https://NODE:8006 --token file:PATH"),
           null);
     }

@@ -52,8 +52,7 @@ final class Commands {
         CommandEntry.of(
             "assistant connect",
             "let Gemini CLI, Claude Code or VS Code work with this cluster",
-            "Writes the client's settings to this folder. Assistants can read the cluster and"
-                + " plan changes, which a person approves.",
+            "Writes the client's settings to this folder. Assistants can read the cluster's state and plan changes; a person must approve each plan.",
             AssistantConnectCommand::new,
             "pivm assistant connect gemini",
             "then ask it: Spin up a new web server LXC.",
@@ -61,14 +60,14 @@ final class Commands {
             "see the settings first"),
         CommandEntry.of(
             "assistant disconnect",
-            "revoke a client's token for the server",
+            "revoke the token that a client uses for pivm serve",
             "",
             AssistantDisconnectCommand::new,
             "pivm assistant disconnect gemini",
             "Gemini CLI can no longer connect"),
         CommandEntry.of(
             "assistant allow",
-            "what assistants may do: observe, propose, operate",
+            "set the assistants' mode: observe, propose, operate",
             "If an assistant has read untrusted text, all its plans need approval until you set a mode again.",
             () -> new AssistantPolicyCommand(Verb.ALLOW),
             "pivm assistant allow operate",
@@ -77,7 +76,7 @@ final class Commands {
             "limit them to the guests in this pool and to five plans an hour"),
         CommandEntry.of(
             "assistant log",
-            "requests from assistants, with PIVM's responses",
+            "list assistants' requests and PIVM's responses",
             "To see the changes that assistants made, run pivm history --by assistant.",
             AssistantLogCommand::new,
             "pivm assistant log --client gemini",
@@ -85,7 +84,7 @@ final class Commands {
         CommandEntry.of(
             "assistant stop",
             "emergency stop for assistants",
-            "The stop survives restarts and stays in effect until a person lifts it.",
+            "Assistants stay stopped, even after a restart, until a person runs pivm assistant resume.",
             () -> new AssistantPolicyCommand(Verb.STOP),
             "pivm assistant stop",
             "assistants can't start any plan"),

@@ -72,7 +72,7 @@ public final class AssistantConnectCommand implements Command {
         .value(
             "--extension",
             "FOLDER",
-            "for gemini: create an extension here that can be used from any folder")
+            "for gemini: create an extension in this folder, so that Gemini CLI can use PIVM from any folder")
         .value("--server", "URL", "connect to a running pivm serve, with a separate token")
         .value(
             "--user",
@@ -135,8 +135,7 @@ public final class AssistantConnectCommand implements Command {
                 ? "Start the client in an environment where these variables are set."
                 : "Start the client in this folder, and mark the folder as trusted when it"
                     + " asks.")
-            + " A person must approve each of its plans: pivm approve ID. If it shares your"
-            + " shell, the safety rails catch mistakes, but not deliberate misuse.");
+            + " A person must approve each of its plans: pivm approve ID. If the assistant can use your shell, the safety rails catch mistakes, but not deliberate misuse.");
     return ExitCode.DONE;
   }
 
@@ -323,7 +322,7 @@ public final class AssistantConnectCommand implements Command {
           ExitCode.FAILED,
           List.of(
               file + " is not plain JSON, so it was not changed.",
-              "To see the settings that it needs, add --dry-run"),
+              "To see the settings that the client needs, add --dry-run"),
           commented);
     }
   }

@@ -150,8 +150,7 @@ public final class AssistantPolicyCommand implements Command {
     if (policy.hasRead()) {
       call.output()
           .line(
-              "An assistant has read untrusted text, so each plan needs approval until you reset"
-                  + " this: pivm assistant allow "
+              "An assistant has read untrusted text, so each plan needs approval until you set the mode again: pivm assistant allow "
                   + policy.mode().word());
     }
     if (policy.stopped()) {

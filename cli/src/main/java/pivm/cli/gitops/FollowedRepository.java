@@ -72,7 +72,7 @@ public final class FollowedRepository implements pivm.cli.plan.FollowedCluster {
                   + " would run this as root: "
                   + String.join("; ", added)
                   + ". Nothing was done.",
-              "To allow that, add the same setting to the manifest in "
+              "To allow that command, add the same setting to the manifest in "
                   + call.workspace().manifests()
                   + "."),
           null);

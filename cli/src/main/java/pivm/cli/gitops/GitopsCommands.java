@@ -34,7 +34,7 @@ public final class GitopsCommands {
             "on this machine: http://127.0.0.1:8007",
             "pivm serve --listen 0.0.0.0:8007 --cert /etc/pve/local/pve-ssl.pem --key"
                 + " /etc/pve/local/pve-ssl.key",
-            "serve the page on a node, to anyone who can reach that node"),
+            "run on a node, and accept connections from other machines"),
         CommandEntry.of(
             "gitops status",
             "show applied and waiting commits",
@@ -44,7 +44,7 @@ public final class GitopsCommands {
             "exits with 0 if the newest commit is applied"),
         CommandEntry.of(
             "gitops run",
-            "run the agent; on installed systems, a service does this",
+            "run the git agent (normally started as a service)",
             "Checks the repository every minute, until stopped.",
             GitopsRunCommand::new,
             "pivm gitops run --once",
@@ -66,7 +66,7 @@ public final class GitopsCommands {
             "push a branch, or open a pull request if you ran pivm gitops connect"),
         CommandEntry.of(
             "gitops connect",
-            "give PIVM an account for proposals",
+            "give PIVM a git account for proposing changes",
             "The account must be able to push new branches, but must not be able to push to the branch that PIVM applies.",
             GitopsConnectCommand::new,
             "pivm gitops connect --forge-token file:/root/forge-token",
@@ -82,7 +82,7 @@ public final class GitopsCommands {
             "once the proposal is merged, git matches the cluster"),
         CommandEntry.of(
             "gitops ignore",
-            "propose to stop comparing a field of a guest",
+            "propose ignoring one of a guest's fields",
             "",
             () -> new GitopsDriftAnswerCommand(false),
             "pivm gitops ignore web-1 memory",
@@ -102,7 +102,7 @@ public final class GitopsCommands {
             "pivm gitops resume",
             "continue with the newest commit",
             "pivm gitops resume 3f2a91c",
-            "even if the branch was rewritten or no longer declares anything"),
+            "apply it even if the branch was rewritten or now declares nothing"),
         CommandEntry.of(
             "gitops disable",
             "stop applying commits",

@@ -114,7 +114,7 @@ public final class GitopsConnectCommand implements Command {
             List.of(
                 "PIVM can't write to "
                     + repository.address().name()
-                    + " yet. Add this key there as a deploy key with write access:",
+                    + " yet. Add this key to the repository as a deploy key with write access:",
                 "",
                 "  " + key,
                 "",

@@ -52,17 +52,17 @@ public final class GitopsEnableCommand implements Command {
         .value(
             "--look-token",
             "WHERE",
-            "read-only token; the main token is then only used for changes")
+            "a read-only Proxmox token; if given, the main token is only used to make changes")
         .value("--signers", "FILE", "only apply commits signed with an ssh key in this file")
         .value("--keyring", "DIR", "only apply commits signed with a GPG key in this folder")
         .value(
             "--after",
             "NAMES",
-            "only apply commits that succeeded on these clusters; none turns this off")
+            "only apply commits that succeeded on these clusters; use 'none' to turn this off")
         .value(
             "--rest",
             "TIME",
-            "with --after: how long to wait once a commit has succeeded there (default: 1h)")
+            "with --after: how long to wait after a commit has succeeded on those clusters (default: 1h)")
         .flag("-y --yes", "don't ask; required without a terminal")
         .connection();
   }
@@ -115,9 +115,8 @@ public final class GitopsEnableCommand implements Command {
               null);
       if (!manager.follow(source)) {
         call.say(
-            "note: PIVM on other machines doesn't know about this, because the token isn't"
-                + " allowed to create pools (Pool.Allocate on /pool). Don't apply manifests from"
-                + " there.");
+            "note: PIVM on other machines can't tell that this cluster follows git, because the token isn't"
+                + " allowed to create pools (Pool.Allocate on /pool). Don't apply manifests from those machines.");
       }
     }
     begin(call, repository, clusters.find(name));
@@ -152,7 +151,7 @@ public final class GitopsEnableCommand implements Command {
           ExitCode.WRONG_USAGE,
           List.of(
               fresh + " follows git already.",
-              "To change what it follows: pivm gitops enable URL --cluster " + fresh),
+              "To change the repository that the cluster follows: pivm gitops enable URL --cluster " + fresh),
           null);
     }
     return fresh;
@@ -229,7 +228,7 @@ public final class GitopsEnableCommand implements Command {
         List<String> lines =
             List.of(
                 address.name()
-                    + " can't be read yet. Add this key there as a read-only deploy key:",
+                    + " can't be read yet. Add this key to the repository as a read-only deploy key:",
                 "",
                 "  " + key,
                 "",

@@ -59,7 +59,7 @@ final class ServerKeys {
           ExitCode.UNREACHABLE,
           List.of(
               address.host() + " doesn't respond on port " + port + ". Nothing was changed.",
-              "Check the address, and that it is reachable over ssh from here."),
+              "Check that the address is correct and that this machine can reach the server over ssh."),
           null);
     }
     call.say("The git server " + address.host() + " has these host keys:\n");

@@ -41,7 +41,7 @@ public final class GuestCommands {
         CommandEntry.of(
             "guest add",
             "add a guest to the manifest",
-            "Normally only writes the manifest, and pivm apply creates the guest. If you give a name and --image, the guest is created right away.",
+            "Normally this command only edits the manifest; pivm apply then creates the guest. If you give a name and --image, the guest is created right away.",
             () -> new GuestAddCommand(true, followed),
             "pivm guest add web-1 --image debian-13",
             "create and start a container with the next free VMID",
@@ -53,8 +53,7 @@ public final class GuestCommands {
         CommandEntry.of(
             "guest set",
             "change a guest in the manifest",
-            "Only writes the manifest; pivm apply changes the guest. Secrets can't be compared:"
-                + " after changing one, use --secret-refresh.",
+            "Only writes the manifest; pivm apply changes the guest. PIVM can't detect that a secret has changed, so use --secret-refresh after changing one.",
             () -> new GuestSetCommand(followed),
             "pivm guest set 210 memory=2048 options.onboot=1",
             "two fields",
@@ -76,7 +75,7 @@ public final class GuestCommands {
         CommandEntry.of(
             "guest backup",
             "back up guests now",
-            "The backup is protected from retention, so it stays until you delete it.",
+            "The backup is protected from automatic pruning, so it stays until you delete it.",
             () -> new GuestBackupCommand(followed),
             "pivm guest backup 210",
             "back up to the same storage as last time",
@@ -111,15 +110,14 @@ public final class GuestCommands {
         CommandEntry.of(
             "guest recreate",
             "re-create a guest from its manifest, keeping its data disks",
-            "Use it for changes that aren't possible on an existing guest, or for a guest that"
-                + " was destroyed. An existing guest is backed up and destroyed first, after"
+            "Use this command to make changes that aren't possible on an existing guest, or to rebuild a guest that was destroyed. An existing guest is backed up and destroyed first, after"
                 + " your approval. A container keeps its mount points, and a VM keeps all disks except the boot disk.",
             () -> new GuestRecreateCommand(followed),
             "pivm guest recreate 210",
             "shows what will be lost and kept, and asks for the guest's name"),
         CommandEntry.of(
             "guest setup",
-            "run the first-start setup of a guest's entry again",
+            "run a guest's first-start setup again",
             "New guests run their setup once automatically. Use this command if the setup failed, was"
                 + " interrupted, or has changed since.",
             () -> new GuestSetupCommand(followed),
@@ -147,8 +145,8 @@ public final class GuestCommands {
         CommandEntry.of(
             "guest migrate",
             "move guests to another node",
-            "Migrates live if possible. Running containers restart, after your approval."
-                + " If the manifest declares the guest's node, it is updated too.",
+            "Migrates live if possible. Running containers have to restart, which needs your approval."
+                + " If the manifest declares the guest's node, the manifest is updated too.",
             () -> new GuestMigrateCommand(followed),
             "pivm guest migrate build-06 pve-2",
             "the guest keeps running if its disks allow live migration"),
@@ -166,7 +164,7 @@ public final class GuestCommands {
             "",
             () -> new HoldCommand(true, followed),
             "pivm guest hold 210",
-            "until its entry changes or you release it",
+            "hold the guest until its entry changes or you release it",
             "pivm guest hold all --for 4h",
             "all declared guests; to pause commits too: pivm gitops suspend --for 4h"),
         CommandEntry.of(
@@ -221,7 +219,7 @@ public final class GuestCommands {
     return CommandEntry.of(
         "guest " + word,
         summary,
-        "Uses the same safety rails as any plan. If the manifest declares the guest's state, it is updated too.",
+        "Uses the same safety rails as any plan. If the manifest declares the guest's state, the manifest is updated too.",
         () -> command,
         "pivm guest " + word + " 210",
         summary);

@@ -118,7 +118,7 @@ public final class GuestSetCommand implements Command {
           ExitCode.FAILED,
           List.of(
               guest.subject() + ": " + field + " was set when the container was created.",
-              "Proxmox VE can't change it; do that in the guest: pivm guest console "
+              "Proxmox VE can't change it; change it inside the guest: pivm guest console "
                   + guest.vmid()),
           null);
     }

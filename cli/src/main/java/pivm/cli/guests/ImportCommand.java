@@ -87,8 +87,7 @@ public final class ImportCommand implements Command {
         throw new PivmException(
             ExitCode.WRONG_USAGE,
             List.of(
-                "This cluster follows git. Run this in a clone of its repository, then commit and"
-                    + " push what it writes."),
+                "This cluster follows git. Run this command in a clone of the repository, then commit and push the changed files."),
             null);
       }
       return propose(call, git, objects);
@@ -158,7 +157,7 @@ public final class ImportCommand implements Command {
       call.output().line("Nothing to import: every visible guest is in git.");
       return ExitCode.DONE;
     }
-    call.say("This cluster follows git, so the import is proposed there:");
+    call.say("This cluster follows a git repository, so the import is proposed as a change to that repository:");
     List<ManifestChange> changes = new ArrayList<>(others);
     List<String> counts = new ArrayList<>();
     if (!guests.isEmpty()) {
@@ -257,8 +256,7 @@ public final class ImportCommand implements Command {
     }
     int ward = DiskKeeper.ward(guest);
     if (ward != 0) {
-      return "it is left over from an interrupted re-creation; to finish that: pivm guest"
-          + " recreate "
+      return "it is left over from an interrupted re-creation; to finish re-creating it: pivm guest recreate "
           + ward;
     }
     return guest.config() == null ? "its configuration could not be read" : null;

@@ -152,7 +152,7 @@ final class NewGuest {
 
   private ExitCode propose(GitProposals repository, int vmid, FoundImage found)
       throws IOException, InterruptedException {
-    call.say("This cluster follows git, so the new guest is proposed there:");
+    call.say("This cluster follows a git repository, so the new guest is proposed as a change to that repository:");
     return new ProposalPrinter(call)
         .send(
             repository,

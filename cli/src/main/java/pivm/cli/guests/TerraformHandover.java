@@ -55,7 +55,7 @@ final class TerraformHandover {
       return null;
     }
     if (!call.parsed().parameters().isEmpty()) {
-      throw call.parsed().usage(OPTION + " takes the guests from the state; don't list any");
+      throw call.parsed().usage(OPTION + " takes the guests from the state file, so don't name any guests on the command line");
     }
     Path path = call.shell().directory().resolve(file);
     try {
@@ -95,7 +95,7 @@ final class TerraformHandover {
       throw new PivmException(
           ExitCode.FAILED,
           List.of(
-              "None of the guests in the state are on this cluster. Nothing was changed.",
+              "None of the guests in the state file are on this cluster. Nothing was changed.",
               "To see which cluster PIVM uses: pivm config proxmox"),
           null);
     }

@@ -116,7 +116,7 @@ final class DoctorAccess {
           "optional",
           "not granted: "
               + String.join("; ", uses)
-              + ". To grant one, on a node: pivm setup --also PRIVILEGE");
+              + ". To grant a privilege, run this on a node: pivm setup --also PRIVILEGE");
     }
   }
 

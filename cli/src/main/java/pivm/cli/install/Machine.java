@@ -93,7 +93,7 @@ public record Machine(
               "PIVM is not installed: "
                   + InstallLayout.PROGRAM
                   + ", which the timers run, doesn't exist.",
-              "setup.sh installs the package and does the rest."),
+              "Run setup.sh, which installs the package and then sets up PIVM."),
           null);
     }
   }

@@ -40,7 +40,7 @@ public final class SetupCommand implements Command {
         .value("--repo", "URL", "clone the manifests from this git repository")
         .value("--user", "USER", "Proxmox user for PIVM (default: pivm@pve)")
         .value("--role", "ROLE", "role for PIVM (default: PIVM)")
-        .value("--token-name", "NAME", "name of the token (default: pivm- and the node's name)")
+        .value("--token-name", "NAME", "name of the token (default: pivm- followed by the node's name)")
         .values(
             "--also", "PRIVILEGE", "add a privilege to the role; pivm doctor lists missing ones")
         .flag("--new-token", "replace the token; the old one stops working")
@@ -51,7 +51,7 @@ public final class SetupCommand implements Command {
         .flag("--upgrade", "only update units and scripts that an earlier version installed")
         .flag(
             "--token-only",
-            "only create two API tokens, read-only and read-write, after logging in");
+            "only log in and create two API tokens: one read-only and one read-write");
     PersonalLogin.declare(options);
     Machine.declare(options);
   }
@@ -186,8 +186,7 @@ public final class SetupCommand implements Command {
           ExitCode.FAILED,
           List.of(
               failed.getMessage() + ".",
-              "The completed steps were recorded. Run the same command to continue, or"
-                  + " pivm uninstall to remove them."),
+              "The completed steps were recorded. Run the same command to continue, or run pivm uninstall to undo those steps."),
           failed);
     }
   }

@@ -163,7 +163,7 @@ final class TokenSetup {
       call.output().line("# " + (token.role().equals(AUDITOR) ? "to look" : "to change"));
       export("PIVM_TOKEN", token.secret());
     }
-    call.say("\nSet one of the tokens. Next: pivm doctor");
+    call.say("\nSet PIVM_TOKEN to one of the tokens. Next: pivm doctor");
   }
 
   private static Json json(ShownTokenPart token) {

@@ -103,7 +103,7 @@ public final class UninstallCommand implements Command {
       deleteAll(state);
     }
     if (failed) {
-      call.say("\nSome of it could not be removed; see above. To retry, run the same command.");
+      call.say("\nSome items could not be removed; see above. To retry, run the same command.");
       return ExitCode.PARTLY_DONE;
     }
     call.say(

@@ -46,7 +46,7 @@ public final class ManifestCommands {
             "",
             SchemaCommand::new,
             "pivm schema guest > guest.schema.json",
-            "refer to it in a manifest with $schema",
+            "save the schema, so that a manifest can refer to it with $schema",
             "pivm schema images > images.schema.json",
             "for " + ResourceKinds.IMAGES.path(),
             "pivm schema network",
@@ -54,7 +54,7 @@ public final class ManifestCommands {
         CommandEntry.of(
             "secret encrypt",
             "store a guest's password in its entry, encrypted",
-            "Only PIVM's key and your offline key can decrypt it. PIVM only accepts it for this guest, so it can't be copied to another entry.",
+            "Only PIVM's key and your offline key can decrypt the password. PIVM only accepts the encrypted value for this guest, so it can't be copied to another entry.",
             SecretEncryptCommand::new,
             "pivm secret encrypt db-01",
             "asks for the password",

@@ -20,7 +20,7 @@ public final class ImageCommands {
             "show what would be done"),
         CommandEntry.of(
             "images list",
-            "list declared, present and newest versions, and guests that use them",
+            "list images, their versions and the guests using them",
             "",
             ImagesListCommand::new,
             "pivm images list",

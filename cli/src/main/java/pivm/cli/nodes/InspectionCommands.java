@@ -16,8 +16,7 @@ public final class InspectionCommands {
         CommandEntry.of(
             "status",
             "summary of the cluster, and what to run next",
-            "This is the same as running pivm without a command. In JSON, ages and upcoming times are in"
-                + " seconds. The key timers is null if PIVM is not set up; otherwise timers.next"
+            "This is the same as running pivm without a command. In JSON output, ages and the time until upcoming events are given in seconds. The \"timers\" key is null if PIVM is not set up; otherwise timers.next"
                 + " lists every enabled timer.",
             () -> new StatusCommand(new FollowedRepository()),
             "pivm status",
@@ -32,7 +31,7 @@ public final class InspectionCommands {
             "pivm drift",
             "a table of differences",
             "pivm drift --detailed-exitcode --quiet",
-            "for a timer: exit code 2 means differences"),
+            "for a timer: exit with 2 if there are differences"),
         CommandEntry.of(
             "changes",
             "recent changes on the cluster, made by anyone",
@@ -108,15 +107,14 @@ public final class InspectionCommands {
                 + " services or needs a reboot. Other risks are a storage that is 90 % full, a"
                 + " task running for over 12 hours, and loss of quorum. The limits are set under"
                 + " health in variables.json. Exits with 2 if anything is at risk, or with 5 if"
-                + " something could not be checked. Predicted outages only affect the exit code"
-                + " with --if-down or --power-cut. The code is then 2 if a guest would stay down or not fit, or if quorum would be lost.",
+                + " something could not be checked. Predicted outages affect the exit code only if you use --if-down or --power-cut. The code is then 2 if a guest would stay down or wouldn't fit on the remaining nodes, or if quorum would be lost.",
             HealthCommand::new,
             "pivm health",
             "everything that needs attention",
             "pivm health --if-down pve-2",
             "show where the node's guests would start if it failed now",
             "pivm health --power-cut",
-            "the guests that would not come back",
+            "show the guests that would not start again after a power cut",
             "pivm health --json",
             "for a monitoring system"));
   }

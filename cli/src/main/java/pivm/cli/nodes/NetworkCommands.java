@@ -20,7 +20,7 @@ public final class NetworkCommands {
             "also show the changed lines in /etc/network/interfaces"),
         CommandEntry.of(
             "network apply",
-            "change node networks; reverts automatically unless confirmed",
+            "change node networks, with an automatic revert",
             "The node reverts an unconfirmed change even if PIVM or the connection fails. Needs root on the node.",
             NetworkApplyCommand::new,
             "pivm network apply",
@@ -37,7 +37,7 @@ public final class NetworkCommands {
         CommandEntry.of(
             "network rollback",
             "revert the last network change of a node",
-            "An unconfirmed change reverts at once. Reverting a confirmed change needs approval, and the revert itself must then be confirmed.",
+            "An unconfirmed change is reverted immediately. Reverting a confirmed change needs approval, and the revert itself must then be confirmed.",
             () -> new NetworkSettleCommand(false),
             "pivm network rollback pve-01",
             "without waiting for the timeout"));

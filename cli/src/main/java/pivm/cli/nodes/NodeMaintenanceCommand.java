@@ -166,7 +166,7 @@ public final class NodeMaintenanceCommand implements Command {
     call.say(
         "Waiting for the maintenance window, "
             + call.output().dates().next(opens)
-            + ". Keep this running; Ctrl-C cancels.");
+            + ". Keep this command running, or press Ctrl-C to cancel.");
     MaintenanceSchedule schedule = manager.maintenance().schedule();
     // If this process is killed, the web page carries out the maintenance on the person's behalf.
     ScheduledMaintenance own =

@@ -235,7 +235,7 @@ public final class StatusCommand implements Command {
       return others || growth.isEmpty() ? "pivm health" : growth;
     }
     return planned.desired().guests().isEmpty() && !report.foreign().isEmpty()
-        ? "pivm import     imports existing guests; changes nothing"
+        ? "pivm import     writes manifests for existing guests; doesn't change the cluster"
         : "";
   }
 

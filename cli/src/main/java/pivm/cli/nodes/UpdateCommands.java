@@ -39,12 +39,12 @@ public final class UpdateCommands {
         CommandEntry.of(
             "update vms",
             "update the packages in Linux VMs, each after a snapshot",
-            "Runs through the guest agent, so an API token is enough. VMs of a group are"
+            "The updates run through the guest agent, so an API token is enough. VMs of a group are"
                 + " updated one at a time. Windows isn't supported. The settings are the same as"
                 + " for containers.",
             () -> new UpdateGuestsCommand(GuestType.QEMU),
             "pivm update vms",
-            "the VMs that \"vms\" in proxmox_lxc_autoupdate.json selects",
+            "update the VMs selected by \"vms\" in proxmox_lxc_autoupdate.json",
             "pivm update vms tag:web",
             "only those with this tag",
             "pivm update vms --last",
@@ -65,8 +65,7 @@ public final class UpdateCommands {
             "node maintenance",
             "empty a node and take it out of service; --end brings it back",
             "Moves the node's running guests to nodes that have room for them; containers are restarted. Until"
-                + " maintenance ends, no guest is placed or started there. After an interruption,"
-                + " run it again.",
+                + " maintenance ends, no guest is placed or started on that node. If the command is interrupted, run it again.",
             NodeMaintenanceCommand::new,
             "pivm node maintenance pve-2 --dry-run",
             "where each guest goes, and how long it takes",

@@ -60,7 +60,7 @@ public final class ApplyFlow implements ApplyClient {
   /** Declares the options of all commands that make changes. */
   public static CommandOptions declare(CommandOptions options) {
     return options
-        .values("--confirm", "ID", "approve with the id that an earlier run printed")
+        .values("--confirm", "ID", "approve a change by giving the id that an earlier run printed")
         .flag(
             Prompt.BACKUP_FIRST,
             "back up guests and disks before they are destroyed, without asking")
@@ -205,7 +205,7 @@ public final class ApplyFlow implements ApplyClient {
     }
     boolean whole = request.atomic() || call.parsed().has("--atomic");
     if (whole && reviewed.blocked()) {
-      return blocked(planned, "Nothing was changed, because part of it is blocked.");
+      return blocked(planned, "Nothing was changed, because part of the plan is blocked.");
     }
     return reviewed.openConfirmations().isEmpty() ? start(planned) : ask(planned, whole);
   }

@@ -39,7 +39,7 @@ public final class ApproveCommand implements Command {
         .value(
             "--withdraw",
             "ID",
-            "withdraw a decision to decline, or an approval that hasn't been used")
+            "withdraw an unused approval, or your decision to decline a plan")
         .flag(
             Prompt.BACKUP_FIRST,
             "back up guests and disks before they are destroyed, without asking")
@@ -95,13 +95,13 @@ public final class ApproveCommand implements Command {
   private static ExitCode decline(CommandCall call, ClusterManager manager, Proposal proposal) {
     List<Answer> declines = manager.approvals().decline(proposal);
     if (declines.isEmpty()) {
-      call.output().line("This plan has nothing to decline.");
+      call.output().line("This plan needs no approval, so there is nothing to decline.");
       return ExitCode.DONE;
     }
     declines.forEach(one -> call.output().line("Declined: " + one.question().question()));
     call.output()
         .line(
-            "This applies until the plan changes or someone approves it. To be asked"
+            "The plan stays declined until it changes or someone approves it. To be asked"
                 + " again: pivm approve --withdraw "
                 + declines.getFirst().question().id());
     return ExitCode.DONE;
@@ -151,7 +151,7 @@ public final class ApproveCommand implements Command {
         throw new PivmException(
             ExitCode.FAILED,
             List.of(
-                "The approval or decline " + id + " no longer exists.",
+                "The decision on plan " + id + " no longer exists.",
                 "To list them all: pivm approve"),
             null);
       }

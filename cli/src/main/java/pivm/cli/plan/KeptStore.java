@@ -37,7 +37,7 @@ public record KeptStore(Store store, ExitCode end) {
       }
       var kept = new KeptStore(only(call, silent), ExitCode.UNREACHABLE);
       call.say("warning: " + String.valueOf(silent.getMessage()).strip());
-      call.say("This data was recorded here earlier and may belong to another cluster.");
+      call.say("This data was recorded earlier on this machine and may belong to another cluster.");
       return kept;
     }
   }
@@ -66,7 +66,7 @@ public record KeptStore(Store store, ExitCode end) {
     if (known.size() < 2) {
       throw outOfReach;
     }
-    call.say("This covers all " + known.size() + " clusters that PIVM has managed from here.");
+    call.say("The output covers all " + known.size() + " clusters that PIVM has managed from this machine.");
     return known.stream().map(store -> new KeptStore(store, end)).toList();
   }
 

@@ -40,7 +40,7 @@ public final class PlanCommands {
             "pivm plan",
             "everything in this folder's manifests",
             "pivm plan --detailed-exitcode --json",
-            "for scripts: exit code 2 means differences",
+            "for scripts: exit with 2 if there are differences",
             "pivm plan --commands --save plan.json",
             "show the equivalent commands and save the plan for pivm apply plan.json",
             "pivm plan --html plan.html",
@@ -56,7 +56,7 @@ public final class PlanCommands {
             "pivm apply guests --dry-run",
             "show what would be done",
             "pivm apply --confirm 1f2e3d4c",
-            "approve what an earlier run asked for, within 15 minutes"),
+            "give the approval that a run asked for in the last 15 minutes"),
         CommandEntry.of(
             "approve",
             "approve a plan for an assistant or a timer to apply",
@@ -77,7 +77,7 @@ public final class PlanCommands {
         CommandEntry.of(
             "resume",
             "finish an interrupted run",
-            "Every apply does this automatically first.",
+            "Every apply starts with this step automatically.",
             ResumeCommand::new,
             "pivm resume",
             "after a crash"));

@@ -75,7 +75,7 @@ public final class SelectedResources {
           ExitCode.FAILED,
           List.of(
               "No manifest declares " + vmids + ", so there is nothing to compare.",
-              "To declare what exists: pivm import " + vmids),
+              "To add existing guests to a manifest: pivm import " + vmids),
           null);
     }
     return guests;

@@ -39,7 +39,7 @@ public final class SecretEncryptCommand implements Command {
   public void declare(CommandOptions options) {
     options
         .parameters("GUEST", 1, 1, "one or more declared guests")
-        .value(FROM, "REFERENCE", "read it from env:NAME or file:PATH instead of asking")
+        .value(FROM, "REFERENCE", "read the secret from env:NAME or file:PATH instead of asking")
         .connection()
         .manifest();
   }

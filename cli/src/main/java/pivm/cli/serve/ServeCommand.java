@@ -51,7 +51,7 @@ public final class ServeCommand implements Command {
       throw new PivmException(
           ExitCode.WRONG_USAGE,
           List.of(
-              "Users log in through Proxmox, but its address is not set.",
+              "Users log in through Proxmox, but no Proxmox address is configured.",
               "Set PIVM_ENDPOINT=https://NODE:8006; on a node, pivm setup does this for you."),
           null);
     }

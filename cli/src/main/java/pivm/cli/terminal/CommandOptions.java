@@ -141,16 +141,16 @@ public final class CommandOptions {
     common(
         valueSpec(
             "--pmxcfs", "PATH", "read the cluster file system: /etc/pve on a node, or a copy"));
-    common(valueSpec("--via", "WAY", "api (default), or cli to use this node's commands"));
+    common(valueSpec("--via", "WAY", "how to reach Proxmox: 'api' (default), or 'cli' to use this node's command-line tools"));
     return this;
   }
 
   /** Lets a read-only command run on all clusters at once. */
   public CommandOptions allClusters() {
-    flag(ALL_CLUSTERS, "run on every cluster that follows git from this machine");
+    flag(ALL_CLUSTERS, "run on every cluster that this machine's git agent manages");
     common(
         valueSpec(
-            CLUSTER_TIMEOUT, "TIME", "with --all-clusters, the time limit for each (default: 1m)"));
+            CLUSTER_TIMEOUT, "TIME", "with --all-clusters, the time limit for each cluster (default: 1m)"));
     return this;
   }
 
