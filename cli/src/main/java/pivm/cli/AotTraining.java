@@ -19,7 +19,7 @@ import pivm.proxmox.json.Json;
 import pivm.proxmox.json.JsonText;
 
 /**
- * Runs typical commands during the build, to create AOT caches with the classes that they load.
+ * Runs typical commands during the build, to create AOT caches of the classes that those commands load.
  * {@code mcp} has its own cache, because it uses more libraries.
  */
 final class AotTraining {
@@ -48,7 +48,7 @@ final class AotTraining {
     } finally {
       TemporaryFolders.delete(folder);
     }
-    // Threads that commands leave running must not delay the build.
+    // If a command leaves threads running, they must not delay the build.
     System.exit(0);
   }
 

@@ -16,7 +16,7 @@ import pivm.proxmox.json.JsonText;
 
 /** Prints the answers of several clusters: as joined tables, one below the other, or as JSON. */
 final class ClusterAnswerPrinter {
-  /** The commands whose result is a list. */
+  /** The commands that print their result as a list. */
   private static final Set<String> LISTS =
       Set.of("guest list", "nodes", "storages", "health", "history");
 

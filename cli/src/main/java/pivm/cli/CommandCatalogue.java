@@ -46,7 +46,7 @@ public final class CommandCatalogue {
     return sections;
   }
 
-  /** Returns the command that the first one or two words name; null if there is none. */
+  /** Returns the command named by the first one or two words; null if there is none. */
   @Nullable
   public CommandEntry find(List<String> words) {
     CommandEntry entry =

@@ -69,7 +69,7 @@ public final class DemoCommand implements Command {
     try {
       TemporaryFolders.delete(folder);
     } catch (IOException | UncheckedIOException busy) {
-      // Remaining files stay in the system's temporary folder.
+      // Any files that can't be deleted stay in the system's temporary folder.
     }
   }
 }

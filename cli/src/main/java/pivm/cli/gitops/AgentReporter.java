@@ -24,7 +24,7 @@ record AgentReporter(
     implements GitAgents.Listener {
 
   /**
-   * Creates the agents of the selected clusters.
+   * Creates a git agent for each selected cluster.
    *
    * @param listener receives their status
    */

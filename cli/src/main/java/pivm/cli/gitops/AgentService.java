@@ -51,7 +51,7 @@ final class AgentService {
    * Starts the service, and disables the timers that would apply other manifests to the same
    * cluster.
    *
-   * @param own true if the agent manages the cluster that those timers apply manifests to
+   * @param own true if the agent manages the same cluster as those timers
    * @return the disabled timers
    */
   List<String> begin(boolean own) throws IOException {

@@ -30,7 +30,7 @@ import pivm.proxmox.json.Json;
  */
 final class AgentSettings {
 
-  /** Settings that the repository's manifests replace, or that only timers and set-up use. */
+  /** Settings that are superseded by the repository's manifests, or that are used only by timers and set-up. */
   private static final Set<SettingKey> LEFT_OUT =
       Set.of(
           SettingKeys.MANIFEST,
@@ -71,7 +71,7 @@ final class AgentSettings {
     this.file = clusters.place(name);
   }
 
-  /** Returns the display name of the cluster if the agent manages only one. */
+  /** Returns the cluster's display name if it is the only cluster that the agent manages. */
   static String cluster(Workspace settings) {
     String endpoint = settings.settings().text(SettingKeys.ENDPOINT);
     return endpoint == null ? "this node" : endpoint.replaceFirst("^https://", "");
@@ -81,12 +81,12 @@ final class AgentSettings {
     return file;
   }
 
-  /** Returns the cluster as it would be with the settings in a draft. */
+  /** Returns the cluster as configured by a draft of the settings. */
   ManagedCluster as(Path draft) {
     return clusters.draft(name, draft);
   }
 
-  /** Replaces the settings with a draft. */
+  /** Replaces the agent's settings with the contents of a draft file. */
   void take(Path draft) throws IOException {
     Files.move(draft, file, StandardCopyOption.ATOMIC_MOVE);
   }
@@ -96,7 +96,7 @@ final class AgentSettings {
   }
 
   /**
-   * Writes the current settings and the repository to a draft file.
+   * Writes the current settings and the repository's details to a draft file.
    *
    * @param git values of the section {@code gitops} by name
    */

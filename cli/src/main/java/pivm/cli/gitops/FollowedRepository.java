@@ -37,7 +37,7 @@ public final class FollowedRepository implements pivm.cli.plan.FollowedCluster {
     return applied.site();
   }
 
-  /** Includes the commit in the output of timers, because their log may be read much later. */
+  /** Names the commit in a timer's output, because the timer's log may be read much later. */
   private static void tell(CommandCall call, Commit commit) {
     if (call.format() == CommandCall.Format.TABLE) {
       call.output().line("Manifests of commit " + commit.title() + ".");

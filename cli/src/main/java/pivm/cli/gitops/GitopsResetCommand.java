@@ -43,7 +43,7 @@ public final class GitopsResetCommand implements Command {
           guests.add(word);
         }
       }
-      // A reset also reverts a power state that the user changed manually.
+      // A reset also restores the power state of a guest that was started or stopped manually.
       Request reset =
           new Request.Reconcile(kinds, manager.guests(guests), NetworkOptions.DEFAULT, true);
       return new ApplyFlow(call, manager, reset).apply();

@@ -100,7 +100,7 @@ public final class GuestShowCommand implements Command {
     return ExitCode.DONE;
   }
 
-  /** Requests the guest's snapshots, and the storages of its node that may contain its backups. */
+  /** Requests the guest's snapshots and the list of storages on its node that could hold backups of the guest. */
   private static PlanningNeeds needs(ObservedGuest guest, Inventory seen) {
     var storages = new TreeSet<String>();
     for (Storage storage : seen.storages().values()) {
@@ -149,7 +149,7 @@ public final class GuestShowCommand implements Command {
         .flatMap(change -> change.compared().stream());
   }
 
-  /** Shows all settings, along with the value declared in git wherever it differs. */
+  /** Shows all settings. If a setting differs from git, the declared value is shown too. */
   private static void fields(
       CommandOutput output, ObservedGuest guest, @Nullable PlanningResult planned) {
     var rows = new TreeMap<String, String[]>();

@@ -286,8 +286,7 @@ public final class ImportCommand implements Command {
   }
 
   /**
-   * Records that the imported entries are complete. If this fails, the next plan asks before it
-   * removes a part that was deleted from an entry.
+   * Records that the imported entries are complete. If this fails, and a value is later deleted from an entry, the next plan asks before removing that value from the guest.
    */
   private static void remember(CommandCall call, Store store, GuestAdoption adoption) {
     try {

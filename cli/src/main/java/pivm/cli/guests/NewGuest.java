@@ -58,8 +58,7 @@ final class NewGuest {
   private static final List<String> KEYS = List.of("id_ed25519.pub", "id_ecdsa.pub", "id_rsa.pub");
 
   /**
-   * How long a VMID stays reserved. A commit can't be applied if two merged proposals use the same
-   * one.
+   * How long a VMID stays reserved. A commit can't be applied if two merged proposals use the same VMID.
    */
   private static final Duration MERGING = Duration.ofDays(14);
 
@@ -160,7 +159,7 @@ final class NewGuest {
                 changes(repository.newest(), vmid, found), "Add " + name, Actors.of(call.shell())));
   }
 
-  /** An image that isn't on any storage is declared too, so that the same apply fetches it. */
+  /** If the image isn't on any storage, it is added to the manifests too, so that it is downloaded in the same run. */
   private List<ManifestChange> changes(Workspace site, int vmid, FoundImage image)
       throws IOException {
     List<ManifestChange> changes = new ArrayList<>();
@@ -198,7 +197,7 @@ final class NewGuest {
   }
 
   /**
-   * Returns the fields that the defaults already define; options are named {@code options.onboot}.
+   * Returns the fields that the defaults already define. Options are returned in the form {@code options.onboot}.
    */
   private static Set<String> defaults(String manifest) {
     var names = new HashSet<String>();
@@ -314,7 +313,7 @@ final class NewGuest {
                 : "\nssh " + user() + "@" + address);
   }
 
-  /** Waits for the guest's IP address; a VM reports it only with a guest agent. */
+  /** Waits for the guest's IP address; a VM reports its address only if it runs a guest agent. */
   private static @Nullable String address(ClusterManager manager, int vmid)
       throws InterruptedException {
     var reader = new AddressReader(manager.connection().proxmox());

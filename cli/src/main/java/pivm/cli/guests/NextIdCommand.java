@@ -42,7 +42,7 @@ public final class NextIdCommand implements Command {
   @Override
   public ExitCode run(CommandCall call) throws IOException, InterruptedException {
     GitProposals git = followed.proposals(call);
-    // Include guests whose proposals have been merged but that have not been created yet.
+    // Include guests that are declared in merged proposals but don't exist yet.
     Workspace site = git == null ? call.workspace() : git.newest();
     var taken = new TreeSet<>(GuestListCommand.declared(site));
     Store store;

@@ -17,7 +17,7 @@ import pivm.proxmox.json.Json;
 /**
  * The part of {@code pivm import} that adds storages, pools and the other collections.
  *
- * @param named the collections that the command names; their entries are updated too
+ * @param named the collections named on the command line; their entries are updated too
  * @param guestWords the other words of the command
  */
 record ObjectsImport(CommandCall call, List<ClusterCollection> named, List<String> guestWords) {

@@ -12,7 +12,7 @@ import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.Request;
 import pivm.engine.rails.Hold;
 
-/** {@code pivm rollback}: restores a snapshot, and puts the guest on hold until it is released. */
+/** {@code pivm rollback}: rolls a guest back to a snapshot, and then keeps the guest on hold until the hold is released. */
 public final class RollbackCommand implements Command {
   private final FollowedCluster followed;
 

@@ -25,8 +25,7 @@ import pivm.proxmox.command.NodeCommand;
 import pivm.proxmox.json.Json;
 
 /**
- * Imports guests that Terraform or OpenTofu manages: takes the VMIDs from its state, and the
- * settings from the guests. A guest should be removed from Terraform only after a plan has shown no
+ * Imports guests that Terraform or OpenTofu manages: reads the VMIDs from the state file, and the settings from the guests themselves. A guest should be removed from Terraform only after a plan has shown no
  * differences.
  */
 final class TerraformHandover {

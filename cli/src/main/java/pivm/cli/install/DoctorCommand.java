@@ -108,7 +108,7 @@ public final class DoctorCommand implements Command {
     }
   }
 
-  /** The cluster file system doesn't contain the version. */
+  /** The Proxmox version can't be read from the cluster file system. */
   private static String version(Inventory seen, ClusterConnection connection) {
     return seen.cluster().version().isEmpty() && connection.user() != null
         ? connection.proxmox().call(ApiCall.get("/version")).asObject().text("version", "")

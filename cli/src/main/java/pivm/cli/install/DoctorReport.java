@@ -14,7 +14,7 @@ final class DoctorReport {
     table.row(what, "ok", detail);
   }
 
-  /** Adds information that isn't a problem. */
+  /** Adds an informational line, which doesn't count as a problem. */
   void note(String what, String detail) {
     table.row(what, "note", detail);
   }

@@ -50,7 +50,7 @@ public record Machine(
     return unchecked(call);
   }
 
-  /** A variant that can be called by users with read-only access. */
+  /** Returns the machine without requiring more than read-only access. */
   public static Machine unchecked(CommandCall call) throws IOException {
     String root = call.parsed().given("--root");
     Settings settings = call.settings();
@@ -69,7 +69,7 @@ public record Machine(
         node(call, root));
   }
 
-  /** Returns true if set-up has run on this machine and the user can read its record. */
+  /** Returns true if set-up has run on this machine and the user can read the set-up record. */
   public static boolean isSetUp(CommandCall call) {
     return Files.isReadable(StateFolder.of(call.workspace()).resolve(SetupRecord.FILE));
   }

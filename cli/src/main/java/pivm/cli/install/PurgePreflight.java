@@ -33,7 +33,7 @@ final class PurgePreflight {
   }
 
   /**
-   * Returns the folders that are deleted with their content: those created by set-up, and PIVM's
+   * Returns the folders that will be deleted along with their contents: the folders created by set-up, and PIVM's
    * state folder.
    */
   List<Path> folders() {

@@ -132,7 +132,7 @@ public final class SetupCommand implements Command {
     return intent.changes() || intent.action() == Action.CLAIM;
   }
 
-  /** The storage is needed only for a new manifest. */
+  /** A default storage has to be chosen only when a new manifest is created. */
   private static @Nullable String storage(CommandCall call, InstallLayout layout) {
     boolean there = Files.exists(layout.at(layout.install() + "/" + ManifestTree.GUESTS));
     boolean asks = !there && !call.parsed().has("--dry-run");
@@ -191,7 +191,7 @@ public final class SetupCommand implements Command {
     }
   }
 
-  /** Also starts timers that an interrupted set-up enabled but did not start. */
+  /** Also starts any timers that were enabled but not started because set-up was interrupted. */
   private static void start(Machine machine, List<TimerPart> timers) throws IOException {
     machine.systemd().reload();
     for (TimerPart timer : timers) {

@@ -98,7 +98,7 @@ final class SetupParts {
       parts.add(page());
     }
     if (machine.node() != null || call.settings().text(SettingKeys.ENDPOINT) != null) {
-      // without a configured cluster, it would fail every 15 minutes
+      // without a configured cluster, the job would fail every 15 minutes
       jobs.stream().filter(job -> !job.changes()).map(this::timer).forEach(parts::add);
     }
     return parts;
@@ -206,7 +206,7 @@ final class SetupParts {
         .orElse(otherwise);
   }
 
-  /** Returns the privileges of the role: the minimum, and those named by {@code --also}. */
+  /** Returns the privileges of the role: the minimum set, plus any privileges named by {@code --also}. */
   static List<String> privileges(CommandCall call) {
     List<String> more = call.parsed().texts("--also");
     for (String privilege : more) {

@@ -37,7 +37,7 @@ final class TokenSetup {
    */
   private static final String LOG = PivmRole.NAME + "Log";
 
-  /** Options of a full set-up, which have no effect here. */
+  /** Options that apply only to a full set-up and have no effect with {@code --token-only}. */
   private static final List<String> OF_MACHINES =
       List.of("--storage", "--repo", "--no-proxmox", "--enable-timers", "--upgrade", "--root");
 

@@ -22,7 +22,7 @@ import pivm.engine.report.TextTable;
 import pivm.engine.store.FileStores;
 import pivm.engine.store.Store;
 
-/** {@code pivm uninstall}: removes the objects that set-up created, according to its record. */
+/** {@code pivm uninstall}: removes the objects that are listed in the set-up record as created by set-up. */
 public final class UninstallCommand implements Command {
 
   @Override

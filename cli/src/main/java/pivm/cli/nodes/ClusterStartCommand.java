@@ -76,7 +76,7 @@ final class ClusterStartCommand implements Command {
     }
   }
 
-  /** Opens a manager with the manifests that the cluster follows. */
+  /** Opens a manager that uses the manifests from the cluster's git repository. */
   static ClusterManager manager(CommandCall call) throws InterruptedException {
     Workspace site;
     try {

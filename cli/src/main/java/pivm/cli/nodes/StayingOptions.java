@@ -41,7 +41,7 @@ final class StayingOptions {
     return words.isEmpty() ? new TreeSet<>() : manager.guests(words);
   }
 
-  /** True if there is a person to ask. */
+  /** True if a person is available to answer questions. */
   static boolean asks(CommandCall call) {
     return new Prompt(call).present()
         && !call.parsed().has("--yes")

@@ -34,7 +34,7 @@ import pivm.engine.run.progress.RunEventForm;
 import pivm.engine.run.progress.RunResult;
 import pivm.proxmox.TimeSource;
 
-/** Runs an apply in the terminal: shows the plan, asks, follows the run, and prints the result. */
+/** Runs an apply in the terminal: shows the plan, asks for approval, shows the run's progress, and prints the result. */
 public final class ApplyFlow implements ApplyClient {
   private static final String QUESTION = "Apply this?";
 
@@ -89,7 +89,7 @@ public final class ApplyFlow implements ApplyClient {
     return this;
   }
 
-  /** Omits the plan, because a previous one with the same changes was just shown. */
+  /** Doesn't print the plan, because a plan with the same changes was just shown. */
   public ApplyFlow alreadyShown() {
     shows = false;
     return this;

@@ -100,7 +100,7 @@ public final class DriftCommand implements Command {
                 : ExitCode.DIFFERENCES));
   }
 
-  /** True if the only differences are ones that PIVM never changes. */
+  /** True if all of the differences are in values that PIVM never changes. */
   private static boolean isSettled(Plan plan) {
     return plan.changes().stream().allMatch(Change::isLeft);
   }
@@ -226,7 +226,7 @@ public final class DriftCommand implements Command {
   }
 
   /**
-   * Shows complete commands for the first suitable field.
+   * Shows ready-to-run commands that resolve the drift, using the first suitable field as an example.
    *
    * @param watched true if the cluster follows git, so that changes are proposed
    */

@@ -20,7 +20,7 @@ public interface FollowedCluster {
    */
   @Nullable Workspace site(CommandCall call) throws InterruptedException;
 
-  /** A variant that returns empty manifests if no commit has been applied yet. */
+  /** Returns the workspace of the applied commit, or a workspace with empty manifests if no commit has been applied yet. */
   @Nullable Workspace sofar(CommandCall call) throws InterruptedException;
 
   /** Returns the repository for proposals; null if the cluster follows none. */
@@ -36,15 +36,14 @@ public interface FollowedCluster {
    */
   Workspace working(CommandCall call, AsRoot asRoot) throws IOException, InterruptedException;
 
-  /** The commands in manifests that are run as root. */
+  /** The commands that a manifest tells PIVM to run as root. */
   interface AsRoot {
     List<String> in(Workspace site) throws IOException;
   }
 
   /**
-   * True if a call uses the manifests that the cluster follows. It does so unless it runs in a
-   * folder that has its own manifests. Manifests installed by set-up on this machine count only
-   * until the cluster follows a repository.
+   * True if a call uses the manifests from the cluster's git repository. A call uses those manifests unless it runs in a
+   * folder that has its own manifests. Manifests installed by set-up on this machine are ignored once the cluster follows a repository.
    */
   static boolean meant(CommandCall call) {
     Workspace site = call.workspace();
@@ -70,7 +69,7 @@ public interface FollowedCluster {
     return ClusterManager.open(workspace(call), call.caller());
   }
 
-  /** A variant for actions on individual guests, which don't have to be declared. */
+  /** Opens the manager for actions on individual guests, which don't have to be declared in a manifest. */
   default ClusterManager acting(CommandCall call) throws InterruptedException {
     Workspace site = meant(call) ? sofar(call) : null;
     return ClusterManager.open(site == null ? call.workspace() : site, call.caller());

@@ -9,7 +9,7 @@ import pivm.engine.run.follow.StopSignal;
 /**
  * Ends a run gracefully on Ctrl-C or when the service is stopped. While this handler is open, an
  * interrupt prevents new steps from starting, and the process exits only after the running tasks
- * have finished. A second Ctrl-C stops waiting for them.
+ * have finished. After a second Ctrl-C, PIVM no longer waits for those tasks.
  */
 final class InterruptHandler implements AutoCloseable {
   private static final Duration LONGEST = Duration.ofMinutes(30);
@@ -31,8 +31,7 @@ final class InterruptHandler implements AutoCloseable {
   }
 
   /**
-   * @param told tells the user that the run is ending, and that a second Ctrl-C stops waiting for
-   *     it
+   * @param told tells the user that the run is ending, and that pressing Ctrl-C again ends the wait
    */
   static InterruptHandler asking(StopSignal stop, Runnable told) {
     var interruption = new InterruptHandler(stop, told);

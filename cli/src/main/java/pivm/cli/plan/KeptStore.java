@@ -43,7 +43,7 @@ public record KeptStore(Store store, ExitCode end) {
   }
 
   /**
-   * A variant for commands that can read several clusters. If the cluster is unreachable, it uses
+   * Opens the stored data for commands that can read several clusters. If the cluster is unreachable, it uses
    * the stored data of all clusters and prints a message.
    */
   public static List<KeptStore> orAll(CommandCall call) {

@@ -81,7 +81,7 @@ public final class PlanPrinter {
     }
   }
 
-  /** Prints an assistant's plan, all of which needs a person's approval. */
+  /** Prints an assistant's plan, in which every change needs a person's approval. */
   static void ofAssistant(CommandCall call, PlanningResult planned) {
     if (call.format() == CommandCall.Format.TABLE) {
       call.output().text(PlanText.ofAnother(report(planned), call.output().screen()));
@@ -128,7 +128,7 @@ public final class PlanPrinter {
     return report(planned).inSync() ? ExitCode.DONE : ExitCode.PARTLY_DONE;
   }
 
-  /** Returns the next command; empty if there is none. */
+  /** Returns the command that the user should run next; empty if there is none. */
   public static String next(PlanningResult planned) {
     ReviewedPlan reviewed = planned.reviewed();
     if (reviewed.onlyLooks()) {

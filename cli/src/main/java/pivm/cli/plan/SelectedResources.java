@@ -33,7 +33,7 @@ public final class SelectedResources {
     return named(call, manager, ResourceKinds.planned());
   }
 
-  /** Returns the selected resources; all except networks if none are named. */
+  /** Returns the selected resources. If the command line names no resources, returns everything except networks. */
   public static Request.Reconcile toApply(CommandCall call, ClusterManager manager) {
     return named(call, manager, ResourceKinds.applied());
   }

@@ -13,7 +13,7 @@ import pivm.engine.model.settings.GitKeys;
 import pivm.engine.report.PrintableText;
 import pivm.engine.workspace.Workspace;
 
-/** Prints the parts that an undo can't restore, and the resulting manifests. */
+/** Prints anything that an undo can't restore, followed by the manifests as they will be after the undo. */
 final class UndoPrinter {
 
   /**

@@ -58,14 +58,14 @@ public final class CommandSocket implements AutoCloseable {
    */
   public static @Nullable CommandSocket open(CommandCall call) {
     Path state = StateFolder.of(call.workspace());
-    // The state folder must be the same, because a service can't write to any other.
+    // The state folder must be the same, because a service can't write to any other state folder.
     return open(
         state.resolve("serve").resolve("commands"),
         command -> StateFolder.of(command.workspace()).equals(state));
   }
 
   /**
-   * A variant that listens on any given socket.
+   * Starts listening on the given socket.
    *
    * @param suitable tests whether this process can run a read-only command
    */
@@ -155,8 +155,7 @@ public final class CommandSocket implements AutoCloseable {
   }
 
   /**
-   * Interrupts the command when the launcher exits. The launcher sends nothing more, so the read
-   * returns only then.
+   * Interrupts the command when the launcher exits. The launcher sends nothing more, so the read blocks until the launcher exits.
    */
   private static void endWith(SocketChannel caller, Thread command) {
     try {

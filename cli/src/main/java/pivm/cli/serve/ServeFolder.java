@@ -33,7 +33,7 @@ record ServeFolder(Path folder, boolean lowered) implements AutoCloseable {
   private static final Path LOWERING = Path.of("/usr/bin/setpriv");
   private static final Path OF_ROOT = Path.of("/run/pivm-serve");
 
-  /** Creates the folder, and removes those left by managers that were killed. */
+  /** Creates the folder, and removes any folders left behind by managers that were killed. */
   static ServeFolder of(CommandCall call) throws IOException {
     if (!ThisUser.isRoot()) {
       return shared(call);
@@ -194,7 +194,7 @@ record ServeFolder(Path folder, boolean lowered) implements AutoCloseable {
     return true;
   }
 
-  /** Deletes the folder if the manager is root; otherwise it is reused. */
+  /** Deletes the folder if the manager runs as root; otherwise the folder is kept for reuse. */
   @Override
   public void close() {
     if (lowered) {

@@ -77,7 +77,7 @@ record ServedClusters(CommandCall call) {
   }
 
   /**
-   * Returns the data for AI assistants by cluster name; the name is empty if there is only one
+   * Returns the data that AI assistants need for each cluster, keyed by cluster name; the name is empty if there is only one
    * cluster.
    */
   Map<String, AssistantApi.Site> sites() {

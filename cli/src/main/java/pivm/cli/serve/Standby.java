@@ -9,7 +9,7 @@ import pivm.proxmox.TimeSource;
  * launcher starts it ({@code manager.pl}). It keeps no data about clusters between commands.
  */
 public final class Standby {
-  /** The process ends after this time without a command. */
+  /** The process exits if it receives no command for this long. */
   private static final Duration IDLE = Duration.ofMinutes(5);
 
   private static final Duration TICK = Duration.ofSeconds(2);

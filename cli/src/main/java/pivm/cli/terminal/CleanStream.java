@@ -56,7 +56,7 @@ public final class CleanStream extends PrintStream {
     print(String.valueOf(value));
   }
 
-  /** Writes text with cursor movements. External text in it must already be escaped. */
+  /** Writes text that contains cursor movements. The caller must already have escaped any external text. */
   public void draw(String text) {
     flush();
     under.print(unicode ? text : ScreenStyle.ascii(text));

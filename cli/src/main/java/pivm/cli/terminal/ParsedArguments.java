@@ -50,7 +50,7 @@ public final class ParsedArguments {
   }
 
   /**
-   * Returns the command line that repeats the request, without answers, secrets and output formats.
+   * Returns a command line that repeats the request, omitting any options that give answers, secrets or an output format.
    */
   public String line() {
     var line = new StringBuilder("pivm " + command);

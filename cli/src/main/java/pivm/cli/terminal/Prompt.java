@@ -23,7 +23,7 @@ import pivm.engine.report.WrappedText;
 
 /**
  * Asks questions at the terminal. Without a terminal it reads nothing, because input from a pipe or
- * file isn't an answer; only {@code --yes} and {@code --confirm} count then.
+ * file isn't an answer; in that case, only {@code --yes} and {@code --confirm} are accepted as answers.
  */
 public final class Prompt {
   /** Requests a backup of everything that will be destroyed. */
@@ -55,7 +55,7 @@ public final class Prompt {
     return said(question);
   }
 
-  /** A variant for questions that only a person at the terminal can answer. */
+  /** Asks for a confirmation that only a person at the terminal can give. */
   public boolean said(String question) {
     if ("yes".equals(answer("\n" + question + " Type yes: "))) {
       return true;
@@ -89,7 +89,7 @@ public final class Prompt {
   }
 
   /**
-   * Asks the open questions of a plan that is to run now. The question about the number of changes
+   * Asks for any approvals that a plan still needs before it can run. The question about the number of changes
    * comes last, and counts only the changes that the user has selected.
    *
    * @param waits true if a restart can be postponed, because the request is for more than just the
@@ -180,8 +180,7 @@ public final class Prompt {
   }
 
   /**
-   * Offers a backup of anything that would be destroyed, unless the command line requests it for
-   * everything.
+   * Offers a backup of anything that would be destroyed, unless the command line already requests backups of everything.
    */
   private boolean backupFirst(Question question, ReviewRequest request) {
     BackupFirst.Offer offer = BackupFirst.offer(question, request);

@@ -4,7 +4,7 @@ import java.io.IOException;
 
 /**
  * Switches off the terminal's echo until this object is closed. Java's own console requires
- * standard output to be a terminal too, which it isn't if the answer is redirected to a file.
+ * standard output to be a terminal too, which isn't the case if the output is redirected to a file.
  */
 public final class TerminalEcho implements AutoCloseable {
   private final Thread atExit = new Thread(() -> stty("echo"));
