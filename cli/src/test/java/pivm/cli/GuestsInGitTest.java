@@ -92,7 +92,7 @@ class GuestsInGitTest extends GitScene {
     assertThat(proposed.out())
         .contains("\"state\": \"absent\"", "needs approval")
         .doesNotContain("--confirm", "pivm approve");
-    assertThat(proposed.err()).contains("The guest is destroyed only after that is merged");
+    assertThat(proposed.err()).contains("The guest is destroyed only after the proposal is merged");
     merge(proposed);
     assertThat(run(ExitCode.UNCONFIRMED, "gitops", "run", "--once").out()).contains("pivm approve");
     assertThat(memory(102)).isEqualTo("512");

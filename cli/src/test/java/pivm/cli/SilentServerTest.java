@@ -62,7 +62,7 @@ class SilentServerTest {
     InProcess.Result history = here.run("history");
     assertThat(history.exit()).isEqualTo(ExitCode.UNREACHABLE);
     assertThat(history.out()).contains("ct100");
-    assertThat(history.err()).contains("cannot be reached", "recorded here earlier");
+    assertThat(history.err()).contains("cannot be reached", "recorded earlier on this machine");
     for (String last : List.of("update hosts --last", "update containers --last")) {
       assertThat(here.run(last.split(" ")).exit()).as(last).isEqualTo(ExitCode.UNREACHABLE);
     }

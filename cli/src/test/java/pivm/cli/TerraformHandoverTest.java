@@ -164,7 +164,7 @@ class TerraformHandoverTest {
   void theStateOfAnotherClusterTakesNothing() throws IOException {
     InProcess.Result other = handOver(STATE.replaceAll("(ct|vm)(\\d{3})\"", "elsewhere$2\""));
     assertThat(other.exit()).as(other.toString()).isEqualTo(ExitCode.FAILED);
-    assertThat(other.err()).contains("None of the guests in the state are on this cluster");
+    assertThat(other.err()).contains("None of the guests in the state file are on this cluster");
     assertThat(folder.resolve("compute")).doesNotExist();
   }
 

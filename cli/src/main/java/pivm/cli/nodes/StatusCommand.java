@@ -235,7 +235,7 @@ public final class StatusCommand implements Command {
       return others || growth.isEmpty() ? "pivm health" : growth;
     }
     return planned.desired().guests().isEmpty() && !report.foreign().isEmpty()
-        ? "pivm import     writes manifests for existing guests; doesn't change the cluster"
+        ? "pivm import     adds guests to a manifest; doesn't change the cluster"
         : "";
   }
 

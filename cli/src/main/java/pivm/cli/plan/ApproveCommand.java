@@ -151,7 +151,7 @@ public final class ApproveCommand implements Command {
         throw new PivmException(
             ExitCode.FAILED,
             List.of(
-                "The decision on plan " + id + " no longer exists.",
+                "The decision with id " + id + " no longer exists.",
                 "To list them all: pivm approve"),
             null);
       }
