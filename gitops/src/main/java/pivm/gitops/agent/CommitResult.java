@@ -138,7 +138,7 @@ record CommitResult(
           SyncStatus.State.WAITS,
           "is applied except for "
               + CountedNouns.of(declined.size(), "declined change")
-              + ". That won't change until there is a new commit or someone approves it.",
+              + ". This won't change until a new commit arrives or someone gives approval.",
           declined,
           at);
     }

@@ -170,7 +170,7 @@ public final class FileHistory {
 
   private static GitException tooLong() {
     return new GitException(
-        GitException.Kind.UNUSABLE, "its lines were edited too often since the value was set");
+        GitException.Kind.UNUSABLE, "the manifest's lines have been edited too many times since the value was set");
   }
 
   private @Nullable FieldSource find(

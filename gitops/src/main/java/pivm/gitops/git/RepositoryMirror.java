@@ -168,7 +168,7 @@ public final class RepositoryMirror {
         asked.text().lines().map(line -> line.replaceFirst("^.*\trefs/heads/", "")).toList();
     String instead =
         heads.isEmpty()
-            ? ", and no other branch either: push a first commit"
+            ? ", and it has no other branches either; push an initial commit"
             : "; there "
                 + (heads.size() == 1 ? "is " : "are ")
                 + String.join(", ", heads.subList(0, Math.min(MOST_NAMED, heads.size())));

@@ -67,7 +67,7 @@ public record ReasonText(DateText dates, UnaryOperator<String> foreign) {
       lines.add(
           one.value() == null && !one.field().isEmpty()
               ? "Proxmox's default applies"
-              : "Not set by any recorded run of PIVM; user not recorded");
+              : "No recorded PIVM run set this value, and there is no record of who did");
     }
     return lines;
   }

@@ -28,8 +28,8 @@ final class Assistants {
     String may =
         switch (policy.mode()) {
           case OBSERVE -> "They have read-only access.";
-          case PROPOSE -> "They may create plans, but a person must approve each one.";
-          case OPERATE -> "They may apply changes that need no approval.";
+          case PROPOSE -> "Assistants may create plans, but a person must approve each one.";
+          case OPERATE -> "Assistants may apply changes that need no approval.";
         };
     List<Asked> asked =
         plans.stream()

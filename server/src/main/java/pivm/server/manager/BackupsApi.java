@@ -154,7 +154,7 @@ record BackupsApi(ClusterCache latest) {
         .map(RehearsalResult::at)
         .min(Comparator.naturalOrder())
         .map(oldest ->
-            "Shows each guest’s last rehearsal, run on a copy without a network; the oldest is from "
+            "Shows each guest’s last rehearsal, which ran on a copy with no network access. The oldest rehearsal is from "
                 + dates.day(oldest)
                 + ". "
                 + new BackupText(dates).summary(status))

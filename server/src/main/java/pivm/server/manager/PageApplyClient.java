@@ -39,7 +39,7 @@ record PageApplyClient(
   public PlanDecision decide(Proposal proposal) {
     PlanningResult planned = proposal.planned();
     if (!choice.fits(planned)) {
-      return refused("The changes you selected were modified before the run started.");
+      return refused("The plan for your selection changed before the run could start.");
     }
     SortedSet<String> leftOut = choice.leftOut(planned);
     PlanningResult chosen = planned.without(leftOut);

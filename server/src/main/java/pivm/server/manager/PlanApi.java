@@ -216,7 +216,7 @@ final class PlanApi implements PlanService {
     latest.view().next().declines().forEach(one -> said.add(one.question()));
     said.removeIf(one -> !one.key().equals(question) || !sheet.sight().sees(PlanSheet.vmid(one)));
     if (said.isEmpty()) {
-      return new RequestResult(false, "There is no longer an approval or refusal to withdraw.");
+      return new RequestResult(false, "The approval or refusal no longer exists, so there is nothing to withdraw.");
     }
     String against =
         sheet.judge().against(PermissionCheck.steps(sheet.planned().plan(), said.getFirst()));

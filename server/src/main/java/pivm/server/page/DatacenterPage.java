@@ -116,7 +116,7 @@ public final class DatacenterPage {
       common.add(
           field(
               new ObjectField(
-                  "state", "absent removes it, after an approval", List.of("present", "absent")),
+                  "state", "choose absent to remove the object; removal needs approval", List.of("present", "absent")),
               object.state() == ObjectState.TO_REMOVE ? "absent" : "present",
               "",
               sent));

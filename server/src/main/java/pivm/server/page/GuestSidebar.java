@@ -171,7 +171,7 @@ final class GuestSidebar {
     Html back =
         one.snapshot() && forms.may(Verb.ROLL_BACK)
             ? Html.of(
-                "<br><a href=\"{}\">Roll back</a> <span class=\"soft\">loses all changes since"
+                "<br><a href=\"{}\">Roll back</a> <span class=\"soft\">discards all changes made since"
                     + " then</span>",
                 PageRequestForm.address(
                     new PageRequest(Verb.ROLL_BACK, Integer.toString(guest.vmid()), one.name())))

@@ -148,7 +148,7 @@ public final class MaintenancePage {
         Html.when(
             !seen.returns(),
             new Html(
-                "<input name=\"reason\" maxlength=\"200\" aria-label=\"Reason\" placeholder=\"Reason, for others\">")),
+                "<input name=\"reason\" maxlength=\"200\" aria-label=\"Reason\" placeholder=\"Reason (shown to others)\">")),
         seen.returns() ? "Bring " + seen.node() + " back now" : "Empty " + seen.node() + " now",
         seen.time(),
         later(seen));

@@ -37,7 +37,7 @@ public final class NetworksPage {
             seen.nodes().stream().anyMatch(Node::reverts),
             new Html(
                 "<p class=\"small soft after\"><strong>Revert</strong> restores the interfaces from"
-                    + " before the last confirmed change. You have to confirm that too.</p>")),
+                    + " before the last confirmed change. A revert also has to be confirmed.</p>")),
         differ.isEmpty() ? Html.NONE : next(differ));
   }
 

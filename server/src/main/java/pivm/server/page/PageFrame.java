@@ -92,7 +92,7 @@ public record PageFrame(
         ? Html.NONE
         : Html.of(
             "<div class=\"alarm\" role=\"alert\"><strong>{} reverts to its previous network in {}"
-                + " s.</strong> Confirm the new one if it works. <a class=\"button\""
+                + " s.</strong> If the new configuration works, confirm it. <a class=\"button\""
                 + " href=\"/networks/{}\">Check and confirm</a></div>",
             open.node(),
             NetworksPage.left(open),

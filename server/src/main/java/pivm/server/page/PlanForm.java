@@ -44,7 +44,7 @@ final class PlanForm {
         Html.all(rows),
         may.isEmpty() ? Html.NONE : buttons(plan),
         typed(may),
-        plan.request().isAll() ? "Nothing else is changed." : "Only changes what is listed here.",
+        plan.request().isAll() ? "Nothing else is changed." : "Only the changes listed here are made.",
         Html.when(
             declines,
             Html.of(
@@ -217,7 +217,7 @@ final class PlanForm {
             "defers",
             said,
             "At its next restart",
-            "keeps its current values until then"),
+            "the guest keeps its current values until then"),
         choice(
             name,
             "leave",

@@ -195,7 +195,7 @@ public final class PlanPage {
 
   private static Html trial() {
     return Html.of(
-        "<p class=\"with-note slim after\"><a class=\"button\" href=\"{}\">{}</a><small>from the latest backups, without a network; no guest is changed</small></p>",
+        "<p class=\"with-note slim after\"><a class=\"button\" href=\"{}\">{}</a><small>uses copies restored from the latest backups, with no network; no guest is changed</small></p>",
         PageRequestForm.address(PageRequest.TRY_ALL),
         PageRequest.Verb.TRY.title());
   }

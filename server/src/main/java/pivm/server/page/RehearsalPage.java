@@ -87,7 +87,7 @@ public final class RehearsalPage {
                 case START ->
                     List.of(
                         "The copy didn’t start",
-                        "Copies have no devices, bind mounts or hookscript. The output shows whether one of these is the cause.");
+                        "Copies have no devices, bind mounts or hookscript. The output shows whether the lack of one of these caused the failure.");
                 case CHECK ->
                     List.of(
                         "The copy failed its health check",
@@ -106,8 +106,8 @@ public final class RehearsalPage {
           case IMPOSSIBLE ->
               "It is a folder or device of the node, which Proxmox never backs up with a container. Back it up separately.";
           case EXCLUDED -> "Its backup option is off. " + loss;
-          case INCLUDED -> "Its backup option is on now, so the next backup includes it.";
-          case UNKNOWN -> "The copy ran without its data.";
+          case INCLUDED -> "Its backup option is now enabled, so it will be included in the next backup.";
+          case UNKNOWN -> "The copy ran without this disk’s data.";
         },
         Html.when(
             disk.mayInclude(),
@@ -122,7 +122,7 @@ public final class RehearsalPage {
     RehearsedCopy copy = result.copy();
     CopyPhase ended = ended(result);
     if (ended == CopyPhase.NEEDS) {
-      return List.of(step(false, "Bring back the guests that it needs", Duration.ZERO));
+      return List.of(step(false, "Restore the guests that it depends on", Duration.ZERO));
     }
     List<Html> steps = new ArrayList<>();
     steps.add(

@@ -20,7 +20,7 @@ final class WelcomePage {
         """,
         title(first.guests()),
         first.guests() == 0
-            ? "Declare the first one, and PIVM creates it."
+            ? "Declare your first guest, and PIVM will create it."
             : "Import them to manage them from git. None of these steps changes anything on"
                 + " Proxmox.",
         asked.isEmpty()
@@ -62,7 +62,7 @@ final class WelcomePage {
 
   private static Html adopt(First first, PageFrame frame) {
     return Html.of(
-        "<h2>Import the guests</h2><p>Writes their current configuration to a manifest and opens a"
+        "<h2>Import the guests</h2><p>PIVM writes their current configuration to a manifest and opens a"
             + " proposal.</p>{}",
         follows(first)
             ? Html.of(
@@ -72,7 +72,7 @@ final class WelcomePage {
                 frame.field(),
                 Html.when(first.proposals() == 0, new Html(" class=\"main\"")),
                 first.guests() == 1 ? "it" : "all " + NumberText.of(first.guests()))
-            : new Html("<p class=\"soft\">The button appears when a repository is connected.</p>"));
+            : new Html("<p class=\"soft\">The import button appears once a repository is connected.</p>"));
   }
 
   private static Html declare() {
