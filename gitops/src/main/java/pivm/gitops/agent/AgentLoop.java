@@ -17,7 +17,7 @@ public final class AgentLoop {
   private static final int MOST_DOUBLINGS = 6;
   private static final Duration LONGEST = Duration.ofMinutes(15);
 
-  /** Interval for checking the wake-up file, which costs almost nothing. */
+  /** The interval between checks of the wake-up file. A check costs almost nothing. */
   private static final Duration GLANCE = Duration.ofMillis(250);
 
   private static final Duration REST = Duration.ofSeconds(2);
@@ -31,7 +31,7 @@ public final class AgentLoop {
   private final AgentLimiter gate;
   private int failures;
 
-  /** The number of consecutive checks that a signal started early. */
+  /** The number of consecutive checks that ran early because of a wake-up signal. */
   private int hints;
 
   private @Nullable GitAgent agent;
@@ -190,7 +190,7 @@ public final class AgentLoop {
     trouble = failed;
   }
 
-  /** Reports a status unless it was the last one reported. */
+  /** Reports a status unless it is the same as the previously reported status. */
   private SyncStatus once(SyncStatus now) {
     SyncStatus before = told;
     SyncStatus same = before == null ? now : now.after(before);

@@ -106,7 +106,7 @@ public record AgentState(
         });
   }
 
-  /** Deletes the state, because the cluster follows another repository. */
+  /** Deletes the state when the cluster switches to another repository. */
   public static void forget(Store store) {
     store.change(DOCUMENT, _ -> Json.Null.NULL);
   }
@@ -129,8 +129,7 @@ public record AgentState(
   }
 
   /**
-   * Returns a copy whose status describes an obstacle that prevents a check or keeps the newest
-   * commit from being applied.
+   * Returns a copy whose status explains why the repository can't be checked or the newest commit can't be applied.
    */
   AgentState with(SyncStatus other) {
     return new AgentState(
@@ -152,7 +151,7 @@ public record AgentState(
         outcome.state() == SyncStatus.State.DIFFERS ? other.and(outcome.sentence()) : other);
   }
 
-  /** Returns a copy in which everything is due immediately. */
+  /** Returns a copy of this state in which all pending work is due immediately. */
   AgentState dueNow() {
     return new AgentState(
         applied, accepted, seen, left, 0, tried, Instant.EPOCH, outcome, status, reached);
@@ -250,8 +249,7 @@ public record AgentState(
   }
 
   /**
-   * The state after the cluster was compared with the applied commit. Differences are reported
-   * first, together with the remaining part of the commit.
+   * The state after the cluster was compared with the applied commit. The status reports any differences first, and also mentions the unapplied part of the commit.
    */
   AgentState compared(SyncStatus result, Instant now) {
     if (isBeside(result)) {

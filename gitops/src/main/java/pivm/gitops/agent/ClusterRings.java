@@ -45,8 +45,7 @@ record ClusterRings(List<ManagedCluster> before, Duration rest, String version) 
   record Passage(@Nullable Commit commit, String waits) {}
 
   /**
-   * @throws PivmException if settings name a cluster that doesn't follow git from here, or one that
-   *     waits for this one
+   * @throws PivmException if the settings name a cluster that has no git agent on this machine, or a cluster that itself waits for this cluster
    */
   static ClusterRings of(Workspace settings, String version) {
     var clusters = new ManagedClusters(settings);
@@ -131,7 +130,7 @@ record ClusterRings(List<ManagedCluster> before, Duration rest, String version) 
     return ill.isEmpty() ? new Passage(ready, waits) : new Passage(null, ill);
   }
 
-  /** Returns true if a person allowed this cluster to move ahead of the earlier ones. */
+  /** Returns true if a person has allowed this cluster to apply a commit before the clusters it normally waits for. */
   private static boolean isBehind(Commit ready, String applied, RepositoryMirror mirror)
       throws InterruptedException {
     Commit here = mirror.find(applied);

@@ -19,7 +19,7 @@ final class CommitRefusal extends Exception {
     this.details = List.copyOf(details);
   }
 
-  /** Converts the refusal to an error for a command that requested the commit's plan. */
+  /** Converts the refusal to an error, which is shown when a command asks for the commit's plan. */
   PivmException failure() {
     return new PivmException(
         ExitCode.BAD_MANIFEST, details.isEmpty() ? List.of(sentence()) : details, this);

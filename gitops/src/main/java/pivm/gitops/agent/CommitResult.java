@@ -30,7 +30,7 @@ import pivm.engine.run.progress.StepResult;
 import pivm.gitops.git.Commit;
 
 /**
- * The result of applying a commit, or the remaining part of one.
+ * The result of applying a whole commit or its remaining part.
  *
  * @param declines the changes that people have declined
  */
@@ -40,7 +40,7 @@ record CommitResult(
   private static final Pattern GUEST = Pattern.compile("(?:vm|lxc) (\\d{1,9})\\b.*");
 
   /**
-   * @param again true if the commit was complete before, and manual changes were reverted
+   * @param again true if the commit had already been fully applied and this run reverted manual changes
    */
   static CommitResult of(
       Commit commit, boolean again, ApplyOutcome outcome, List<Answer> declines) {

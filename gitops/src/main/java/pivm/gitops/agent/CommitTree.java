@@ -116,7 +116,7 @@ record CommitTree(Commit commit, Path folder, Workspace site) {
     }
   }
 
-  /** The sentence states the first error, and the details give its location. */
+  /** The status message states the first error, and the status details give its location. */
   private CommitRefusal wrong(List<Finding> errors) {
     Finding first = errors.getFirst();
     int more = errors.size() - 1;

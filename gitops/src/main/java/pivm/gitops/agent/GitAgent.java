@@ -80,8 +80,7 @@ public final class GitAgent {
   }
 
   /**
-   * Returns true if the repository could not be read at the last check; its server is contacted
-   * less often then.
+   * Returns true if the repository could not be read at the last check; in that case, the git server is contacted less often.
    */
   boolean isUnread() {
     return unread;

@@ -26,7 +26,7 @@ public final class ShutdownSignal {
     return asked;
   }
 
-  /** From now on, the signal is passed to the run. */
+  /** Forwards any later stop request to the run. */
   synchronized void during(StopSignal other) {
     run = other;
     if (asked) {

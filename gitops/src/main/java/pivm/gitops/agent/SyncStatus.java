@@ -41,7 +41,7 @@ public record SyncStatus(
     SUSPENDED
   }
 
-  /** Stored states may lack the plain sentence and the start time. */
+  /** A stored status may lack the plain version of its sentence and its start time. */
   @SuppressWarnings("NullAway") // A component that isn't stored is read as null.
   public SyncStatus {
     plain = Objects.requireNonNullElse(plain, sentence);
@@ -63,7 +63,7 @@ public record SyncStatus(
     return new SyncStatus(state, sentence, plain, all, since);
   }
 
-  /** Returns the earlier status if it is the same, so that its time is kept. */
+  /** Returns the earlier status if nothing has changed, so that the original timestamp is kept. */
   SyncStatus after(SyncStatus before) {
     boolean same =
         state == before.state && sentence.equals(before.sentence) && details.equals(before.details);

@@ -178,8 +178,7 @@ public final class ManagedClusters {
   }
 
   /**
-   * Returns the cluster that the local settings also refer to. If they don't name a cluster,
-   * returns the only one. Returns null if there is no such cluster.
+   * Returns the git-following cluster that the local settings refer to. If they don't name a cluster and only one exists, returns that cluster. Returns null if there is no such cluster.
    *
    * @throws PivmException if several match
    */

@@ -42,7 +42,7 @@ public interface Forge {
   /** Returns the login of the token's owner. */
   String login() throws GitException, InterruptedException;
 
-  /** The address to push branches to with the same token. */
+  /** The address to which branches are pushed, using the same token as the API. */
   RepositoryAddress address();
 
   /**

@@ -108,7 +108,7 @@ final class ForgeApi {
   }
 
   /**
-   * Reads all objects of a list, including its further pages.
+   * Reads all objects from every page of a paginated list.
    *
    * @param path with or without a query: {@code /pulls?state=open}
    */
@@ -133,7 +133,7 @@ final class ForgeApi {
   }
 
   /**
-   * @throws GitException if there is no response; an HTTP error is a response
+   * @throws GitException if the server doesn't respond; an HTTP error status is returned normally
    */
   private Answer call(String method, String path, @Nullable Json body)
       throws GitException, InterruptedException {
@@ -198,7 +198,7 @@ final class ForgeApi {
             + CLOCK.format(until.atZone(ZoneId.systemDefault())));
   }
 
-  /** Returns the end of the rate limit if the response reports one, otherwise null. */
+  /** Returns the time at which the rate limit ends; null if the response reports no rate limit. */
   private static @Nullable Instant pause(HttpResponse<?> response) {
     int status = response.statusCode();
     HttpHeaders headers = response.headers();

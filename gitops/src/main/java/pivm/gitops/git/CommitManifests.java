@@ -112,7 +112,7 @@ public final class CommitManifests {
     return wanted;
   }
 
-  /** Each object follows a line {@code OBJECT blob SIZE} and ends with a line break. */
+  /** Each object is preceded by the line {@code OBJECT blob SIZE} and ends with a line break. */
   private static void write(List<TreeFile> files, byte[] contents, Path folder) throws IOException {
     int at = 0;
     for (TreeFile file : files) {

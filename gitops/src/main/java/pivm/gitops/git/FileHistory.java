@@ -53,7 +53,7 @@ public final class FileHistory {
     this.path = path;
   }
 
-  /** The history in the copy of a followed repository. */
+  /** Reads the history from the local copy of a followed repository. */
   public static FileHistory of(RepositoryMirror mirror, Commit commit, String path) {
     return new FileHistory(mirror.git(), commit.id(), path);
   }

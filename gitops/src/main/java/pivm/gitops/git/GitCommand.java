@@ -144,7 +144,7 @@ final class GitCommand {
     }
   }
 
-  /** Also ends the child processes of ssh, which would keep the pipes open. */
+  /** Also kills ssh's child processes, which would otherwise keep the pipes open. */
   private static void end(Process process) {
     // Searching reads all of /proc, and a process that has exited has no children.
     if (process.isAlive()) {

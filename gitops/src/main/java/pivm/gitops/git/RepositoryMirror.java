@@ -220,14 +220,14 @@ public final class RepositoryMirror {
     }
   }
 
-  /** Returns a limited number of the commits that follow one commit up to another, newest first. */
+  /** Returns the commits after one commit, up to and including another. The list is limited in length and sorted newest first. */
   public List<Commit> between(String earlier, Commit later, int most)
       throws GitException, InterruptedException {
     return commits(
         local(List.of("log", "-z", "-" + most, FORM, earlier + ".." + later.id(), "--")).text());
   }
 
-  /** Reads the commits that {@code git log -z} prints in the format {@link #FORM}. */
+  /** Parses the commits that {@code git log -z} prints in the format {@link #FORM}. */
   static List<Commit> commits(String log) {
     var commits = new ArrayList<Commit>();
     String[] parts = log.split("\0", -1);
@@ -237,7 +237,7 @@ public final class RepositoryMirror {
     return commits;
   }
 
-  /** Returns the removed and added lines of a commit with their files: {@code -…}, {@code +…}. */
+  /** Returns the lines that a commit removes and adds, along with their file names: {@code -…}, {@code +…}. */
   public List<String> difference(Commit before, Commit after)
       throws GitException, InterruptedException {
     return local(

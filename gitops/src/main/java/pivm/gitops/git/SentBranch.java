@@ -5,7 +5,7 @@ import java.util.List;
 
 /** A branch with PIVM's prefix on the server. Anyone with push access could have created it. */
 public record SentBranch(String name, Commit commit) {
-  /** The ref prefix for these branches in a copy. */
+  /** The ref prefix for proposal branches in the local copy of the repository. */
   static final String KEPT = "refs/sent/";
 
   private static final int PARTS = 5;

@@ -235,7 +235,7 @@ public record ApprovalNeed(Needs needs, String why) {
   }
 
   /**
-   * Returns true if the plan undoes a run, unless an assistant applied that run without approval.
+   * Returns true if the plan undoes a run. Runs that an assistant applied without approval don't count.
    */
   private static boolean undoesPeople(Json.Obj resolved, PlanRecords records) {
     return resolved.text("task", "").equals("undo")

@@ -43,7 +43,7 @@ public record AssistantPolicy(Mode mode, boolean stopped, boolean hasRead, Assis
     return CODEC.read(USUAL, store.read(DOCUMENT).asObject());
   }
 
-  /** Unknown modes from later versions get the fewest permissions. */
+  /** An unknown mode, written by a later version, is treated as the most restrictive mode. */
   private static Mode mode(Json word) {
     for (Mode one : Mode.values()) {
       if (one.word().equals(word.asText())) {

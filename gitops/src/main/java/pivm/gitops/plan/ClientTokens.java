@@ -35,7 +35,7 @@ public record ClientTokens(Store store) {
   }
 
   /**
-   * Creates a token and revokes an earlier one of the same client and user.
+   * Creates a token and revokes any earlier token for the same client and user.
    *
    * @return the token, which can't be shown again
    * @throws IllegalArgumentException if the actor is not a person

@@ -36,7 +36,7 @@ record ManifestFolder(Workspace site, Path root) {
   private static final Duration LONGEST_RUN = Duration.ofDays(7);
 
   /**
-   * @throws PivmException if the workspace names a single manifest
+   * @throws PivmException if the workspace points to a single manifest file instead of a folder
    */
   static ManifestFolder of(Workspace site) {
     String named = site.settings().text(SettingKeys.MANIFEST);

@@ -31,7 +31,7 @@ public final class PlanTopic {
     return title(plan.resolved());
   }
 
-  /** Returns the complete title, for people who approve the plan. */
+  /** Returns the full title, which is shown to the people who approve the plan. */
   public static String words(PlanRecord plan) {
     return words(plan.resolved());
   }

@@ -119,7 +119,7 @@ record RunWords(State state, String run, String told, boolean untouched) {
     return steps.isEmpty() ? "" : word + ": " + String.join(", ", steps);
   }
 
-  /** For steps on nodes and images, the reason is PIVM's own text. */
+  /** For steps on nodes and images, the failure reason is written by PIVM itself. */
   private static String why(StepResult step) {
     boolean guest = step.step().matches("\\d+/.*");
     return step.done() || guest || step.message().isEmpty()

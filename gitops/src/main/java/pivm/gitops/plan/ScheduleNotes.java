@@ -14,7 +14,7 @@ import pivm.engine.report.PrintableText;
 import pivm.engine.workspace.Workspace;
 import pivm.proxmox.json.Json;
 
-/** Explains the settings of updates to an assistant, and to the person who approves its plan. */
+/** Explains the update settings to an assistant, and to the person who approves its plan. */
 public record ScheduleNotes(Workspace site) {
   private static final String HOSTS = "host_updates";
   private static final String GUESTS = "container_updates";

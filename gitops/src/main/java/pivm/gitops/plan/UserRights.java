@@ -23,7 +23,7 @@ import pivm.proxmox.json.Json;
  */
 public record UserRights(String user, AccessRights rights) {
 
-  /** The user's own account is used to connect, so that Proxmox checks the rights. */
+  /** PIVM connects with the user's own account, so Proxmox checks the permissions itself. */
   public static UserRights ofProxmox() {
     return new UserRights("", AccessRights.all());
   }

@@ -116,7 +116,7 @@ record MergeEffects(
   }
 
   /**
-   * Returns null if another run is in the way. Output from guests is never included in comments.
+   * Returns null if another run blocks the test. Output from guests is never included in comments.
    */
   private @Nullable Answer tried(MergePreview cluster, Commit merged, PlanningResult planned)
       throws GitException, InterruptedException {

@@ -20,7 +20,7 @@ import pivm.gitops.git.OutgoingCommits;
 import pivm.gitops.git.RepositoryAddress;
 
 /**
- * Sends proposals, with a token or an ssh key that must not be able to change the watched branch.
+ * Sends proposals using a token or an ssh key. That login must not be able to change the watched branch.
  *
  * @param forge that shows them; null if the forge is unknown
  */
@@ -59,7 +59,7 @@ public record ProposalDelivery(OutgoingCommits outgoing, String into, @Nullable 
         forge);
   }
 
-  /** Returns the ssh key that sends proposals if there is no token. */
+  /** Returns the ssh key that is used to push proposals when no token is configured. */
   public static Path key(Workspace settings) {
     String named = settings.settings().text(GitKeys.PUSH_KEY);
     return named == null
@@ -68,7 +68,7 @@ public record ProposalDelivery(OutgoingCommits outgoing, String into, @Nullable 
   }
 
   /**
-   * Verifies that this login can't change the watched branch without a person.
+   * Verifies that this login can't change the watched branch without a person's approval.
    *
    * @param head its newest commit
    * @throws PivmException if it could

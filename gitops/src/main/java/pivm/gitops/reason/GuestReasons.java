@@ -14,7 +14,7 @@ import pivm.proxmox.json.Json;
  * @param unknown what could not be looked up, with the reason
  */
 public record GuestReasons(int vmid, String guest, List<Reason> fields, List<String> unknown) {
-  /** The start of the sentence about a manifest that can't be read. */
+  /** The prefix of the message that reports an unreadable manifest. */
   static final String MANIFEST = "the manifest: ";
 
   public GuestReasons {

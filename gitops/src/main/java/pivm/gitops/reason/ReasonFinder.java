@@ -110,7 +110,7 @@ public final class ReasonFinder {
   }
 
   /**
-   * @param typed true if a person has typed the fields, so that they may be wrong
+   * @param typed true if a person typed the field names, which may therefore be invalid
    */
   private GuestReasons find(List<String> named, boolean typed) throws InterruptedException {
     List<String> fields =
@@ -171,7 +171,7 @@ public final class ReasonFinder {
         null);
   }
 
-  /** Returns the fields that were changed last; an empty name if no change is known. */
+  /** Returns the most recently changed fields, or an empty field name if no change is known. */
   private List<String> latest(List<ActivityEntry> deeds) {
     record Named(Instant at, String field) {}
     List<Named> all = new ArrayList<>();

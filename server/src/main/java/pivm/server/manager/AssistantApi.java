@@ -70,7 +70,7 @@ public final class AssistantApi implements AutoCloseable {
   }
 
   /**
-   * Returns the services by cluster name. With the empty name, the token determines the cluster.
+   * Returns the services by cluster name. The service stored under the empty name selects the cluster from the client's token.
    */
   public Map<String, AssistantService> services() {
     Map<String, Tools> all = clusters;

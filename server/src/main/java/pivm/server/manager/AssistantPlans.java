@@ -211,7 +211,7 @@ record AssistantPlans(ManagerFactory managers, String version) {
         DIGITS);
   }
 
-  /** A single answer applies to everything that is destroyed. */
+  /** A single answer applies to everything that the plan destroys. */
   private static BackupFirst.@Nullable Offer backup(@Nullable Proposal proposal) {
     List<BackupFirst.Offer> offers =
         saved(proposal).stream()

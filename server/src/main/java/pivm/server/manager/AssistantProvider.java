@@ -4,8 +4,7 @@ import pivm.engine.workspace.Workspace;
 import pivm.server.service.AssistantService;
 
 /**
- * Answers AI assistants in the process of the web page. It is loaded as a service, so that only the
- * server starts it.
+ * Handles requests from AI assistants inside the process that serves the web page. It is loaded as a service, so that only the server starts it.
  */
 public interface AssistantProvider {
 

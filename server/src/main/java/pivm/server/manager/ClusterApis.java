@@ -12,7 +12,7 @@ import pivm.proxmox.TimeSource;
 import pivm.proxmox.https.Endpoint;
 import pivm.server.service.ClusterService;
 
-/** The APIs of all clusters that one manager is responsible for. */
+/** Holds the API of each cluster that the manager is responsible for. */
 public final class ClusterApis implements AutoCloseable {
   private final String version;
   private final TimeSource time;

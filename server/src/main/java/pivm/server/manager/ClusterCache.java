@@ -51,7 +51,7 @@ final class ClusterCache {
   /** How long a page waits for a new reading before it shows the previous one. */
   private static final Duration PATIENCE = Duration.ofSeconds(5);
 
-  /** The wait for a large cluster, which leaves the rest of a second to build the page. */
+  /** How long a page waits for data from a large cluster. The limit leaves enough time to build the page within one second. */
   private static final Duration SOON = Duration.ofMillis(400);
 
   /**
@@ -68,7 +68,7 @@ final class ClusterCache {
    */
   private static final int MOST_PLANS = 20;
 
-  /** Like {@code pivm apply}: networks are only changed on request. */
+  /** As with {@code pivm apply}, networks are only changed when explicitly requested. */
   static final Request.Reconcile ALL = Request.Reconcile.usual();
 
   private final ManagerFactory managers;
@@ -272,7 +272,7 @@ final class ClusterCache {
     return view;
   }
 
-  /** Returns the last observation if only later changes need reading; null to read all guests. */
+  /** Returns the last observation if it is enough to read what has changed since then; null if all guests must be read. */
   private @Nullable EarlierObservation earlier(CachedReading<View> look, View before) {
     Inventory inventory = before.planned().inventory();
     boolean changed = !isCurrent(look, before, USABLE);

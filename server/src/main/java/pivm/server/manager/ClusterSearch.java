@@ -97,7 +97,7 @@ final class ClusterSearch {
     return fleet.found(rights, hits).stream().map(node -> node.with(stopped(node, found))).toList();
   }
 
-  /** Stopped guests use no memory, but are counted too. */
+  /** Stopped guests are included in the count, although they use no memory. */
   private static Pile stopped(NodeView node, List<GuestLine> found) {
     long number =
         found.stream()

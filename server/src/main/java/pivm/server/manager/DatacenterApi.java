@@ -104,7 +104,7 @@ record DatacenterApi(ClusterCache latest) {
             : field.constraint().words());
   }
 
-  /** Returns null for an object that is declared absent and doesn't exist. */
+  /** Returns null if the object is declared as absent and doesn't exist on the cluster. */
   private static @Nullable ObjectLine line(
       ClusterCollection row,
       String id,

@@ -258,7 +258,7 @@ record GuestOverview(
         .toList();
   }
 
-  /** Merges identical piles and puts the largest guests first. */
+  /** Merges identical groups of guests and puts the largest guests first. */
   private static List<Pile> joined(List<Pile> single) {
     var counts =
         new TreeMap<Pile, Integer>(

@@ -35,7 +35,7 @@ final class ImageApi implements ManagedKinds.Source {
     this.time = time;
   }
 
-  /** Finds images by search terms. Old lists are renewed in the background. */
+  /** Finds images by search terms. Outdated image lists are refreshed in the background. */
   List<Other> find(AccessRights rights, Predicate<String> fits) {
     var inventory = latest.view().planned().inventory();
     List<ImageState> seen =

@@ -29,7 +29,7 @@ import pivm.server.service.LoadView;
 import pivm.server.service.LoadView.Chart;
 import pivm.server.service.LoadView.Span;
 
-/** Prepares the load of a guest or node for its page. */
+/** Prepares the load statistics shown on the page of a guest or node. */
 final class LoadCharts {
   private static final int HOUR = 3600;
   private static final int MINUTE = 60;
@@ -143,7 +143,7 @@ final class LoadCharts {
     return growths.stream().distinct().toList();
   }
 
-  /** Marks the task that the summary names, if it started within the last hour. */
+  /** Marks the task mentioned in the summary if that task started within the last hour. */
   private static LoadView.@Nullable Mark mark(
       @Nullable LoadSeries series, @Nullable NodeLoad node, DateText dates) {
     if (series == null

@@ -26,8 +26,7 @@ import pivm.server.service.ServiceUnavailable;
 /** Starts scheduled maintenances when their window has opened. */
 final class MaintenanceTimer implements AutoCloseable {
   /**
-   * This interval is also the head start given to a command that is waiting for the same
-   * maintenance.
+   * If a command is waiting to run the same maintenance, it gets a head start of this length.
    */
   private static final Duration TICK = Duration.ofSeconds(30);
 

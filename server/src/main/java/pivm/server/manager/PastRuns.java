@@ -136,7 +136,7 @@ final class PastRuns {
         done || outcome == null ? List.of() : outcome.log());
   }
 
-  /** Returns the view of a step that was never sent or had nothing to send. */
+  /** Returns the view of a step that was never sent to Proxmox or that needed no request. */
   private static StepView unsent(
       JournalRecord.Outcome outcome, JournalRecord.RunStarted start, IntFunction<String> names) {
     int vmid = RunBoard.vmid(outcome.step());

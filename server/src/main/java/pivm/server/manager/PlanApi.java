@@ -56,7 +56,7 @@ final class PlanApi implements PlanService {
     this.time = time;
   }
 
-  /** Returns the open questions of the whole plan that a user may see. */
+  /** Returns those of the full plan's unanswered questions that the user may see. */
   static List<Question> questions(ClusterCache.View view, AccessRights rights) {
     return PlanSheet.questions(view.next(), view.next().planned()).stream()
         .filter(one -> GuestOverview.sees(rights, PlanSheet.vmid(one)))
@@ -136,7 +136,7 @@ final class PlanApi implements PlanService {
     }
   }
 
-  /** Narrows a request to apply all declarations down to the selected guests. */
+  /** Restricts an "apply all" request to the selected guests. */
   private static Request request(PageRequest request, PlanSelection choice) {
     if (!request.isAll() || !choice.steps().isEmpty()) {
       return PageRequests.request(request);
@@ -295,7 +295,7 @@ final class PlanApi implements PlanService {
         .orElse("Nothing was approved.");
   }
 
-  /** Checks all steps including backups, since each needs privileges. */
+  /** Checks the user's permissions for all steps, including backups, since each step requires privileges. */
   private static String against(PermissionCheck judge, List<Step> steps) {
     String against = judge.against(steps.stream().map(Step::id).toList());
     return against.isEmpty() ? "" : against + " Nothing was done.";

@@ -33,7 +33,7 @@ final class PlanFilter {
               + "|(?:/vms/)?(?<path>\\d{3,9})(?:/[a-z-]+)?(?![\\p{L}\\d._-])"
               + "|[\\p{L}\\d](?:[\\p{L}\\d._-]*[\\p{L}\\d])?");
 
-  /** Matches terminal commands in messages that the page replaces with buttons. */
+  /** Matches the terminal commands in messages; the page replaces these commands with buttons. */
   private static final Pattern BUTTON =
       Pattern.compile("(?:\\. Release it)?: pivm guest (?:release|reboot|start) \\d+\\.?$");
 

@@ -18,7 +18,7 @@ import pivm.engine.rails.Question;
 import pivm.server.service.PlanService.Submission;
 
 /**
- * The part of a plan that a user selected. Only this is applied, exactly as it was shown.
+ * The part of a plan that a user selected. Only this part is applied, exactly as it was shown.
  *
  * @param done the changes to each guest, by VMID
  * @param steps selected steps that don't concern a guest
@@ -123,7 +123,7 @@ record PlanSelection(
   }
 
   /**
-   * Returns the answers to the questions of a plan that is reduced to the selection. Because the
+   * Returns the answers for a plan that has been reduced to the user's selection. Because the
    * user selected each guest, the number of simultaneous changes counts as approved too.
    */
   List<Answer> given(PlanningResult chosen) {

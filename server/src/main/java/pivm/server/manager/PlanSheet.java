@@ -94,7 +94,7 @@ final class PlanSheet {
     return judge;
   }
 
-  /** Checks the permissions for the plan as answered, because a backup requires a privilege too. */
+  /** Checks the permissions with the user's answers taken into account, because a requested backup also requires a privilege. */
   PermissionCheck judge(PlanningResult answered) {
     return PermissionCheck.of(answered.request(), rights);
   }

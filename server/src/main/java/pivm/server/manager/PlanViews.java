@@ -102,7 +102,7 @@ record PlanViews(
     return guest == null || guest.name().isEmpty() ? "guest " + vmid : guest.name();
   }
 
-  /** Returns the results of the rails, with the approvals that the person may give. */
+  /** Returns the results of the safety rails, along with the approvals that the user may give. */
   private List<RailCheck> rails() {
     List<RailCheck> rails =
         RailChecks.of(

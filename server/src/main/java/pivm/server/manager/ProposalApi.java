@@ -53,8 +53,7 @@ final class ProposalApi implements ProposalService {
   private volatile @Nullable Proposals proposals;
 
   /**
-   * The effect of merging each branch. It is kept here because only a forge can store it with the
-   * proposal.
+   * The effect of merging each branch. It is cached here because, without a forge, it can't be stored with the proposal.
    */
   private final Map<String, String> plans = new ConcurrentHashMap<>();
 
@@ -332,7 +331,7 @@ final class ProposalApi implements ProposalService {
     };
   }
 
-  /** Returns the open proposals as last read. An old list is renewed in the background. */
+  /** Returns the open proposals as last read. If the list is outdated, it is refreshed in the background. */
   List<Proposals.Open> open(AccessRights rights) {
     Proposals found = proposals;
     List<Proposals.Open> open =

@@ -83,12 +83,12 @@ final class RunBoard implements RunEventListener {
     return title.equals(UNTOUCHED);
   }
 
-  /** True if the plan of the last run is known here. */
+  /** True if this process knows the plan of the last run. */
   synchronized boolean announced() {
     return !operations.isEmpty();
   }
 
-  /** Receives the plan of the next run, which supplies the descriptions of the steps. */
+  /** Receives the next run's plan, from which the step descriptions are taken. */
   synchronized void announce(PlanReport plan, DateText dates) {
     operations.clear();
     plan.steps().forEach(line -> operations.put(line.id(), line.step().operation()));
@@ -105,7 +105,7 @@ final class RunBoard implements RunEventListener {
     going = true;
   }
 
-  /** Prefers a description with values to a single word, and a single word to no description. */
+  /** Picks the most informative description: one that includes values if possible, otherwise a single word. */
   private static String aim(PlanGroup.Line line) {
     boolean lost = line.sign() == PlanSign.DESTROYS;
     return lost || line.what().isEmpty() ? line.word() : line.what();
@@ -226,7 +226,7 @@ final class RunBoard implements RunEventListener {
   }
 
   /**
-   * Returns the state of the run from its events, without the details that only its record has.
+   * Builds the run's state from its events. Details that are only stored in the run's record are missing.
    *
    * @param names the guests' names by VMID
    */

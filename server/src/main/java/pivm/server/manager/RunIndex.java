@@ -106,7 +106,7 @@ record RunIndex(List<Entry> entries) {
   }
 
   /**
-   * Summarizes a run. For a run that hasn't ended, lists its changes except those that it skips.
+   * Summarizes a run. If the run hasn't ended, the summary lists all changes that aren't skipped.
    */
   static String what(Run run, List<String> changes) {
     if (run.ended() != null) {

@@ -124,7 +124,7 @@ final class RunStarter {
     }
   }
 
-  /** Git still declares what was undone, so the next commit would reapply it. */
+  /** Git still declares the values that were undone, so the next commit would reapply them. */
   private void proposeUndone(ClusterManager manager, Actor person, ApplyOutcome outcome)
       throws InterruptedException {
     List<EntryEdit> edits = outcome.proposal().edits();

@@ -48,7 +48,7 @@ final class SideReadings {
     return value(view, key, basis, FIRST, source);
   }
 
-  /** Variant for a value that is only valid for its key and is worth waiting longer for. */
+  /** This variant waits longer, and only uses a cached value if it was read for the same key. */
   <T> @Nullable T exact(ClusterCache.View view, Object key, ClusterCache.Reading<T> source) {
     return value(view, key, key, ClusterCache.AT_ONCE, source);
   }

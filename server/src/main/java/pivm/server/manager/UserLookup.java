@@ -160,7 +160,7 @@ final class UserLookup {
     return rights(visitor, false);
   }
 
-  /** Returns the current rights, to be used before a change. */
+  /** Returns the user's current permissions; call this before making a change. */
   AccessRights rightsNow(LoggedInUser visitor) {
     return rights(visitor, true);
   }

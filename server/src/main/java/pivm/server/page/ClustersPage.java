@@ -17,7 +17,7 @@ import pivm.server.service.ClusterStanding.Group;
 public final class ClustersPage {
   private static final Duration OLD = Duration.ofMinutes(10);
 
-  /** With more clusters than this, the healthy ones are drawn smaller. */
+  /** If there are more clusters than this, the healthy ones are drawn smaller. */
   private static final int FEW = 6;
 
   private static final int MOST_NAMED = 2;

@@ -76,7 +76,7 @@ final class DaysChart {
         LEGEND);
   }
 
-  /** Returns the line of a day; negative if it isn't shown. */
+  /** Returns the chart row for a day; negative if the day isn't shown. */
   private int lane(Instant at) {
     long days = today.toEpochDay() - at.atZone(zone).toLocalDate().toEpochDay();
     return days >= 0 && days < DAYS ? (int) days : -1;

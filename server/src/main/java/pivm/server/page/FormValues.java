@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The values of a rejected form, so that the user doesn't have to enter them again.
+ * Keeps the values from a rejected form, so that the user doesn't have to enter them again.
  *
  * @param fields by name
  * @param refusal the reason; empty if there is none

@@ -5,7 +5,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.report.GuestState;
 
-/** The texts for guest states in headings, and their names in URLs and style sheets. */
+/** Provides each guest state's heading text, and the name used for the state in URLs and style sheets. */
 public final class GuestStateText {
 
   /** {@code Differs from git}. */
@@ -15,7 +15,7 @@ public final class GuestStateText {
     return Character.toUpperCase(text.charAt(0)) + text.substring(1);
   }
 
-  /** The name of a state in addresses and style sheets. */
+  /** The name used for a state in URLs and style sheets. */
   static String word(GuestState state) {
     return state.name().toLowerCase(Locale.ROOT);
   }

@@ -65,7 +65,7 @@ final class LoadTable {
             : Html.of("<path class=\"began\" d=\"M{} -6V46\"/>", mark.at() * WIDTH / 1000));
   }
 
-  /** Draws a column for each value, joining consecutive ones. */
+  /** Draws a column for each value, and joins adjacent columns. */
   private static String area(List<Integer> values, int from, int to) {
     var path = new StringBuilder();
     double step = (double) WIDTH / values.size();

@@ -16,7 +16,7 @@ import pivm.server.service.PageRequest;
 public final class NetworksPage {
   private static final int WIDTH = 360;
 
-  /** The usual number of seconds to confirm a network. */
+  /** The default number of seconds that a user has to confirm a network change. */
   private static final int USUAL = 90;
 
   public static Html of(NetworksView seen) {

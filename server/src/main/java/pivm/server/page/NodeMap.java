@@ -86,7 +86,7 @@ final class NodeMap {
             legend);
   }
 
-  /** Up to six nodes share a row; more are spread evenly over two rows. */
+  /** Up to six nodes share one row; if there are more, the nodes are spread evenly over two rows. */
   private static int columns(int nodes) {
     return nodes <= MOST_IN_ROW ? nodes : Math.ceilDiv(nodes, 2);
   }
@@ -122,7 +122,7 @@ final class NodeMap {
         .toList();
   }
 
-  /** Memory beyond twice the size of the node is only shown as a number. */
+  /** Allocated memory beyond twice the node's capacity isn't drawn; it is only shown as a number. */
   private static double drawn(NodeView node) {
     return MemoryText.gib(Math.max(node.total(), Math.min(node.allocated(), 2 * node.total())));
   }

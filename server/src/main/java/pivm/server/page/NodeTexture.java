@@ -20,7 +20,7 @@ final class NodeTexture {
   /** One or more adjacent guests in a row. */
   private record Stroke(int row, long from, long to) {}
 
-  /** The styles on the map of a search, in the order in which they are drawn. */
+  /** The styles used on the map of search results, in drawing order. */
   private static final List<String> FOUND = List.of("dim", "hit");
 
   /** States that are easy to miss among thousands of guests. */
@@ -139,7 +139,7 @@ final class NodeTexture {
         path);
   }
 
-  /** The number of guests in states that are easy to miss. */
+  /** The number of guests whose states would be easy to overlook on the map. */
   private static Html trouble(NodeView node) {
     List<String> said = new ArrayList<>();
     for (GuestState state : STRIKING) {

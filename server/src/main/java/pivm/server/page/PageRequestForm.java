@@ -15,7 +15,7 @@ public final class PageRequestForm {
   private static final DateTimeFormatter NAME =
       DateTimeFormatter.ofPattern("'manual_'yyyyMMdd_HHmmss", Locale.ROOT);
 
-  /** The duration value which means that the power state is changed permanently in git. */
+  /** The special duration value that requests a permanent change of the power state in git. */
   public static final String FOR_GOOD = "git";
 
   static String word(Verb verb) {

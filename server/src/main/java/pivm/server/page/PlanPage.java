@@ -150,7 +150,7 @@ public final class PlanPage {
             move.node());
   }
 
-  /** Shows nothing unless the commits of all guests in the line are known. */
+  /** Shows nothing unless the commit is known for every guest on this line of the plan. */
   private static Html commits(PlanView plan, PlanGroup.Line line) {
     List<PlanView.Requested> known =
         plan.commits().stream().filter(one -> line.vmids().contains(one.vmid())).toList();

@@ -5,7 +5,7 @@ import java.util.List;
 import pivm.engine.model.backup.BackupGap;
 
 /**
- * The backups of the guests that a person may see.
+ * The backups of all guests that are visible to the user.
  *
  * @param gaps the guests grouped by kind of gap; empty groups are omitted
  * @param bars the guests that were recovered in their last rehearsal, the slowest first

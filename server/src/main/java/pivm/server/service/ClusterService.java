@@ -97,7 +97,7 @@ public interface ClusterService {
   NetworksView networks(LoggedInUser visitor);
 
   /**
-   * Keeps or reverts a network that is active but not yet confirmed.
+   * Keeps or reverts a network configuration that is active but not yet confirmed.
    *
    * @param keep true to keep it, false to revert it now
    */
@@ -117,7 +117,7 @@ public interface ClusterService {
    */
   String metrics(String token);
 
-  /** Reports a possible change of the repository, which is then checked soon. Needs no login. */
+  /** Signals that the repository may have changed, so that the agent checks it soon. Needs no login. */
   void pushed();
 
   /**

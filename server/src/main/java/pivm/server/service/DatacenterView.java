@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The objects of collections that a user may see.
+ * The storages, pools and other collection objects that are visible to the user.
  *
  * @param followed true if the cluster follows git; otherwise nothing can be proposed
  */

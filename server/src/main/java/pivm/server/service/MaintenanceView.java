@@ -4,7 +4,7 @@ import java.util.List;
 import pivm.engine.rails.move.Evacuation;
 
 /**
- * The data of the page on which a node is emptied or brought back.
+ * The data for the page that empties a node or brings it back into service.
  *
  * @param state {@code out of service since 09:41, by mara@pam}; empty if it is in service
  * @param acts true if there is something to do, and only the user's choices are missing

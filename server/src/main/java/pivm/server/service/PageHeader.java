@@ -23,6 +23,6 @@ public record PageHeader(
     this(cluster, 0, null, null, false);
   }
 
-  /** A node with a new network that reverts at the given time unless it is confirmed. */
+  /** A node whose new network configuration will be reverted at the given time unless someone confirms it. */
   public record Unconfirmed(String node, Instant until) {}
 }

@@ -53,7 +53,7 @@ public record PageRequest(Verb verb, String object, String detail) {
     /** Reverts the run that is named as the request's object. */
     UNDO("Undo", "Undo the run of NAME", "", Detail.NONE),
     FETCH_IMAGES("Fetch", "", "Fetch images", Detail.NONE),
-    /** Applies the networks of nodes; each has to be confirmed. */
+    /** Applies the nodes' network configurations; each node's change has to be confirmed. */
     APPLY_NETWORK("Apply", "", "Apply networks", Detail.NONE),
     /** Restores a node's network to its state before the last confirmed change. */
     REVERT_NETWORK("Revert", "Revert the network of NAME", "", Detail.NONE),

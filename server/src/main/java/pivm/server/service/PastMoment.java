@@ -4,7 +4,7 @@ import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The age of displayed data that is not current.
+ * Describes how old the displayed data is when it is out of date.
  *
  * @param seen time of the last observation
  * @param away the time at which the cluster became unreachable; null if the data is only being

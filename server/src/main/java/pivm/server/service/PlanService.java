@@ -37,7 +37,7 @@ public interface PlanService {
    */
   RequestResult decline(LoggedInUser visitor, List<String> questions);
 
-  /** Withdraws an approval or a decline, so that the question is asked again. */
+  /** Withdraws an approval or a refusal, so that the question is asked again. */
   RequestResult withdraw(LoggedInUser visitor, String question);
 
   /**

@@ -34,11 +34,11 @@ public record RehearsalView(
 
   /** Describes how the next backup will treat a disk. */
   public enum Inclusion {
-    /** It is a folder or device of the node. */
+    /** The volume is a folder or device on the node. */
     IMPOSSIBLE,
     EXCLUDED,
     INCLUDED,
-    /** The guest no longer has it, or its configuration wasn't read. */
+    /** The guest no longer has this disk, or the guest's configuration wasn't read. */
     UNKNOWN
   }
 }

@@ -102,7 +102,7 @@ public record RunView(
       long end,
       List<String> log) {
 
-    /** Returns true if it was sent and didn't succeed. */
+    /** Returns true if the step was sent to Proxmox and didn't succeed. */
     public boolean isFailed() {
       return status == StepStatus.FAILED || status == StepStatus.UNSETTLED;
     }

@@ -22,7 +22,7 @@ final class AssistantRoute {
   static final String PATH = "/mcp";
   private static final String BEARER = "Bearer ";
 
-  /** The query parameter for programs that also want structured answers. */
+  /** The query parameter that programs use to request structured answers as well as text. */
   private static final String STRUCTURED = "structured";
 
   private static final int LARGEST = 1 << 20;

@@ -33,7 +33,7 @@ final class ClusterRouter extends Handler.Abstract implements OtherClusterLogins
   private final ClusterList clusters;
   private final @Nullable Function<String, AssistantService> assistants;
 
-  /** The route for clients whose token identifies the cluster. */
+  /** The route for clients that don't name a cluster; their token determines the cluster. */
   private final AssistantRoute anywhere;
 
   private final CrossSiteGuard guard;

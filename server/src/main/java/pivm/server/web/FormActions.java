@@ -148,7 +148,7 @@ record FormActions(ClusterService service) {
     }
   }
 
-  /** Requests without questions start immediately; for all others, the plan shows the questions. */
+  /** A request that needs no approval starts immediately; otherwise, the plan is shown with its questions. */
   private Next begin(FormData form, LoggedInUser visitor) {
     PageRequest request = PageViews.request(form);
     if (request.detail().equals(PageRequestForm.FOR_GOOD)) {

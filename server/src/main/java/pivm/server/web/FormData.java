@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 record FormData(Map<String, List<String>> fields) {
   static final int LARGEST = 256 << 10;
 
-  /** Small, so that many requests without a login can't exhaust the memory. */
+  /** The limit is small, so that a flood of unauthenticated requests can't exhaust memory. */
   static final int LARGEST_LOGIN = 8 << 10;
 
   /** The size of the largest webhook requests that forges send. */
@@ -43,7 +43,7 @@ record FormData(Map<String, List<String>> fields) {
   }
 
   /**
-   * Reads the rest of a request that isn't needed. Otherwise the connection would be closed while
+   * Reads and discards the rest of a request's body. Otherwise the connection would be closed while
    * the sender is still writing, and the sender would never receive the answer.
    */
   static void skipRest(Request request) throws IOException {

@@ -10,7 +10,7 @@ import org.eclipse.jetty.server.Response;
 import pivm.server.service.ChangeCounter;
 import pivm.server.service.ClusterService;
 
-/** Notifies open pages of changes. All of them share one waiting call to the manager. */
+/** Notifies open pages of changes. All pages share a single long-polling call to the manager. */
 final class LiveUpdates {
   private static final long PAUSE_MILLIS = 2000;
 

@@ -67,7 +67,7 @@ final class LoginHandler {
     }
   }
 
-  /** Returns the user's session, or starts one from a login at Proxmox's own web interface. */
+  /** Returns the user's session, or starts a session if the user is already logged in to Proxmox's own web interface. */
   Session session(Request request, Response response) {
     Session session = sender(request);
     if (session != null) {
@@ -87,8 +87,7 @@ final class LoginHandler {
   }
 
   /**
-   * Returns the session of the sender, here or on another cluster that shares its users; null if
-   * there is none.
+   * Returns the sender's session on this cluster or on another cluster with the same users; null if the sender has no session.
    */
   @Nullable Session sender(Request request) {
     Session session = own(request);
@@ -233,7 +232,7 @@ final class LoginHandler {
             to));
   }
 
-  /** If the cluster can't be reached, users see that when they try to log in. */
+  /** If the cluster is unreachable, users are told so when they try to log in. */
   private ClusterWelcome welcome() {
     try {
       return service.welcome();

@@ -27,14 +27,13 @@ final class LoginLimit {
   private static final int MOST = 10_000;
   private static final int LONGEST_NAME = 100;
 
-  /** The length of the prefix of the smallest IPv6 network that is assigned to a customer. */
+  /** The prefix length of the smallest IPv6 network that providers assign to a customer. */
   private static final int NETWORK_BYTES = 8;
 
   private final Map<Key, Tries> tries = new Newest<>();
 
   /**
-   * Records which users have logged in from which address. Other users' failed attempts from that
-   * address don't affect them.
+   * Records which users have logged in from which address. These users aren't throttled when other users fail to log in from the same address.
    */
   private final Map<Key, Boolean> welcome = new Newest<>();
 

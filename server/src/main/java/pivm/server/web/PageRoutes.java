@@ -283,8 +283,7 @@ final class PageRoutes extends Handler.Abstract {
   }
 
   /**
-   * Asks the cluster on behalf of the request's sender; returns empty if the sender isn't logged in
-   * here.
+   * Queries the cluster on behalf of the request's sender; returns empty if the sender isn't logged in to this cluster.
    */
   <T> Optional<T> ask(Request request, BiFunction<ClusterService, LoggedInUser, T> question) {
     try {

@@ -13,8 +13,7 @@ import org.jspecify.annotations.Nullable;
 import pivm.proxmox.TimeSource;
 
 /**
- * Keeps answers that were submitted after the session expired until the user logs in again. They
- * are only returned to the browser that sent them, so that nobody can prefill a form for someone
+ * Stores answers that were submitted with an expired session, so that they can be restored after the next login. The answers are only returned to the browser that sent them, so that nobody can prefill a form for someone
  * else.
  */
 final class UnsentAnswers {
@@ -46,7 +45,7 @@ final class UnsentAnswers {
   }
 
   /**
-   * Returns the answers that the browser sent too late, and removes them; null if there are none.
+   * Removes and returns the answers that the browser submitted after its session expired; null if there are none.
    */
   @Nullable FormData take(Request request, Response response) {
     String id =
