@@ -78,7 +78,7 @@ record DriftWatch(CommitRun runs, Store store) {
     }
     SortedSet<Field> back = new TreeSet<>(differ);
     back.removeIf(field -> !corrected.contains(field.vmid()));
-    // A person or program changes it repeatedly, which people have to resolve.
+    // A person or program keeps changing it, and someone has to resolve that conflict.
     back.stream()
         .filter(field -> log.wasCorrected(field, now))
         .map(Field::vmid)
@@ -88,7 +88,7 @@ record DriftWatch(CommitRun runs, Store store) {
       log.correct(back, now);
       var guests = new TreeSet<Integer>();
       back.forEach(field -> guests.add(field.vmid()));
-      // The waiting part keeps waiting.
+      // The part of the commit that was waiting is still pending.
       CommitDifference both = new CommitDifference(guests, new TreeSet<>(), 0).and(state.left());
       return runs.apply(tree, both, state, ending).comparedAt(now);
     }

@@ -158,7 +158,7 @@ public record MergePreview(
       PlanOptions options = new Pipeline(around).options();
       DesiredState changed = now.only(guests);
       Inventory first = around.observer().observe(ObservationRequest.of(seen));
-      // Snapshots and storages, which the safety rails need.
+      // The safety rails need the snapshots and storages.
       Inventory inventory =
           around.observer().details(first, planner.draft(changed, first, options).needs());
       next.check(was, now, inventory);

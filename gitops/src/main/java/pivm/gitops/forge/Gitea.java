@@ -42,7 +42,7 @@ final class Gitea extends PullForge {
     if (rules.flag("user_can_push")) {
       return login() + " can push to " + branch;
     }
-    // Authors can't approve their own requests, so one required approval is that of a person.
+    // Authors can't approve their own requests, so a required approval must come from a person.
     return rules.flag("user_can_merge") && rules.integer("required_approvals", 0) == 0
         ? login() + " can merge into " + branch + " without approval"
         : null;

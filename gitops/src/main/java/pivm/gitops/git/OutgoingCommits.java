@@ -110,7 +110,7 @@ public record OutgoingCommits(
       Files.deleteIfExists(index.resolve("index"));
       Files.deleteIfExists(index);
     } catch (IOException held) {
-      // The system cleans up the folder of such files.
+      // The system cleans up the folder that holds such files.
     }
   }
 

@@ -34,7 +34,7 @@ public record ProposedCommits(Path file) {
 
   /** Records who requested a commit, before it is pushed. */
   public void note(RepositoryMirror mirror, Commit commit, String by) throws InterruptedException {
-    // An assistant chooses its own name, which must not add a second line.
+    // An assistant chooses its own name, so the name must not be able to add a second line.
     String who = PrintableText.line(by);
     try {
       Set<String> patches = patches(mirror, List.of("-1", commit.id()));

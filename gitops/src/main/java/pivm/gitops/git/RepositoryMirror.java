@@ -293,7 +293,7 @@ public final class RepositoryMirror {
               + (ssh ? "an ssh" : "a GPG")
               + " key, but no key of that type is allowed");
     }
-    // Without a keyring of its own, git would use root's.
+    // Without a separate keyring, git would use root's keyring.
     Path keyring = signers.keyring() == null ? folder.resolve("no-keys") : signers.keyring();
     // With gpgsm, a self-made certificate would be accepted as a good signature of unknown trust.
     List<String> words = new ArrayList<>(List.of("-c", "gpg.x509.program=false"));

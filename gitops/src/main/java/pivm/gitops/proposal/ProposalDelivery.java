@@ -87,7 +87,7 @@ public record ProposalDelivery(OutgoingCommits outgoing, String into, @Nullable 
           List.of(
               "This login could change the cluster without a person's approval: " + tooMuch + ".",
               (forge == null
-                      ? "It needs branch "
+                      ? "PIVM needs branch "
                       : "PIVM needs a user with only write access, and branch ")
                   + into
                   + " protected: no pushes, and one approval before a merge."),

@@ -27,7 +27,7 @@ final class Assistants {
     }
     String may =
         switch (policy.mode()) {
-          case OBSERVE -> "They have read-only access.";
+          case OBSERVE -> "Assistants have read-only access.";
           case PROPOSE -> "Assistants may create plans, but a person must approve each one.";
           case OPERATE -> "Assistants may apply changes that need no approval.";
         };

@@ -263,7 +263,7 @@ final class PlanSheet {
           }
           case Operation.Rollback _ -> lost = Lost.NEWER_THAN_SNAPSHOT;
           default -> {
-            // The other changes delete nothing more than disks.
+            // The other changes delete disks at most.
           }
         }
       }

@@ -26,7 +26,7 @@ public final class AssistantPlanPage {
     return Html.of(
         "<p>{}{}</p>",
         plan.state(),
-        // For a proposal, this is the commit and not a run.
+        // For a proposal, this value identifies a commit rather than a run.
         plan.run().matches("\\d{8}T\\d{6}Z-\\w+")
             ? Html.of(" <a href=\"/run/{}\">See the run</a>", plan.run())
             : Html.NONE);
