@@ -43,7 +43,7 @@ final class AssistantRequests {
     Request request = resolved.has("task") ? task(resolved, manager, site) : change(resolved, site);
     var manner = new RunManner(resolved.flag("one_by_one"), resolved.flag("grow_file_systems"));
     try {
-      // An undo goes one by one if its run did.
+      // An undo changes guests one at a time if the original run did.
       return request == null || request instanceof Request.Undo ? request : request.in(manner);
     } catch (IllegalArgumentException wrong) {
       throw AssistantChanges.refused(

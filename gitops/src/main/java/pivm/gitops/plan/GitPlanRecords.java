@@ -105,7 +105,7 @@ public record GitPlanRecords(
     }
     try (ClusterManager manager = ClusterManager.open(settings, caller)) {
       AgentState state = AgentState.of(manager.around().store());
-      // The agent's state is that of an earlier commit until the agent has seen this one.
+      // Until the agent has seen this commit, its state describes an earlier commit.
       return state.seen() != null && proposals().merged(proposal.run(), state.seen())
           ? state.status().state()
           : SyncStatus.State.WAITS;
