@@ -143,7 +143,7 @@ public final class CommandProxmox implements Proxmox {
               + command.arguments().getFirst()
               + "' cannot be started: "
               + missing.getMessage()
-              + "; this requires root on a Proxmox VE node",
+              + "; it must be run as root on a Proxmox VE node",
           false,
           missing);
     } catch (InterruptedException interrupted) {

@@ -199,7 +199,7 @@ public record PropertyString(
     private SubKey known(String name) {
       SubKey part = parts.get(name);
       if (part == null) {
-        throw new IllegalStateException("the table names an alias of an unknown part " + name);
+        throw new IllegalStateException("the table has an alias for the unknown part " + name);
       }
       return part;
     }

@@ -167,7 +167,7 @@ public final class TlsConnector {
                 + ", not the pinned "
                 + String.join(" or ", trusted)
                 + ". If the node's certificate was renewed, check with 'pvenode cert info' on the"
-                + " node and pin the new one; otherwise another machine may be answering in its"
+                + " node and pin the new fingerprint; otherwise another machine may be answering in its"
                 + " place",
             new ProxmoxException.Certificate(got.text(), trusted),
             null);
@@ -210,7 +210,7 @@ public final class TlsConnector {
               + why.getMessage()
               + "). Its SHA-256 fingerprint is "
               + CertificateFingerprint.of(chain[0])
-              + ": compare it with 'pvenode cert info' on the node and pin it, or install a"
+              + ": compare it with the output of 'pvenode cert info' on the node and pin it, or install a"
               + " certificate that this machine trusts",
           new ProxmoxException.Certificate(CertificateFingerprint.of(chain[0]).text(), List.of()),
           why);
