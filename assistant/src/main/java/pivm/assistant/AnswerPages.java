@@ -7,7 +7,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
-/** Splits long answers into pages, to keep each of them small. */
+/** Splits long answers into pages, so that each response stays small. */
 final class AnswerPages {
   /** In characters, about 600 tokens. */
   private static final int PAGE = 2200;

@@ -10,7 +10,7 @@ import pivm.proxmox.json.Json;
  */
 record AnswerSchemas(Json.Obj examples) {
 
-  /** Returns null for a tool that answers only with text. */
+  /** Returns null if the tool's answers contain only text. */
   @Nullable Json schema(String tool) {
     return examples.has(tool) ? schema(examples.get(tool)) : null;
   }

@@ -28,10 +28,10 @@ public final class AssistantTools implements ToolCalls, AutoCloseable {
   private static final Set<String> COMPARING =
       Set.of("cluster_status", "list_guests", "show_guest", "show_infrastructure", "list_changes");
 
-  /** Tools that wait for runs or people, after planning. */
+  /** The tools that are called after planning, and that may wait for a run or for a person. */
   private static final Set<String> LONG = Set.of(ToolCatalog.APPLY, ToolCatalog.SHOW);
 
-  /** Some clients time out after a minute, so calls must return sooner. */
+  /** Some clients time out after a minute, so calls must return before then. */
   private static final Duration PATIENCE = Duration.ofSeconds(50);
 
   private static final int LONGEST_ERROR = 600;
@@ -217,7 +217,7 @@ public final class AssistantTools implements ToolCalls, AutoCloseable {
     return done == null ? -1 : done;
   }
 
-  /** Waits for the runs that were started. */
+  /** Waits until all started runs have finished. */
   @Override
   public void close() {
     runs.close();

@@ -11,7 +11,7 @@ import pivm.gitops.plan.UserRights;
  */
 record CallerRights(UserRights user, String page, ToolCalls.Progress progress) {
 
-  /** Forwards progress to a client until its call is answered. */
+  /** Forwards progress reports to a client until the client's call has been answered. */
   static final class Heard implements ToolCalls.Progress {
     private final ToolCalls.Progress client;
     private boolean ended;

@@ -60,7 +60,7 @@ final class ChangeHistory {
   }
 
   /**
-   * Adds a change to the cluster. Changes are added newest first.
+   * Adds an entry for a change that was made to the cluster. Changes are added newest first.
    *
    * @param run null if PIVM didn't make it
    */
@@ -82,7 +82,7 @@ final class ChangeHistory {
   }
 
   /**
-   * Adds a commit, without its message, which is untrusted text.
+   * Adds a commit. The commit message is left out because it is untrusted text.
    *
    * @param fields the names of the fields that the commit changes, by VMID; 0 stands for objects
    *     other than guests

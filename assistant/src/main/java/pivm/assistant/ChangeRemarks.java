@@ -78,7 +78,7 @@ record ChangeRemarks(PlanningResult planned) {
         .toList();
   }
 
-  /** Reports which guests get PIVM's safety snapshot, and which lose an earlier one. */
+  /** Reports which guests get PIVM's safety snapshot, and which guests lose an earlier safety snapshot. */
   List<String> safetySnapshots() {
     var taken = new TreeSet<Integer>();
     var deleted = new TreeSet<Integer>();

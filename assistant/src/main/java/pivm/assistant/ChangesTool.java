@@ -30,7 +30,7 @@ import pivm.gitops.reason.ReasonText;
 import pivm.proxmox.Upid;
 import pivm.proxmox.json.Json;
 
-/** {@code list_changes}: all changes, made with PIVM or without. */
+/** {@code list_changes}: lists all changes, whether or not they were made with PIVM. */
 record ChangesTool(ToolContext scene) {
   private static final int MOST_RUNS = 10;
 
@@ -88,7 +88,7 @@ record ChangesTool(ToolContext scene) {
         .with(Json.object().put("changes", Json.array(history.changes())).build());
   }
 
-  /** Each change comes with up to four such tasks, which would hide the changes themselves. */
+  /** Each change causes up to four safety snapshot tasks. Listing them would drown out the changes themselves. */
   private static boolean isSafetySnapshot(ActivityEntry deed, Run run) {
     Upid task = Upid.parse(deed.task());
     return task != null
@@ -105,7 +105,7 @@ record ChangesTool(ToolContext scene) {
   }
 
   /**
-   * Returns who set a guest's value, and the commit that declares it.
+   * Returns who set a guest's value, and which commit declares that value.
    *
    * @param guest its VMID or name
    */

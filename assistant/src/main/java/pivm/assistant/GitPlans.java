@@ -21,7 +21,7 @@ import pivm.gitops.plan.UserRights;
 import pivm.proxmox.TimeSource;
 import pivm.proxmox.json.Json;
 
-/** Plans on a cluster that follows git. They are applied only after people have merged them. */
+/** Handles plans for a cluster that follows a git repository. Such a plan is applied only after a person has merged it. */
 record GitPlans(ToolContext scene, ManagerCaller caller, PlanRecords records, TimeSource time) {
   private static final Duration PATIENCE = Duration.ofSeconds(45);
   private static final Duration LOOK = Duration.ofSeconds(5);
@@ -71,7 +71,7 @@ record GitPlans(ToolContext scene, ManagerCaller caller, PlanRecords records, Ti
     }
   }
 
-  /** The proposal is merged on the forge's web page, if there is one. */
+  /** If the proposal has a web page on the git server, that page is where a person merges it. */
   private static Json.Obj data(PlanRecord kept, String state, Needs needs) {
     boolean page = needs == Needs.PERSON && kept.told().matches("https?://\\S+");
     return PlanData.of(kept, state, needs, page ? kept.told() : "");

@@ -96,7 +96,7 @@ record GuestListTool(ToolContext scene) {
         .toList();
   }
 
-  /** Most guests on a node have the same start settings, so they are combined into one line. */
+  /** Most guests on a node have the same start settings, so those guests are listed together on one line. */
   private static List<String> start(List<ObservedGuest> guests, GuestAspect aspect) {
     SequencedMap<String, List<String>> alike = new LinkedHashMap<>();
     guests.forEach(guest ->
@@ -111,7 +111,7 @@ record GuestListTool(ToolContext scene) {
     return lines;
   }
 
-  /** Returns a guest as data; structured answers contain all guests at once. */
+  /** Returns a guest as structured data; structured answers contain all guests at once. */
   static Json.Builder row(ObservedGuest guest, GuestState state) {
     return Json.object()
         .put("vmid", guest.vmid())
@@ -124,7 +124,7 @@ record GuestListTool(ToolContext scene) {
   }
 
   /**
-   * Lists the guests by name if there are only a few; otherwise their names are in the rows below.
+   * Lists the guests by name if there are only a few; otherwise lists only their VMIDs, since the names appear in the rows below.
    */
   private static String few(List<ObservedGuest> guests) {
     return guests.stream()
@@ -153,7 +153,7 @@ record GuestListTool(ToolContext scene) {
         && (wanted.isEmpty() || word(state).equals(wanted));
   }
 
-  /** Returns the name of a state in the tools. */
+  /** Returns the name that the tools use for a state. */
   private static String word(GuestState state) {
     return switch (state) {
       case SYNC -> "in_sync";

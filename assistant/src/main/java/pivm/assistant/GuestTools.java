@@ -74,8 +74,7 @@ record GuestTools(ToolContext scene) {
   }
 
   /**
-   * Returns the guest's load, the reason if the guest is slow, and the request that would grow a
-   * full disk.
+   * Describes the guest's load. If the guest is slow, explains why; if a disk is full, suggests a request to grow it.
    */
   private List<String> load(ObservedGuest guest, GuestLoad load, LoadText text) {
     if (!guest.running()) {

@@ -45,7 +45,7 @@ record InfrastructureTool(ToolContext scene) {
   }
 
   /**
-   * Lists the storages, pools or backup jobs that Proxmox has, with the fields of their entries.
+   * Lists the storages, pools or backup jobs that exist in Proxmox, with the fields of their manifest entries.
    */
   private List<String> objects(ClusterCollection row, String id, List<Json.Obj> data) {
     Set<String> declared = scene.manager().declared().of(ResourceKinds.of(row)).objects().keySet();
@@ -142,7 +142,7 @@ record InfrastructureTool(ToolContext scene) {
     return lines;
   }
 
-  /** Returns an empty string if there are none, or this account can't read them. */
+  /** Returns an empty string if there are no such objects, or if this account can't read them. */
   private String nameServers(String node) {
     try {
       ApiCall call = ApiCall.get("/nodes/" + node + "/dns");

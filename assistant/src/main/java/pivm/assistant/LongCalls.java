@@ -17,7 +17,7 @@ import pivm.proxmox.TimeSource;
  * and its result is returned to the next identical call.
  */
 final class LongCalls {
-  /** After this time, the answer may be outdated. */
+  /** An answer that is older than this may be out of date. */
   private static final Duration FRESH = Duration.ofMinutes(5);
 
   private final TimeSource time;

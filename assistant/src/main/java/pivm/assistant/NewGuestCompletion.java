@@ -57,7 +57,7 @@ record NewGuestCompletion(ToolContext scene, Set<Integer> planned) {
           Map.entry("redis", "redis-server"),
           Map.entry("dns", "unbound"));
 
-  /** Returns the changes that create the guest, and fetch its image. */
+  /** Returns the changes that create the guest and fetch its image. */
   List<Json> created(Json.Obj change) {
     SequencedMap<String, String> set = new LinkedHashMap<>();
     for (Json word : change.list("set")) {

@@ -12,7 +12,7 @@ import pivm.gitops.plan.PlanNotes;
 import pivm.gitops.plan.ScheduleNotes;
 import pivm.proxmox.json.Json;
 
-/** Tells the user what to know and what to do next after a plan. */
+/** Builds the notes and suggested next steps that are shown after a plan. */
 record NextSteps(Workspace site) {
 
   private static final Set<String> EVERYTHING =

@@ -29,7 +29,7 @@ final class PlanData {
     return of(kept, kept.state().name().toLowerCase(Locale.ROOT), needs, link);
   }
 
-  /** Variant for a plan whose state is newer than its record. */
+  /** Variant for a plan whose state has changed since its record was stored. */
   static Json.Obj of(PlanRecord kept, String state, Needs needs, String link) {
     Json.Builder data =
         Json.object().put("plan", kept.id()).put("state", state).put(NEEDS, needs.word());
@@ -75,7 +75,7 @@ final class PlanData {
         .build();
   }
 
-  /** For untrusted text, the answer shows only that it differs. */
+  /** If a value is untrusted text, the answer only says that the value has changed. */
   private static Json.Obj field(FieldChange field) {
     Json.Builder form =
         Json.object().put("field", field.path()).put("effect", field.effect().word());

@@ -22,7 +22,7 @@ import pivm.gitops.plan.PlanRuns;
 import pivm.proxmox.TimeSource;
 import pivm.proxmox.json.Json;
 
-/** The state of stored plans, for all tools that plan or apply. */
+/** Reports the state of stored plans for all tools that create or apply plans. */
 final class PlanStatus {
   private static final Duration LOOK = Duration.ofSeconds(1);
   private static final int SHORTEST_RUN = 4;
@@ -215,8 +215,7 @@ final class PlanStatus {
   }
 
   /**
-   * Returns the reason why the plan can't be allowed even with an approval, such as a limit or
-   * missing permissions; empty if an approval would be enough.
+   * Returns the reason, such as a limit or missing permissions, why the plan would be refused even if it were approved; empty if an approval would be enough.
    */
   String outside(PlanDraft draft) {
     String limit = ApprovalNeed.outside(AssistantPolicy.of(records.store()), draft);
@@ -224,8 +223,7 @@ final class PlanStatus {
   }
 
   /**
-   * Withdraws an approval that doesn't cover everything that would be lost now, so that a person is
-   * asked again.
+   * Withdraws an approval if the plan would now destroy something that the approval doesn't cover. A person then has to approve the plan again.
    */
   ApprovalNeed judged(PlanDraft draft, PlanRecord kept) {
     if (ApprovalNeed.outgrown(draft, kept)) {

@@ -146,7 +146,7 @@ final class PlanTools {
         .orElse(null);
   }
 
-  /** Ends plans of this client that are no longer needed. */
+  /** Closes this client's plans when they are no longer needed. */
   private ToolAnswer withdraw(Json.Obj arguments) {
     List<String> lines = new ArrayList<>();
     for (Json target : arguments.list("targets")) {
@@ -202,7 +202,7 @@ final class PlanTools {
   }
 
   /**
-   * Resolves the date of a restore, because the meaning of "yesterday" changes while a plan waits.
+   * Resolves the date of a restore, because the meaning of "yesterday" can change while a plan is waiting to be applied.
    */
   private Json.Obj dated(Json.Obj arguments) {
     String date = arguments.text("to", "");
@@ -228,7 +228,7 @@ final class PlanTools {
     return all == null || all.isEmpty() ? OwnSnapshot.NAME : all.getLast().name();
   }
 
-  /** Returns the runs. A plan's id can be given in place of its run's id. */
+  /** Returns the runs named in the arguments. A run can also be identified by the id of its plan. */
   private List<Json> runs(Json.Obj arguments) {
     List<Json> runs = new ArrayList<>();
     for (Json target : arguments.list("targets")) {

@@ -40,7 +40,7 @@ public final class ServedAssistants implements AssistantProvider {
   }
 
   private static final class Desk implements Open {
-    /** Revoked rights take effect after this time at the latest. */
+    /** The maximum delay before the revocation of a user's rights takes effect. */
     private static final Duration FRESH = Duration.ofSeconds(30);
 
     /**
@@ -83,8 +83,7 @@ public final class ServedAssistants implements AssistantProvider {
     }
 
     /**
-     * The store can be found only through the cluster. While the cluster is unreachable, it is only
-     * contacted at intervals, so that repeated calls don't block everyone.
+     * Locating the store requires a connection to the cluster. While the cluster is unreachable, the connection is only retried at intervals, so that repeated calls don't block other clients.
      */
     private synchronized Store store() {
       Store kept = store;
@@ -161,7 +160,7 @@ public final class ServedAssistants implements AssistantProvider {
       return new Said(answer.text(), answer.error(), JsonText.write(answer.data()));
     }
 
-    /** A user who is disabled or expired has no rights. */
+    /** A user whose account is disabled or has expired has no rights. */
     private AccessRights rights(String user) {
       Instant now = time.now();
       Known before = known.get(user);

@@ -34,7 +34,7 @@ import pivm.proxmox.ApiCall;
 import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.json.Json;
 
-/** {@code cluster_status}: the health of the cluster, and open tasks for people. */
+/** {@code cluster_status}: reports the health of the cluster and anything that needs a person's attention. */
 record StatusTool(ToolContext scene) {
   private static final int MOST_PLANS = 5;
   private static final double BUSY = 0.9;
@@ -108,7 +108,7 @@ record StatusTool(ToolContext scene) {
     return busy.isEmpty() ? List.of() : List.of("Busy: " + NameList.some(busy, MOST_PLANS) + ".");
   }
 
-  /** Reads the load of the online nodes, by name. */
+  /** Reads the load of each online node, keyed by node name. */
   private Map<String, NodeLoad> loads(Collection<Node> nodes) {
     List<String> online = nodes.stream().filter(Node::online).map(Node::name).toList();
     return new LoadReader(scene.manager().connection().proxmox())

@@ -16,7 +16,7 @@ import pivm.proxmox.json.JsonText;
  * answers are included only for programs that request them, since models don't need them.
  */
 public final class ToolCatalog {
-  /** General instructions, which clients pass to their model. */
+  /** General instructions that a client passes on to its AI model. */
   public static final String INSTRUCTIONS =
       "PIVM keeps a Proxmox VE cluster as declared in git. To change anything: plan_change or"
           + " plan_task, show the user the plan, then apply_plan. A plan shows what it needs; only"
@@ -80,13 +80,13 @@ public final class ToolCatalog {
   }
 
   /**
-   * The call of a tool that reads an address.
+   * The tool call that reads the resource at an address.
    *
    * @param tool its name
    */
   public record Reading(String tool, Json.Obj arguments) {}
 
-  /** Returns the call for reading an address; null if the address is unknown. */
+  /** Returns the tool call that reads the resource at an address; null if the address is unknown. */
   public @Nullable Reading reading(String uri) {
     for (Json.Obj one : resources()) {
       if (uri.equals(one.text("uri"))) {

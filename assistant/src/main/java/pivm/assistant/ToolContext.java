@@ -27,7 +27,7 @@ import pivm.engine.store.Store;
 import pivm.engine.workspace.Workspace;
 import pivm.gitops.agent.FollowedManifests;
 
-/** The cluster, as read during one call of a tool. */
+/** The state of the cluster, as read during a single tool call. */
 final class ToolContext implements AutoCloseable {
   private final Workspace site;
   private final ClusterManager manager;
@@ -40,7 +40,7 @@ final class ToolContext implements AutoCloseable {
   }
 
   /**
-   * Opens the active manifests: on a cluster that follows git, those of the applied commit.
+   * Opens the active manifests. If the cluster follows a git repository, these are the manifests of the applied commit.
    *
    * @param now the current time, used to check whether the agent is suspended
    */
@@ -95,7 +95,7 @@ final class ToolContext implements AutoCloseable {
         manager.around().time().now());
   }
 
-  /** Compares the guests with their entries. */
+  /** Compares the guests with their manifest entries. */
   Proposal guests() throws InterruptedException {
     Proposal known = guests;
     if (known == null) {
@@ -126,8 +126,7 @@ final class ToolContext implements AutoCloseable {
   }
 
   /**
-   * Returns true if a plan may enlarge file systems in a VM, which can't be requested through a
-   * commit.
+   * Returns true if a plan may enlarge file systems in a VM. A commit can't request such a change.
    */
   boolean mayGrowFileSystems(int vmid) {
     return !followsGit() && seen().rights().has("/vms/" + vmid, "VM.GuestAgent.Unrestricted");

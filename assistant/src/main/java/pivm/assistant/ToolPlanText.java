@@ -78,7 +78,7 @@ final class ToolPlanText {
         .with(PlanData.needs(Needs.NOTHING));
   }
 
-  /** Returns why there is nothing to plan. */
+  /** Explains why there is nothing to plan. */
   static String nothing(PlanDraft draft) {
     Proposal proposal = draft.proposal();
     if (draft.resolved().text("task", "").equals("fetch_images")) {
@@ -278,8 +278,7 @@ final class ToolPlanText {
   }
 
   /**
-   * Lists the requested fields, and separately lists the fields that will also be reset to their
-   * values in git.
+   * Lists the requested fields. Other fields that will be reset to their values in git are listed separately.
    */
   private static List<String> lines(Change change, Json.Obj resolved, Inventory seen) {
     List<FieldChange> beside = RequestedChanges.beside(resolved, change);
@@ -324,7 +323,7 @@ final class ToolPlanText {
     return isRestore(change) ? "! restore" : change.action().sign() + " " + change.action().word();
   }
 
-  /** A restore in place is planned as the destruction of the current guest. */
+  /** In a plan, an in-place restore appears as the destruction of the existing guest. */
   private static boolean isRestore(Change change) {
     return change.action() == ChangeAction.DESTROY && ChangeRemarks.restored(change) != null;
   }
@@ -338,7 +337,7 @@ final class ToolPlanText {
         + (fields.isEmpty() ? "" : ": " + fields(fields));
   }
 
-  /** Returns {@code memory 2048 → 4096 MiB}; for untrusted text, only that it differs. */
+  /** Returns {@code memory 2048 → 4096 MiB}; if the value is untrusted text, says only that it has changed. */
   static String field(FieldChange field, String between) {
     if (isText(field.path())) {
       return field.path() + " differs";

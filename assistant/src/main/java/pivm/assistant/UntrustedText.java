@@ -23,7 +23,7 @@ final class UntrustedText {
   private static final int SHORTEST_NAME = 3;
   private static final int MOST_UNREAD = 3;
 
-  /** A member of a manifest with free text. */
+  /** A manifest field that contains free text. */
   private static final Pattern TEXT =
       Pattern.compile("(\"(?:description|comments?|notes)\"\\s*:\\s*)\"(?:[^\"\\\\]|\\\\.)*+\"");
 
@@ -110,8 +110,7 @@ final class UntrustedText {
   }
 
   /**
-   * Formats untrusted text. Each line starts with a bar so that the end of the text can't be
-   * forged, and invisible characters are made visible.
+   * Formats untrusted text. Each line starts with a bar so that the text can't fake its own end. Invisible characters are made visible.
    */
   static List<String> foreign(String text) {
     List<String> lines = new ArrayList<>();

@@ -103,7 +103,7 @@ record UntrustedTool(ToolContext scene) {
     return String.join("\n", text);
   }
 
-  /** The text was merged by people, but parts of it may come from imported guests. */
+  /** Although a person merged the manifest, parts of its text may come from imported guests. */
   private String manifest(String kind) {
     ResourceKind<?> wanted = ResourceKinds.ofEntry(kind);
     if (wanted == null) {

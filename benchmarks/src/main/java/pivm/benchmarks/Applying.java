@@ -34,8 +34,7 @@ import pivm.simulator.state.SimulatedTime;
 import pivm.simulator.state.Task;
 
 /**
- * Creates and starts containers on a simulated cluster, and compares the simulated duration with
- * the theoretical minimum for any order of the steps.
+ * Creates and starts containers on a simulated cluster, and compares the simulated duration with a theoretical minimum that no ordering of the steps can beat.
  */
 final class Applying {
   private static final int NODES = 8;

@@ -26,8 +26,7 @@ import pivm.engine.kinds.image.source.WebException;
 import pivm.proxmox.TimeSource;
 
 /**
- * Downloads a file over HTTP from this machine to the same disk, using PIVM's image downloader and
- * curl in turn. Taking turns ensures the same conditions for both.
+ * Downloads a file from a local HTTP server to the disk that it is served from, alternating between PIVM's image downloader and curl so that both run under the same conditions.
  */
 final class Fetching {
   private static final int SIZE = 512 << 20;

@@ -14,7 +14,7 @@ import pivm.proxmox.TimeSource;
 import pivm.simulator.SimulatedCluster;
 
 /**
- * The clock of a simulated cluster that only advances while all threads wait. Parallel work takes
+ * A clock for a simulated cluster. It only advances while all threads are waiting. Parallel work takes
  * as long as it would in reality, and the speed of this machine doesn't matter.
  */
 final class IdleClock implements TimeSource, AutoCloseable {

@@ -22,9 +22,7 @@ import javax.net.ssl.X509TrustManager;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends reads as fast as persistent connections allow, and discards the answers, which gives the
- * minimum time that any client could take. It accepts every certificate, so use it only for this
- * machine.
+ * Sends reads as fast as persistent connections allow, and discards the answers. The result is the minimum time that any client could take. This tool accepts every certificate, so use it only with servers on this machine.
  */
 final class LoadTool {
   private final URI endpoint;

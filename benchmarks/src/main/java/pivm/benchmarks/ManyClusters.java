@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 import pivm.simulator.Simulation;
 
-/** Measures a single manager for many clusters, with one repository that has a folder for each. */
+/** Measures a single manager that serves many clusters. The clusters share one repository, in which each has its own folder. */
 final class ManyClusters implements AutoCloseable {
   private static final int CLUSTERS = 50;
   private static final int GUESTS = 200;
@@ -19,7 +19,7 @@ final class ManyClusters implements AutoCloseable {
   private final List<Simulation> clusters = new ArrayList<>();
 
   /**
-   * Creates the clusters and manifests that declare all of their guests.
+   * Creates the clusters, along with manifests that declare all of their guests.
    *
    * @param folder an empty folder
    */
@@ -86,7 +86,7 @@ final class ManyClusters implements AutoCloseable {
     }
   }
 
-  /** Checks all clusters, which are in sync. */
+  /** Checks all clusters while they are in sync with their manifests. */
   Processes.Run look() throws IOException, InterruptedException {
     return processes.run(
         folder,

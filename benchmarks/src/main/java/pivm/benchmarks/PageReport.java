@@ -13,7 +13,7 @@ import java.util.Locale;
 
 /** Measures the web page and the git agent. */
 record PageReport(Processes processes, Path launcher, Path work, int rounds) {
-  /** Measures pages of a large cluster. */
+  /** Measures the load times of the web pages for a large cluster. */
   void large() throws IOException, InterruptedException {
     try (var large = new Serving(processes, launcher, work, 10_000, false)) {
       row(
@@ -38,7 +38,7 @@ record PageReport(Processes processes, Path launcher, Path work, int rounds) {
     }
   }
 
-  /** Measures the idle page and agent, and their reaction to a webhook. */
+  /** Measures the web page and the agent while they are idle, and then measures their reaction to a webhook. */
   void idle() throws IOException, InterruptedException {
     try (var usual = new Serving(processes, launcher, work, 1000, true)) {
       usual.cost(120);

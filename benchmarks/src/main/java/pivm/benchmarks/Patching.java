@@ -148,7 +148,7 @@ final class Patching {
   }
 
   /**
-   * Updates the containers twice, because the second run can use the durations of the first.
+   * Updates the containers twice, because the second run can use the durations recorded by the first run.
    * Returns the text for the table.
    */
   static String run(int containers) throws IOException, InterruptedException {
@@ -220,8 +220,7 @@ final class Patching {
 
   /**
    * Returns a lower bound that holds for any order. Among the longest {@code n * atOnce + 1}
-   * upgrades, at least one slot must run {@code n + 1}, and those take at least as long as the
-   * {@code n + 1} shortest in that group.
+   * upgrades, {@code n + 1} must share a slot, and together they take at least as long as the {@code n + 1} shortest upgrades in that group.
    */
   private static double inRounds(List<Double> times, int atOnce) {
     List<Double> longest = times.stream().sorted(Comparator.reverseOrder()).toList();

@@ -135,7 +135,7 @@ final class Processes {
     }
   }
 
-  /** Runs a command; fails if the command does. */
+  /** Runs a command; throws an exception if the command fails. */
   Run run(Path folder, Map<String, String> environment, String... words)
       throws IOException, InterruptedException {
     List<String> line = new ArrayList<>(List.of(launcher.toString()));

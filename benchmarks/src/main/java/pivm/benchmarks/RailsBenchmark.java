@@ -35,7 +35,7 @@ import pivm.engine.rails.review.Rails;
 import pivm.engine.rails.review.ReviewedPlan;
 import pivm.engine.rails.rule.MemoryLedger;
 
-/** Reviews a plan with many steps, and checks each step again as a run does. */
+/** Reviews a plan with many steps, and then checks each step again, as PIVM does during a run. */
 @State(Scope.Benchmark)
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.MILLISECONDS)
@@ -75,7 +75,7 @@ public class RailsBenchmark {
     }
   }
 
-  /** Returns the guests with an empty snapshot list in place of a list that hasn't been read. */
+  /** Returns the guests, substituting an empty list for any snapshot list that hasn't been read. */
   private static Inventory withoutSnapshots(Inventory read) {
     var guests = new TreeMap<Integer, ObservedGuest>();
     read.guests().forEach((vmid, guest) -> guests.put(vmid, guest.withSnapshots(List.of())));

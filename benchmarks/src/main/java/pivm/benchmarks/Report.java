@@ -111,7 +111,7 @@ public final class Report {
         "150 ms");
   }
 
-  /** Formats a duration relative to the minimal Java program. */
+  /** Formats a duration relative to the run time of the minimal Java program. */
   private String byStart(double seconds) {
     return String.format(Locale.ROOT, "%.1f × (%s)", seconds / start, milliseconds(seconds));
   }
@@ -170,7 +170,7 @@ public final class Report {
     }
   }
 
-  /** Formats durations relative to the raw reads in the same round. */
+  /** Formats each duration relative to the time that the raw reads took in the same round. */
   private static String byReads(List<Processes.Run> runs, List<Double> raws) {
     List<Double> plans = runs.stream().map(Processes.Run::seconds).toList();
     var ratios = new ArrayList<Double>();

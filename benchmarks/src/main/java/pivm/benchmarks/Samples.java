@@ -24,7 +24,7 @@ import pivm.proxmox.json.Json;
 import pivm.simulator.SimulatedCluster;
 import pivm.simulator.config.Kind;
 
-/** Generates clusters and matching manifests, reproducibly for the same parameters. */
+/** Generates clusters and matching manifests. The same parameters always give the same result. */
 final class Samples {
   private static final long SEED = 20_261_124;
   private static final int FIRST = 1000;
@@ -126,8 +126,7 @@ final class Samples {
   }
 
   /**
-   * Returns a manifest that declares all guests with their current settings, except that some are
-   * given twice the memory.
+   * Returns a manifest that declares all guests with their current settings, except that the memory of some guests is doubled.
    *
    * @param changed number of changed guests, evenly distributed
    */

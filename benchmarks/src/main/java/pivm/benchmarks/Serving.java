@@ -138,7 +138,7 @@ final class Serving implements AutoCloseable {
   }
 
   /**
-   * The time that a page takes right after a change, in seconds.
+   * The time that a page takes to load right after a change, in seconds.
    *
    * @param shown the time until the page appears, possibly with the earlier state and its age
    * @param current the time until the page shows the new state

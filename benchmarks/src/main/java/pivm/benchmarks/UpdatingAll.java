@@ -179,8 +179,7 @@ final class UpdatingAll {
   }
 
   /**
-   * Makes a container's script use the given clock, rather than the simulator's, to wait for its
-   * upgrade.
+   * Makes a container's script use the given clock instead of the simulator's clock while it waits for the upgrade.
    */
   private record WaitingNodes(NodeShell nodes, TimeSource clock) implements NodeShell {
     @Override
@@ -219,7 +218,7 @@ final class UpdatingAll {
     return task.endSeconds() - task.startSeconds();
   }
 
-  /** Each container moves away and back, and each VM that needs it restarts once. */
+  /** Each container is migrated off its node and back, and each VM that needs a restart is restarted once. */
   private double leastDowntime() {
     return 2 * count(Kind.LXC) * seconds("vzmigrate").getAverage() + seconds("qmreboot").getSum();
   }
@@ -230,8 +229,7 @@ final class UpdatingAll {
   }
 
   /**
-   * Adds up the time for the snapshots and upgrades of the busiest node's guests and, for each
-   * node, the time to upgrade it, restart it and move its guests away and back. Four guests per
+   * Adds up two parts. The first is the time to snapshot and upgrade the guests of the busiest node. The second is the time to upgrade and restart every node, and to migrate its guests away and back. Four guests per
    * node are processed at a time.
    */
   private double leastTime() {

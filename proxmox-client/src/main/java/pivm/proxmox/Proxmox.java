@@ -9,7 +9,7 @@ import pivm.proxmox.json.Json;
  * A connection to a Proxmox VE cluster: sends calls and returns Proxmox's answers.
  *
  * <p>A call that starts a task returns the task's {@link Upid} as text; {@code ProxmoxTasks}
- * follows it. Some implementations (the commands of a node) return only when the task has ended.
+ * follows it. Implementations that run commands on a node return only when the task has ended.
  * They return {@link Json.Null} if they don't know the task's ID, and throw {@link
  * ProxmoxException.TaskFailed} if the task failed.
  */
@@ -34,7 +34,7 @@ public interface Proxmox extends AutoCloseable {
   Answer answer(ApiCall call);
 
   /**
-   * Sends a call and passes on the log lines of its task.
+   * Sends a call and forwards the log lines of its task to the caller.
    *
    * @param lines receives the task's log lines while it runs, if this connection waits for the
    *     task; otherwise read the task's log afterwards

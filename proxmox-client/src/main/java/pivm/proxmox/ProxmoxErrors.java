@@ -8,8 +8,7 @@ import pivm.proxmox.ProxmoxException.Remedy;
 
 /**
  * Maps error answers to exceptions. The HTTP status alone isn't enough: Proxmox answers most errors
- * with 500, even for missing objects. The exception is therefore chosen by the message, which is
- * kept unchanged.
+ * with 500, even for missing objects. The exception is therefore chosen based on the message, and contains that message unchanged.
  */
 public final class ProxmoxErrors {
 
@@ -103,7 +102,7 @@ public final class ProxmoxErrors {
   }
 
   /**
-   * Returns the exception for a failed task (neither OK nor warnings).
+   * Returns the exception for a failed task, meaning one that ended with neither OK nor warnings.
    *
    * @param exitStatus the task's exit status
    */

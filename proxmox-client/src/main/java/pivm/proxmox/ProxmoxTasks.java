@@ -9,7 +9,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import pivm.proxmox.json.Json;
 
-/** Follows tasks until they end, and finds a task again if the answer that named it was lost. */
+/** Follows tasks until they end, and looks up a task if the answer with its ID was lost. */
 public final class ProxmoxTasks {
   private static final Duration FIRST_WAIT = Duration.ofMillis(100);
   private static final Duration LONGEST_WAIT = Duration.ofMillis(1500);
@@ -100,8 +100,7 @@ public final class ProxmoxTasks {
   }
 
   /**
-   * Lengthens the polling interval as the task runs longer. This limits the number of calls, and
-   * delays noticing the end by at most about a sixth of the task's duration.
+   * Lengthens the polling interval as the task runs longer. This limits the number of calls. The end of a task is noticed with a delay of at most about a sixth of the task's duration.
    */
   private static Duration longer(Duration wait) {
     Duration longer = wait.multipliedBy(6).dividedBy(5);
@@ -120,7 +119,7 @@ public final class ProxmoxTasks {
   }
 
   /**
-   * Passes on the log lines that were not read yet.
+   * Forwards the log lines that haven't been read yet.
    *
    * @return the number of lines read so far
    */
@@ -160,8 +159,7 @@ public final class ProxmoxTasks {
   }
 
   /**
-   * Asks a task to stop. The task may still finish normally before it stops, so wait for it to end
-   * to learn the outcome.
+   * Asks a task to stop. The task may still finish normally before the request takes effect, so the outcome is only known once the task has ended.
    */
   public void abort(Upid upid) {
     proxmox.call(ApiCall.delete(path(upid)));
@@ -221,7 +219,7 @@ public final class ProxmoxTasks {
         && !upid.startTime().isAfter(until);
   }
 
-  /** Depending on the list, Proxmox shows a token's task with or without the token's name. */
+  /** If a task was started with a token, some of Proxmox's task lists include the token's name and others don't. */
   private static boolean sameUser(String listed, String user) {
     int token = user.indexOf('!');
     return listed.equals(user) || (token > 0 && listed.equals(user.substring(0, token)));

@@ -57,14 +57,14 @@ record ClientMessage(String text, Json.Obj form, boolean whole) {
   }
 
   /**
-   * Variant that treats the client as one without a handshake, even if parts of the message are
+   * Variant that assumes that the client doesn't use a handshake, even if parts of the message are
    * missing.
    */
   ClientMessage withoutHandshake() {
     return new ClientMessage(text, form, true);
   }
 
-  /** Returns the tool, prompt or address of the call; null if its method has none. */
+  /** Returns the tool, prompt or address that the call refers to; null if the method doesn't take one. */
   @Nullable String name() {
     String field = NAMED.get(method());
     return field == null ? null : params().text(field, "");
@@ -80,7 +80,7 @@ record ClientMessage(String text, Json.Obj form, boolean whole) {
             .build());
   }
 
-  /** Returns the client's name; empty if it sends none. */
+  /** Returns the client's name; empty if the client didn't send one. */
   String client() {
     Json said =
         method().equals("initialize")

@@ -21,7 +21,7 @@ import tools.jackson.databind.json.JsonMapper;
  * handshake are handled alike.
  */
 final class McpProtocol {
-  /** Keys under which handlers find the caller and the receiver of progress. */
+  /** The keys that handlers use to look up the caller and the progress listener. */
   static final String FROM = "pivm.from";
 
   static final String NOTICES = "pivm.notices";

@@ -6,8 +6,7 @@ import pivm.assistant.ToolCalls;
 import pivm.server.service.AssistantService;
 
 /**
- * Reports a run's progress to a client while its call waits in the manager, which answers each call
- * only once.
+ * Reports a run's progress to a client while the client's call waits in the manager. The manager can't do this itself, because it answers each call only once.
  */
 record ProgressReporter(@Nullable Thread thread) implements AutoCloseable {
   private static final Duration LOOK = Duration.ofMillis(200);
@@ -40,7 +39,7 @@ record ProgressReporter(@Nullable Thread thread) implements AutoCloseable {
     }
   }
 
-  /** Stops the reports before it returns. */
+  /** Stops reporting; no reports are sent after this method returns. */
   @Override
   public void close() {
     if (thread == null) {

@@ -14,11 +14,11 @@ import pivm.proxmox.json.JsonText;
 
 /**
  * Converts tools and answers to the protocol's format. The SDK has separate types for clients with
- * and without a handshake; this class is the source for both.
+ * and without a handshake; both sets of types are built from the forms in this class.
  */
 record ProtocolForms(ToolCalls calls, ToolCatalog offer) {
 
-  /** Converts a form to a type of the SDK. */
+  /** Converts a form to the corresponding SDK type. */
   static <T> T as(Json form, Class<T> type) {
     try {
       return McpProtocol.JSON.readValue(JsonText.write(form), type);

@@ -21,7 +21,7 @@ import pivm.proxmox.https.CertificateFingerprint;
 import pivm.proxmox.https.TlsConnector;
 
 /**
- * Forwards messages to a server, for clients that can only start processes. This process needs only
+ * Forwards messages to a server, on behalf of clients that can only talk to a local process. This process needs only
  * the client's token.
  */
 final class StdioRelay implements StdioServer.Answerer {
@@ -34,7 +34,7 @@ final class StdioRelay implements StdioServer.Answerer {
   /** The prefix of each message in an event stream. */
   private static final String DATA = "data:";
 
-  /** Longer than the maximum wait of any tool. */
+  /** This timeout is longer than the time that any tool may wait. */
   private static final Duration PATIENCE = Duration.ofSeconds(150);
 
   private final URI address;

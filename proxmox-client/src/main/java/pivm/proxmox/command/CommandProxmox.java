@@ -77,7 +77,7 @@ public final class CommandProxmox implements Proxmox {
         : NodeCommand.of(call);
   }
 
-  /** Returns the node that a call is for; this node if the path names none. */
+  /** Returns the target node of a call, or the local node if the call's path doesn't name one. */
   private String node(ApiCall call) {
     String[] segments = call.path().split("/");
     return segments.length > 2 && segments[1].equals("nodes") ? segments[2] : localNode;
@@ -192,7 +192,7 @@ public final class CommandProxmox implements Proxmox {
     }
   }
 
-  /** Converts a command's standard error to the exception that the API would have caused. */
+  /** Converts a command's standard error to the exception that the same call would have thrown over the API. */
   static ProxmoxException failure(ApiCall call, String standardError) {
     List<String> lines = new ArrayList<>();
     for (String line : standardError.strip().split("\n")) {

@@ -34,7 +34,7 @@ public final class NodeCommand {
    */
   private static final Set<String> SECRETS = Set.of("password", "cipassword");
 
-  /** Secrets for which no command prompts. */
+  /** Secrets that none of the commands can prompt for. */
   private static final Set<String> UNPROMPTED =
       Set.of("token", "keyring", "encryption-key", "master-pubkey", "otel-headers");
 
@@ -56,7 +56,7 @@ public final class NodeCommand {
     left = parameters;
   }
 
-  /** Returns the shortest command for a call, to run on the node that the call names. */
+  /** Returns the shortest command for a call. The command must be run on the call's target node. */
   public static NodeCommand of(ApiCall call) {
     boolean files = call.parameters().keySet().stream().anyMatch(FILES::contains);
     NodeCommand direct = files && !hasSecret(call) ? null : direct(call);

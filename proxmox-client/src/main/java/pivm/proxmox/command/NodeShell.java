@@ -48,7 +48,7 @@ public interface NodeShell {
       this(command, input, null, limit);
     }
 
-    /** A command that reads a local file as its standard input, on any node. */
+    /** A command whose standard input is a local file, even if the command runs on another node. */
     public static Task reading(Path file, List<String> command) {
       return new Task(command, null, file, null);
     }
@@ -81,12 +81,12 @@ public interface NodeShell {
     }
   }
 
-  /** Runs a command without passing on its output line by line. */
+  /** Runs a command without streaming its output to the caller. */
   default Result run(String node, Task task) throws IOException, InterruptedException {
     return run(node, task, _ -> {});
   }
 
-  /** A shell that reaches no node. */
+  /** A shell that can't run commands on any node. */
   static NodeShell none() {
     return new NodeShell() {
       @Override
@@ -102,8 +102,7 @@ public interface NodeShell {
   }
 
   /**
-   * The shells of a cluster's nodes, for a process that runs as root on one of them. Other nodes
-   * are reached by ssh, as Proxmox does.
+   * The shells of a cluster's nodes, for a process that runs as root on one of them. Like Proxmox, it uses ssh to reach the other nodes.
    *
    * @param local the name of this node
    * @param pmxcfs the mount point of the cluster file system

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A local process, from start to exit. */
 final class RunningCommand {
-  /** The longest line that is passed on; longer ones are cut off. */
+  /** The maximum length of a forwarded line; longer lines are truncated. */
   private static final int LONGEST_LINE = 1 << 16;
 
   private final Process process;
@@ -137,8 +137,7 @@ final class RunningCommand {
   }
 
   /**
-   * Child processes are stopped as well: they could keep the output open, and reading it would
-   * never end.
+   * Child processes are stopped as well: otherwise they could keep the output stream open, and the reader would block forever.
    */
   private void end() {
     over = true;
@@ -149,7 +148,7 @@ final class RunningCommand {
   }
 
   /**
-   * Skips the search if the process has exited: it has no children then, and searching reads all of
+   * Doesn't look for child processes if the process has exited, because it no longer has any and the search reads all of
    * {@code /proc}.
    */
   private Stream<ProcessHandle> children() {

@@ -33,7 +33,7 @@ public record ByteSize(long bytes) implements Comparable<ByteSize> {
   }
 
   /**
-   * A fast path for the form that configs usually have, a whole number with a unit. Returns the
+   * A fast path for the most common form in configs: a whole number with a unit. Returns the
    * size in bytes, or -1 for any other form.
    */
   private static long usual(String text) {

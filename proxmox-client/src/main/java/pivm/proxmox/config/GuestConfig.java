@@ -141,7 +141,7 @@ public record GuestConfig(
   }
 
   /**
-   * The operation that locks the guest: {@code backup}, {@code migrate} …; null if it isn't locked.
+   * The operation that holds the guest's lock: {@code backup}, {@code migrate} …; null if it isn't locked.
    */
   public @Nullable String lock() {
     return values.get("lock");

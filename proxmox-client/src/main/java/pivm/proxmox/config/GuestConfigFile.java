@@ -15,7 +15,7 @@ import pivm.proxmox.GuestType;
  * src/PVE/QemuServer.pm, {@code parse_vm_config} and {@code write_vm_config}; pve-container
  * src/PVE/LXC/Config.pm, {@code parse_pct_config} and {@code write_pct_config}).
  *
- * <p>Reading and writing a file that Proxmox wrote yields the same bytes.
+ * <p>If a file written by Proxmox is parsed and written back, its bytes are unchanged.
  *
  * @param current the current settings
  * @param pending changes that wait for the guest to stop; null if the file has no such section

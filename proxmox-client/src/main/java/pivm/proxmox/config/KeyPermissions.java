@@ -65,7 +65,7 @@ public final class KeyPermissions {
   }
 
   /**
-   * Returns the requirements to change a key.
+   * Returns the requirements for changing a key.
    *
    * @param from the current value; null if not set
    * @param to the new value; null to remove the key

@@ -11,8 +11,7 @@ public final class PercentEscapes {
   private PercentEscapes() {}
 
   /**
-   * Encodes a value whose format is {@code urlencoded}, such as {@code sshkeys}. A form or query
-   * that contains it has to be encoded again.
+   * Encodes a value whose format is {@code urlencoded}, such as {@code sshkeys}. The result has to be encoded a second time when it is sent in a form or query.
    */
   public static String url(String text) {
     var encoded = new StringBuilder();

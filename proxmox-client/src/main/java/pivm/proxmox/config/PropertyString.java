@@ -14,7 +14,7 @@ import pivm.proxmox.schema.SubKey;
 import pivm.proxmox.schema.ValueKind;
 
 /**
- * Several values in one text, such as {@code virtio=BC:24:11:00:00:01,bridge=vmbr0} (pve-common,
+ * Several values in one string, such as {@code virtio=BC:24:11:00:00:01,bridge=vmbr0} (pve-common,
  * src/PVE/JSONSchema.pm, {@code parse_property_string} and {@code print_property_string}).
  *
  * @param values by part name, with aliases resolved, in the original order; booleans are 0 and 1

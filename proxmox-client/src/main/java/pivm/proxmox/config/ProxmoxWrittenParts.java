@@ -12,7 +12,7 @@ import pivm.proxmox.schema.GuestKey;
  */
 public final class ProxmoxWrittenParts {
 
-  /** The volume's name and size, and the format, which a live migration adds. */
+  /** Proxmox sets the volume's name and size, and adds the format during a live migration. */
   private static final Set<String> DRIVE = Set.of("file", "size", "format", "media");
 
   /** QemuServer/Network.pm {@code parse_net}, QemuServer.pm, API2/Qemu.pm {@code clone_vm}. */

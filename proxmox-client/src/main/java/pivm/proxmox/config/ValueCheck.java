@@ -17,7 +17,7 @@ public final class ValueCheck {
   private ValueCheck() {}
 
   /**
-   * Returns the reason why Proxmox would reject a value, worded to follow the key's name; null if
+   * Returns the reason why Proxmox would reject a value, as a phrase to be appended to the key's name; null if
    * the value is valid according to the schema.
    */
   public static @Nullable String problem(GuestKey key, String value) {

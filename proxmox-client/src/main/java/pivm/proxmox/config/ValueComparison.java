@@ -42,7 +42,7 @@ public final class ValueComparison {
     };
   }
 
-  /** Returns the same text for all equivalent values. Use it only for comparisons, not in calls. */
+  /** Returns the same text for all equivalent values. Use the result only for comparisons, not in API calls. */
   public static String normal(GuestKey key, String value) {
     return key.kind() == ValueKind.PROPERTY_STRING
         ? normal(PropertyString.parseLeniently(key, value))
@@ -87,7 +87,7 @@ public final class ValueComparison {
     return byDefault == null ? null : normal(part.constraint(), byDefault);
   }
 
-  /** Proxmox converts limits in bytes to MiB when it reads them. */
+  /** If a limit is given in bytes, Proxmox converts it to MiB when reading it. */
   private static void bytesToMegabytes(Map<String, String> parts) {
     for (String name : List.of("bps", "bps_rd", "bps_wr")) {
       ByteSize size = ByteSize.parse(parts.remove(name));

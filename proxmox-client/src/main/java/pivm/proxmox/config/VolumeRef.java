@@ -74,7 +74,7 @@ public sealed interface VolumeRef {
     }
   }
 
-  /** A file name without storage; Proxmox assumes the storage {@code local}. */
+  /** A file name without a storage prefix; Proxmox assumes that the file is on the storage {@code local}. */
   record FileName(String name) implements VolumeRef {
     @Override
     public String toString() {

@@ -35,7 +35,7 @@ public final class WordList {
     return tags;
   }
 
-  /** Returns the tags as one text, as Proxmox would store them. */
+  /** Returns the tags as one string, as Proxmox would store them. */
   public static String joinTags(Collection<String> tags) {
     return String.join(";", tags(String.join(";", tags)));
   }

@@ -41,8 +41,7 @@ public record ClusterFilesystem(Path root) {
   public record Guest(GuestFile file, GuestConfigFile config) {}
 
   /**
-   * The names of all nodes with a folder, which may include nodes that were removed from the
-   * cluster.
+   * The names of all nodes that have a folder. The list may include nodes that were removed from the cluster.
    */
   public SortedSet<String> nodes() {
     var names = new TreeSet<String>();
@@ -52,7 +51,7 @@ public record ClusterFilesystem(Path root) {
     return names;
   }
 
-  /** The node on which this file system is mounted; null if unknown, as in a copy. */
+  /** The node on which this file system is mounted; null if unknown, for example when reading a copy. */
   public @Nullable String localNode() {
     try {
       return Files.readSymbolicLink(root.resolve("local")).getFileName().toString();

@@ -22,7 +22,7 @@ final class CallFailure extends Exception {
     this.sent = sent;
   }
 
-  /** Variant for uploads, which the server executes only after it has received the whole file. */
+  /** Variant for uploads. The server acts on an upload only after it has received the whole file. */
   CallFailure ofUpload(boolean whole) {
     return new CallFailure(why, whole);
   }

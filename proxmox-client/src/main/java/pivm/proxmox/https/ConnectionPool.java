@@ -63,7 +63,7 @@ final class ConnectionPool implements AutoCloseable {
       return requests > 0;
     }
 
-    /** Returns true if the connection was idle so briefly that the server has not closed it yet. */
+    /** Returns true if the connection hasn't been idle long enough for the server to close it. */
     private boolean isFresh() {
       return System.nanoTime() - idleSince < KEEP_NANOS;
     }
@@ -118,8 +118,7 @@ final class ConnectionPool implements AutoCloseable {
   }
 
   /**
-   * Opens a connection for the first read in the background. If this fails, that read reports the
-   * error.
+   * Opens a connection in the background, ready for the first read. If the connection fails, that read reports the error.
    */
   void openAhead() {
     var begun = new FutureTask<>(this::open);
@@ -152,7 +151,7 @@ final class ConnectionPool implements AutoCloseable {
     }
   }
 
-  /** Returns a connection to the pool, after a complete answer that didn't ask to close it. */
+  /** Puts a connection back into the pool. The answer must have been read completely, and must not have asked for the connection to be closed. */
   void giveBack(Connection connection) {
     connection.requests++;
     connection.idleSince = System.nanoTime();
@@ -234,7 +233,7 @@ final class ConnectionPool implements AutoCloseable {
     }
   }
 
-  /** The connection may still be being established, so it is closed in the background. */
+  /** Closes the connection in the background, because it may not be fully established yet. */
   private static void discard(FutureTask<Connection> begun) {
     Thread.startVirtualThread(() -> {
       try {

@@ -46,7 +46,7 @@ public sealed interface Credentials {
   }
 
   /**
-   * A user name and password. The client gets a ticket with them and renews it.
+   * A user name and password. The client uses them to get a login ticket, which it renews automatically.
    *
    * @param user {@code user@realm}
    */

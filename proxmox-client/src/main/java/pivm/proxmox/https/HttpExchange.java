@@ -86,7 +86,7 @@ final class HttpExchange {
   }
 
   /**
-   * A server that refuses an upload answers before it has received all of it; the answer contains
+   * If the server refuses an upload, it answers before it has received the whole file; the answer contains
    * the reason.
    */
   private static void send(ConnectionPool.Connection connection, ClassicHttpRequest request)

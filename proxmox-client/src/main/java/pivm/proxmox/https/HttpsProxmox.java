@@ -19,7 +19,7 @@ import pivm.proxmox.json.JsonText;
  * limit have to wait.
  *
  * <p>A read is retried after a connection failure, on the next node if there is one. A write is
- * retried only if it was certainly not sent; otherwise the exception reports that it may have taken
+ * retried only if it definitely wasn't sent; otherwise the exception reports that the write may have taken
  * effect. Proxmox delays the answer to a failed login by 3 seconds.
  */
 public final class HttpsProxmox implements Proxmox {
@@ -43,13 +43,13 @@ public final class HttpsProxmox implements Proxmox {
 
   /**
    * Starts to connect in the background and returns immediately. The first read uses that
-   * connection and reports its failure, if any.
+   * connection and reports the error if the connection failed.
    */
   public void connect() {
     route.first().openAhead();
   }
 
-  /** Adds nodes of the same cluster that are used if all configured ones fail. */
+  /** Adds more nodes of the same cluster as a fallback, in case all configured nodes fail. */
   public void fallBackTo(List<Endpoint> nodes) {
     route.fallBackTo(nodes);
   }

@@ -40,7 +40,7 @@ public record HttpsSettings(
   /**
    * Uses the default limits: 5 s to connect, 40 s without data, 50 s for a call, 8 concurrent
    * calls. A node gives up on its own worker, or on another node, after 30 s (pve-http-server,
-   * src/PVE/APIServer/AnyEvent.pm, proxy_request), so a longer silence means that it is down.
+   * src/PVE/APIServer/AnyEvent.pm, proxy_request), so a node that stays silent for longer is down.
    */
   public static HttpsSettings of(List<Endpoint> endpoints, Credentials credentials) {
     return new HttpsSettings(

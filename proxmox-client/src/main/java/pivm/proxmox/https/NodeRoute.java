@@ -60,8 +60,7 @@ final class NodeRoute implements AutoCloseable {
   }
 
   /**
-   * Returns true if the node is from the settings; a wrong certificate must then be reported to the
-   * user.
+   * Returns true if the node is listed in the settings. If such a node presents the wrong certificate, the user must be told.
    */
   boolean isNamed(ConnectionPool node) {
     return nodes.indexOf(node) < named;

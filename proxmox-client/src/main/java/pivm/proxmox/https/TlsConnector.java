@@ -69,7 +69,7 @@ public final class TlsConnector {
     return socket;
   }
 
-  /** Returns the certificate error behind a failure; null if it has another cause. */
+  /** Returns the certificate error that caused a failure; null if the failure has another cause. */
   static @Nullable NotTrusted refusal(@Nullable Throwable failure) {
     for (Throwable at = failure; at != null; at = at.getCause()) {
       if (at instanceof NotTrusted refused) {

@@ -53,7 +53,7 @@ public sealed interface Json {
       return get(name).asText();
     }
 
-    /** Returns a member as text, or a default if it is absent. */
+    /** Returns a member as text, or a default value if the member is absent. */
     public String text(String name, String otherwise) {
       String text = text(name);
       return text == null ? otherwise : text;

@@ -166,7 +166,7 @@ public final class ApiTable {
     }
   }
 
-  /** Returns the reason why a form value is invalid; null if its type is correct. */
+  /** Returns the reason why a form value is invalid; null if the value has the correct type. */
   private static @Nullable String problem(ValueConstraint constraint, String value) {
     if (constraint.kind() == ValueKind.BOOLEAN) {
       // Forms accept only 0 and 1 as booleans, unlike configs and property strings.

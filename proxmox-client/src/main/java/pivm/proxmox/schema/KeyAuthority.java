@@ -23,14 +23,14 @@ public enum KeyAuthority {
   TAGS("VM.Config.Options"),
   /** A drive; the privilege depends on whether it is a disk, a CD-ROM or a cloud-init drive. */
   DRIVE("VM.Config.Disk"),
-  /** Requires VM.Config.HWType for a socket, or root for a physical device. */
+  /** Requires VM.Config.HWType for a socket, or root access for a physical device. */
   SERIAL("VM.Config.HWType"),
   /**
    * Requires VM.Config.HWType for Spice; a mapping also requires Mapping.Use. A physical device
    * requires root.
    */
   USB("VM.Config.HWType"),
-  /** Requires VM.Config.HWType and Mapping.Use for a mapping, or root for a physical device. */
+  /** Requires VM.Config.HWType and Mapping.Use for a mapping, or root access for a physical device. */
   PCI("VM.Config.HWType"),
   /**
    * Requires VM.Config.HWType, plus Mapping.Use on {@code /mapping/hwrng} for the host's random

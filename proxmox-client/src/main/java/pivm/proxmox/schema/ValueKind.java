@@ -38,6 +38,6 @@ public enum ValueKind {
   URL_ENCODED,
   /** A volume ID, a path, {@code none} or {@code cdrom}. */
   VOLUME,
-  /** Several values in one text: {@code virtio=MAC,bridge=vmbr0}. */
+  /** Several values in one string: {@code virtio=MAC,bridge=vmbr0}. */
   PROPERTY_STRING
 }
