@@ -83,7 +83,7 @@ final class Seeding {
     }
   }
 
-  /** Creates the volumes in a guest's configuration. */
+  /** Creates the volumes that a guest's configuration specifies. */
   private static void makeVolumes(Cluster cluster, Guest guest) {
     guest
         .config()

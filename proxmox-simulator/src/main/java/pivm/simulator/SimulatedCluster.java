@@ -27,7 +27,7 @@ import pivm.simulator.state.Task;
 import pivm.simulator.state.User;
 
 /**
- * A simulated Proxmox VE cluster in this process, which answers API requests. It is deterministic:
+ * A simulated Proxmox VE cluster that runs in this process and answers API requests. It is deterministic:
  * the same seed, requests and clock changes give the same answers.
  *
  * <p>Thread-safe; requests are processed one at a time.
@@ -73,13 +73,13 @@ public final class SimulatedCluster {
     change(c -> api.authorize(request));
   }
 
-  /** Returns the script with the API schema, which pveproxy serves without a login. */
+  /** Returns the script that contains the API schema. A real node serves this script without requiring a login. */
   public String publishedSchema() {
     return with(c -> PublishedSchema.script(c.newerKeys()));
   }
 
   /**
-   * Returns the commands of a node, run as root in this process. Waiting for a task advances the
+   * Returns a node's simulated commands, which run as root in this process. Waiting for a task advances the
    * clock.
    */
   public NodeShell shell(String node) {
@@ -281,7 +281,7 @@ public final class SimulatedCluster {
     }
 
     /**
-     * Adds a file to a storage on all nodes, such as {@code vztmpl}, {@code debian-13….tar.zst}.
+     * Adds a file to a storage on all nodes, such as the {@code vztmpl} file {@code debian-13….tar.zst}.
      */
     public Builder file(String storage, String content, String file, String format, long size) {
       steps.add(c ->

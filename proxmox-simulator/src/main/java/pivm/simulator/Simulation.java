@@ -222,12 +222,12 @@ public final class Simulation implements AutoCloseable {
     return written;
   }
 
-  /** Returns the commands of the first node, run as root in this process. */
+  /** Returns the first node's simulated commands, which run as root in this process. */
   public NodeShell shell() {
     return shell(nodeNames().getFirst());
   }
 
-  /** Returns the commands of a node, run as root in this process. */
+  /** Returns a node's simulated commands, which run as root in this process. */
   public NodeShell shell(String node) {
     return new NodeShell(new RootShell(node));
   }
@@ -244,7 +244,7 @@ public final class Simulation implements AutoCloseable {
     return files.root();
   }
 
-  /** A root shell on a node, which updates the files before it returns an answer. */
+  /** A root shell on a node. The shell updates the cluster's files before it returns an answer. */
   private final class RootShell extends Caller {
     RootShell(String node) {
       super(node);
@@ -280,7 +280,7 @@ public final class Simulation implements AutoCloseable {
     }
   }
 
-  /** Returns the simulated cluster, to inject faults and inspect its state. */
+  /** Returns the simulated cluster, so that callers can inject faults and inspect its state. */
   public SimulatedCluster cluster() {
     return cluster;
   }

@@ -1,4 +1,4 @@
-/** A simulated Proxmox VE cluster with the real API. */
+/** A simulated Proxmox VE cluster that offers the same API as a real one. */
 @NullMarked
 package pivm.simulator;
 

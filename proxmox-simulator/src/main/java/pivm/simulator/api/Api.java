@@ -166,7 +166,7 @@ public final class Api {
     return all;
   }
 
-  /** Forwards the call to its node, which may be unknown or unreachable. */
+  /** Forwards the call to its target node, which may turn out to be unknown or unreachable. */
   private void pass(String entry, String name) {
     if (name.equals(entry) || name.equals("localhost")) {
       return;

@@ -7,7 +7,7 @@ import pivm.simulator.api.call.SimResponse;
 import pivm.simulator.json.Doc;
 import pivm.simulator.state.Cluster;
 
-/** Sends API calls as root on a node, and prints the output of tasks while it waits for them. */
+/** Sends API calls as root on a node, and prints each task's output while waiting for the task to end. */
 public abstract class Caller {
   private static final String UPID = "UPID:";
 
@@ -31,7 +31,7 @@ public abstract class Caller {
   /** Returns a caller on another node. */
   protected abstract Caller on(String other);
 
-  /** Waits until something may have changed. */
+  /** Waits until the cluster's state may have changed. */
   protected abstract void pause();
 
   SimResponse ask(String method, String path, Map<String, ?> parameters) {

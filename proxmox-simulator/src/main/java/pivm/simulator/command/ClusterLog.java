@@ -9,8 +9,7 @@ import pivm.simulator.state.Cluster;
 import pivm.simulator.state.Task;
 
 /**
- * The file {@code .clusterlog} with the latest entries of all nodes; here, the start and end of
- * tasks.
+ * The file {@code .clusterlog} with the latest log entries of all nodes. In the simulation, the entries record when tasks start and end.
  */
 final class ClusterLog {
 

@@ -46,7 +46,7 @@ public final class CommandServer implements AutoCloseable {
   }
 
   /**
-   * Starts the server, and writes scripts for Proxmox's commands. Their folder can be put first in
+   * Starts the server, and writes scripts for Proxmox's commands. The folder with the scripts can be put first in
    * the {@code PATH}.
    *
    * @param folder for the scripts; created if necessary
@@ -128,7 +128,7 @@ public final class CommandServer implements AutoCloseable {
     Files.deleteIfExists(socketFile);
   }
 
-  /** Sends the output of a command to its script. */
+  /** Sends a command's output back to the script that invoked the command. */
   private record Wire(DataInputStream in, DataOutputStream out) implements Terminal {
     @Override
     public void out(String text) {

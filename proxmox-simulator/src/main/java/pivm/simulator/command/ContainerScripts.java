@@ -114,7 +114,7 @@ final class ContainerScripts {
     }
   }
 
-  /** Waits until the upgrade in a container has ended, for at most the given number of seconds. */
+  /** Waits up to the given number of seconds for the upgrade in a container to end. */
   private void await(String vmid, int seconds) {
     long until =
         caller.with(cluster -> {

@@ -16,7 +16,7 @@ import pivm.simulator.state.Access;
 import pivm.simulator.state.Cluster;
 import pivm.simulator.state.User;
 
-/** Generates the cluster's files except guest configurations. */
+/** Generates all of the cluster's files except for the guest configurations. */
 final class FileTexts {
   private static final List<String> RUNNING_FIELDS =
       List.of(

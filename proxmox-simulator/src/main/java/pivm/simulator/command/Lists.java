@@ -25,7 +25,7 @@ final class Lists {
     this.caller = caller;
   }
 
-  /** Runs the command; returns null if it isn't one of these. */
+  /** Runs the command; returns null if this class doesn't handle that command. */
   @Nullable Integer run(String command, List<String> words, Terminal terminal) {
     var given = CommandWords.of(words);
     if (given.plain().isEmpty()) {

@@ -18,7 +18,7 @@ import pivm.simulator.schema.ApiTable;
 
 /**
  * The commands {@code qm}, {@code pct}, {@code pvesh}, {@code pvesm}, {@code pvecm} and {@code
- * vzdump} of a node, with the original messages and exit codes.
+ * vzdump} of a node, with the same messages and exit codes as the real commands.
  */
 public final class NodeShell {
   private static final int FAILED = 255;

@@ -37,7 +37,7 @@ final class Ssh {
     return new NodeShell(caller.on(node)).run(unquoted(String.join(" ", rest)), terminal);
   }
 
-  /** Returns the node with this address; empty if it is unreachable. */
+  /** Returns the node with this address; empty if the node is unreachable. */
   private static String reachable(Cluster cluster, String address) {
     for (Node node : cluster.nodes()) {
       if (node.address().equals(address) && node.isOnline() && node.unreachable() == null) {
@@ -47,7 +47,7 @@ final class Ssh {
     return "";
   }
 
-  /** Splits a command line as a shell does; supports quotes only. */
+  /** Splits a command line as a shell does; quoting is the only shell syntax that is supported. */
   static List<String> unquoted(String line) {
     List<String> words = new ArrayList<>();
     var word = new StringBuilder();

@@ -6,13 +6,13 @@ import org.jspecify.annotations.Nullable;
 /** The standard streams of a command. */
 public interface Terminal {
 
-  /** Writes to standard output without changes. */
+  /** Writes the text to standard output verbatim. */
   void out(String text);
 
-  /** Writes to standard error without changes. */
+  /** Writes the text to standard error verbatim. */
   void err(String text);
 
-  /** Reads the next line of standard input; returns null at its end. */
+  /** Reads the next line of standard input; returns null at the end of the input. */
   @Nullable String line();
 
   /** Stores the output in memory. */

@@ -9,8 +9,7 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A guest's configuration: current values, pending changes and snapshots. All changes use methods
- * of this class, so that the digest is always correct.
+ * A guest's configuration: current values, pending changes and snapshots. All changes go through the methods of this class, so that the digest is always correct.
  */
 public final class GuestConfig {
   private final Kind kind;
@@ -100,7 +99,7 @@ public final class GuestConfig {
     return pending.remove(key);
   }
 
-  /** The keys pending deletion; true if the volume will also be destroyed. */
+  /** The keys pending deletion, each mapped to true if its volume will also be destroyed. */
   public Map<String, Boolean> pendingDelete() {
     return Collections.unmodifiableMap(pendingDelete);
   }

@@ -22,7 +22,7 @@ public sealed interface Fault {
   /** The request is processed, but a gateway times out: 596 or 599. */
   record AnswerAfterEffect(int status, String reason) implements Fault {}
 
-  /** The next task takes longer by this factor. */
+  /** The duration of the next task is multiplied by this factor. */
   record SlowTask(double factor) implements Fault {}
 
   /** The next task fails with this exit status before it changes anything. */

@@ -101,7 +101,7 @@ public enum FaultKind {
     }
   };
 
-  /** How far back an overloaded guest's statistics show the load when the fault begins. */
+  /** When an overload fault begins, the load is backdated by this amount in the guest's statistics. */
   private static final Duration STRAINED = Duration.ofMinutes(40);
 
   private final String word;

@@ -21,8 +21,7 @@ import pivm.simulator.state.TaskHook;
 
 /**
  * Injects faults into a simulated cluster: at the nth call or nth write, for requests that match a
- * condition, or at random. {@link #history} contains the injected faults, and {@link #toString}
- * also the random seed, so that a failed test can be repeated.
+ * condition, or at random. {@link #history} contains the injected faults, and {@link #toString} also includes the random seed, so that a failed test can be repeated.
  */
 public final class Faults {
   private record Conditional(Predicate<SimRequest> when, Fault fault) {}
@@ -47,7 +46,7 @@ public final class Faults {
     this.simulated = simulated;
   }
 
-  /** Installs the fault injection in a cluster; without configured faults it has no effect. */
+  /** Installs the fault injector in a cluster. The injector has no effect until faults are configured. */
   public static Faults in(SimulatedCluster cluster) {
     var faults = new Faults(cluster);
     cluster.intercept(faults::handle);
@@ -55,13 +54,13 @@ public final class Faults {
     return faults;
   }
 
-  /** Injects a fault at the nth write, starting at 1. */
+  /** Injects a fault at the nth write, counting from 1. */
   public Faults atWrite(int number, Fault fault) {
     atWrite.computeIfAbsent(number, n -> new ArrayList<>()).add(fault);
     return this;
   }
 
-  /** Injects a fault at the nth call of any kind, starting at 1. */
+  /** Injects a fault at the nth call of any kind, counting from 1. */
   public Faults atCall(int number, Fault fault) {
     atCall.computeIfAbsent(number, n -> new ArrayList<>()).add(fault);
     return this;

@@ -9,7 +9,7 @@ import pivm.simulator.state.Cluster;
 import pivm.simulator.state.Guest;
 import pivm.simulator.state.Node;
 
-/** Changes by other users, backups, the HA manager and hardware failures. */
+/** Disruptions caused by other users, backups, the HA manager or hardware failures. */
 public final class Mischief {
   private static final Duration BACKUP = Duration.ofSeconds(40);
 
@@ -51,7 +51,7 @@ public final class Mischief {
                 }));
   }
 
-  /** The guest is migrated to another node, without its local disks if it has any. */
+  /** The guest is migrated to another node, but any local disks are left behind. */
   public static Fault moves(int vmid, String node) {
     return new Fault.Change(
         vmid + " moves to " + node,
@@ -73,7 +73,7 @@ public final class Mischief {
 
   /**
    * After Proxmox has reported that a start timed out, the guest's process keeps running for a
-   * while. Use it together with a {@link Fault.FailTask}.
+   * while. Use this fault together with a {@link Fault.FailTask}.
    */
   public static Fault lingers(int vmid, Duration length) {
     return new Fault.Change(
@@ -188,7 +188,7 @@ public final class Mischief {
     return choices.get(random.nextInt(choices.size()));
   }
 
-  /** Never returns the first node, because it receives the requests. */
+  /** Never returns the first node, because that node receives the API requests. */
   private static String last(List<Node> nodes) {
     return nodes.getLast().name();
   }

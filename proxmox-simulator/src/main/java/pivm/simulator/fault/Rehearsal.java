@@ -15,7 +15,7 @@ import pivm.simulator.state.ApiError;
 
 /**
  * Manages faults that are injected into a running cluster from outside and last until they are
- * explicitly ended. They show how scripts, safety rails and alerts react to an outage.
+ * explicitly ended. These faults show how scripts, safety rails and alerts react to an outage.
  */
 public final class Rehearsal {
   /** The path of the fault API, separate from the Proxmox API. */

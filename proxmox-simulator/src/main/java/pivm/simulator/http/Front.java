@@ -31,7 +31,7 @@ import pivm.simulator.json.Doc;
 final class Front implements HttpRequestHandler {
   private static final Set<String> METHODS = Set.of("GET", "POST", "PUT", "DELETE");
 
-  /** Must match exactly, because clients compare it as text. */
+  /** This value must match Proxmox's exactly, because clients compare it as a string. */
   private static final String JSON = "application/json;charset=UTF-8";
 
   private static final ContentType SCRIPT =
@@ -245,7 +245,7 @@ final class Front implements HttpRequestHandler {
     response.setReasonPhrase(reason.replace('\n', ' '));
   }
 
-  /** Decodes each segment; keeps plus signs. */
+  /** Decodes each path segment, leaving plus signs unchanged. */
   private static String decodePath(String path) {
     return Bodies.decode(path.replace("+", "%2B"));
   }

@@ -1,6 +1,6 @@
 package pivm.simulator.mirror;
 
-/** The server's behaviour for a file. */
+/** The way in which the server responds to requests for a file. */
 public sealed interface Behaviour {
 
   /** Serves the file correctly and supports range requests. */

@@ -129,7 +129,7 @@ public final class Mirror implements AutoCloseable {
     return put(path, text.getBytes(StandardCharsets.UTF_8));
   }
 
-  /** Changes the behaviour for a file. */
+  /** Changes how the mirror responds to requests for a file. */
   public Mirror behave(String path, Behaviour behaviour) {
     failures.remove(path);
     files.computeIfPresent(path, (_, file) -> file.withBehaviour(behaviour));
@@ -139,7 +139,7 @@ public final class Mirror implements AutoCloseable {
     return this;
   }
 
-  /** Adds a file with the checksums of all files in a folder, in the format of GNU coreutils. */
+  /** Adds a checksum file that covers all files in a folder, using the format of GNU coreutils. */
   public Mirror withChecksums(String folder) {
     var sums = new StringBuilder();
     files.forEach((path, file) -> {
@@ -158,7 +158,7 @@ public final class Mirror implements AutoCloseable {
     return this;
   }
 
-  /** The received requests, as {@code GET /path} with the range if there was one. */
+  /** The received requests, as {@code GET /path} followed by the requested range, if any. */
   public List<String> requests() {
     return List.copyOf(requests);
   }

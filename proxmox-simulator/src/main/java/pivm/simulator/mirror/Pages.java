@@ -44,7 +44,7 @@ public final class Pages {
     return page.append("</pre><hr></body>\r\n</html>\r\n").toString();
   }
 
-  /** The releases page of a GitHub project, which doesn't include the files. */
+  /** The releases page of a GitHub project. This page doesn't list the files of each release. */
   public static String releases(String project, List<String> tags) {
     var page = new StringBuilder("<!DOCTYPE html><html><body>");
     for (String tag : tags) {
@@ -56,7 +56,7 @@ public final class Pages {
     return page.append("</body></html>").toString();
   }
 
-  /** The files of a GitHub release, which the browser loads separately. */
+  /** The file list of a GitHub release, which the browser loads in a separate request. */
   public static String assets(String project, String tag, List<String> names) {
     var page = new StringBuilder("<ul>");
     for (String name : names) {

@@ -41,8 +41,7 @@ public final class Checker {
   }
 
   /**
-   * Converts repeated form fields to a list in a single string, or the reverse, depending on the
-   * parameter's type, because a form can't distinguish the two (pve-common, src/PVE/RESTHandler.pm,
+   * Converts repeated form fields to a single string that contains a list, or vice versa, depending on the parameter's type. This is needed because a form can't distinguish the two (pve-common, src/PVE/RESTHandler.pm,
    * normalize_legacy_param_formats).
    */
   public static void normalize(Method method, Map<String, Object> values) {
@@ -63,7 +62,7 @@ public final class Checker {
   }
 
   /**
-   * Validates the parts of a property string; {@code path} is the prefix of their names in errors.
+   * Validates the parts of a property string; {@code path} is prepended to the part names in error messages.
    */
   static Map<String, String> checkParts(
       ApiTable table, String path, Map<String, Parameter> parts, Map<String, String> values) {

@@ -40,7 +40,7 @@ public final class Method {
     return permissions;
   }
 
-  /** Returns true if the call runs on the node in its path. */
+  /** Returns true if the call runs on the node that its path names. */
   public boolean runsOnNode() {
     return flags.indexOf('n') >= 0;
   }
@@ -85,7 +85,7 @@ public final class Method {
   }
 
   /**
-   * Converts a value as if it were read from a config file: numbers and booleans become numbers
+   * Converts a value as if it were read from a config file: numeric and boolean values become JSON numbers
    * (pve-common, src/PVE/SectionConfig.pm, check_value).
    */
   public Object typed(String name, Object value) {

@@ -4,7 +4,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
 
-/** Converts Perl regular expressions, which the schema contains, to Java's syntax. */
+/** Converts the schema's Perl regular expressions to Java's syntax. */
 final class Patterns {
   private static final Map<String, Pattern> COMPILED = new ConcurrentHashMap<>();
 

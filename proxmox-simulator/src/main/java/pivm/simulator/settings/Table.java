@@ -87,7 +87,7 @@ public final class Table {
     }
 
     /**
-     * Returns true if the call has this flag and it is set. Some calls accept unknown flags without
+     * Returns true if the call supports this flag and the flag is set. Some calls accept unknown flags without
      * an error.
      */
     boolean wants(String flag) {
@@ -105,7 +105,7 @@ public final class Table {
     return Refusal.fill(own != null ? own : list != null ? list : path, asked.values());
   }
 
-  /** Adds the row that always exists, if there is one. */
+  /** Adds the table's built-in row, if it has one. */
   void fill(Settings settings) {
     var given = rules.get("given");
     if (given != null) {

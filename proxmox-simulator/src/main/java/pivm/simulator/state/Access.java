@@ -72,7 +72,7 @@ public final class Access {
     acl.computeIfAbsent(entry.path, p -> new ArrayList<>()).add(entry);
   }
 
-  /** Removes an entry, regardless of its propagation. */
+  /** Removes an entry, whether or not it propagates. */
   public void revoke(Entry entry) {
     var entries = acl.get(entry.path);
     if (entries != null) {
@@ -146,7 +146,7 @@ public final class Access {
     return openId;
   }
 
-  /** Returns true if the text is a valid ticket of the user, which is accepted as a password. */
+  /** Returns true if the text is a valid ticket for the user. Such a ticket is accepted as a password. */
   public boolean isTicket(String id, String text) {
     return id.equals(tickets.get(text));
   }
@@ -160,7 +160,7 @@ public final class Access {
     return ticket;
   }
 
-  /** Returns the user after a correct second factor; null if it is wrong. */
+  /** Returns the user if the second factor is correct, and null otherwise. */
   public @Nullable User answer(String id, String challenge, String answer) {
     var user = users.get(id);
     long now = cluster.time().seconds();
@@ -195,7 +195,7 @@ public final class Access {
     return token;
   }
 
-  /** Returns the user of a ticket; null if it is invalid or older than two hours. */
+  /** Returns the user to whom a ticket was issued; null if the ticket is invalid or older than two hours. */
   public @Nullable String ticketUser(String ticket) {
     var user = tickets.get(ticket);
     var parts = ticket.split(":");

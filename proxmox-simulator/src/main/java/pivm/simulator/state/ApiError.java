@@ -60,7 +60,7 @@ public final class ApiError extends RuntimeException {
     return errors;
   }
 
-  /** Returns the exit status of a task with this error, including parameter errors. */
+  /** Returns the exit status of a task that fails with this error. The status includes any parameter errors. */
   public String asExitStatus() {
     if (errors.isEmpty()) {
       return text();

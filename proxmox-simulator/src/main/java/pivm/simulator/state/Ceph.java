@@ -9,8 +9,7 @@ import org.jspecify.annotations.Nullable;
 import pivm.simulator.json.Doc;
 
 /**
- * Ceph with a monitor and an OSD on every node of the cluster, and a full copy of the data on each.
- * Copies are degraded while a node is offline, and recover steadily afterwards. The answers contain
+ * Ceph with a monitor and an OSD on every node of the cluster, and a full copy of the data on each node. Copies are degraded while a node is offline, and recover steadily afterwards. The answers contain
  * the same fields and messages as those of a real Ceph cluster.
  */
 public final class Ceph {
@@ -49,7 +48,7 @@ public final class Ceph {
   }
 
   /**
-   * Returns Ceph for an API call.
+   * Returns the Ceph installation on which an API call operates.
    *
    * @throws ApiError if Ceph is not installed
    */
@@ -98,7 +97,7 @@ public final class Ceph {
     return cluster.nodes().stream().filter(Node::isOnline).map(Node::name).toList();
   }
 
-  /** The number of placement groups that still lack the writes that a restarted node has missed. */
+  /** The number of placement groups that are still catching up on writes after a node's restart. */
   private int recovering(Cluster cluster) {
     long whole = recovery == null ? 0 : recovery.toSeconds();
     long now = cluster.time().millis();

@@ -91,7 +91,7 @@ public final class Certificate {
         (X509Certificate) factory.generateCertificate(new ByteArrayInputStream(whole)), keys);
   }
 
-  /** Generating a key is the slowest part of the start, so it happens only once per process. */
+  /** Generating a key is the slowest part of start-up, so it happens only once per process. */
   private static synchronized KeyPair key() throws GeneralSecurityException {
     KeyPair known = key;
     if (known == null) {
@@ -157,7 +157,7 @@ public final class Certificate {
     return certificate.getNotAfter().toInstant().getEpochSecond();
   }
 
-  /** The host names and addresses for which it is valid. */
+  /** The host names and addresses for which the certificate is valid. */
   public List<String> names() {
     try {
       var names = certificate.getSubjectAlternativeNames();

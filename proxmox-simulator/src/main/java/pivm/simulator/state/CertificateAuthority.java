@@ -4,7 +4,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import pivm.simulator.config.Digests;
 
-/** The certificate authority of a cluster, which identifies it. */
+/** The certificate authority of a cluster. Its fingerprint identifies the cluster. */
 public record CertificateAuthority(String content) {
   public String fingerprint() {
     return Digests.fingerprint(Digests.sha256(content));

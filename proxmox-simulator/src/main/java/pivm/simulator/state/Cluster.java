@@ -19,7 +19,7 @@ import pivm.simulator.json.Doc;
 /** The complete state of the cluster. Callers must hold the cluster's lock. */
 public final class Cluster {
 
-  /** Time after the start until a guest reads its cloud-init drive. */
+  /** The delay between a guest's start and the moment when it reads its cloud-init drive. */
   private static final Duration BOOT = Duration.ofSeconds(10);
 
   private final String name;
@@ -77,8 +77,7 @@ public final class Cluster {
   }
 
   /**
-   * Config keys of guests from a newer Proxmox VE that are not in the table; any text is accepted
-   * for them.
+   * Guest config keys that belong to a newer Proxmox VE and are missing from the table. They accept any value.
    */
   public Set<String> newerKeys() {
     return newerKeys;
@@ -115,7 +114,7 @@ public final class Cluster {
     return tasks;
   }
 
-  /** The last statistics of all guests. */
+  /** The latest statistics of all guests. */
   public Statistics statistics() {
     return statistics;
   }
@@ -306,8 +305,7 @@ public final class Cluster {
   }
 
   /**
-   * Controls whether guests have a complete operating system, which configures its network and, in
-   * a VM, reacts to a shutdown and to the removal of devices. Containers always react to a
+   * Controls whether guests have a complete operating system. Such a system configures the guest's network. In a VM, it also reacts to a shutdown and to the removal of devices. Containers always react to a
    * shutdown.
    */
   public void guestsCooperate(boolean on) {
@@ -337,7 +335,7 @@ public final class Cluster {
     }
   }
 
-  /** Returns the pool of the guest or storage in an access control path. */
+  /** Returns the pool of the guest or storage that an access control path refers to. */
   @Nullable String poolOf(String aclPath) {
     for (var entry : pools.entrySet()) {
       if (aclPath.startsWith("/vms/")
@@ -372,12 +370,12 @@ public final class Cluster {
     changed();
   }
 
-  /** Gives a migrated guest a process on its new node, and keeps its uptime. */
+  /** Gives a migrated guest a process on its new node, without resetting the guest's uptime. */
   public void startProcessKeepingTime(Guest guest) {
     guest.pid(node(guest.node()).nextPid());
   }
 
-  /** Notifies listeners that mirror the state. */
+  /** Notifies the listeners that keep a copy of the cluster's state. */
   public void changed() {
     changes++;
     listeners.forEach(Runnable::run);

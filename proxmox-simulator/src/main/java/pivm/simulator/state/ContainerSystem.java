@@ -10,7 +10,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import pivm.simulator.json.Doc;
 
-/** The operating system in a container: packages, services and a possibly running upgrade. */
+/** The operating system in a container: packages, services and any upgrade in progress. */
 public final class ContainerSystem {
   private static final List<String> ALWAYS = List.of("cron", "dbus", "ssh");
 
@@ -135,7 +135,7 @@ public final class ContainerSystem {
     return name;
   }
 
-  /** Sets the name in os-release, which can be any text. */
+  /** Sets the system's name in os-release. The name can be any text. */
   public void name(String other) {
     name = other;
   }
@@ -195,7 +195,7 @@ public final class ContainerSystem {
     return text + "== tcp\n== udp\n== end\n";
   }
 
-  /** Installs a package and starts its service of the same name. */
+  /** Installs a package and starts the service that has the same name. */
   public void install(String one) {
     if (packages.putIfAbsent(one, "1") == null) {
       services.add(one);
@@ -231,7 +231,7 @@ public final class ContainerSystem {
     upgrade = new Upgrade(upgradeName, nowMillis, new TreeMap<>(packages));
   }
 
-  /** The reason why a restart is recommended; null if it isn't. */
+  /** The reason why a restart is recommended; null if no restart is recommended. */
   public @Nullable String restart() {
     return restart;
   }

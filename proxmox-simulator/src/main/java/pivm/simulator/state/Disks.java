@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** The disks of a node (one with the system and two unused ones) and their ZFS pools. */
+/** The disks of a node and their ZFS pools. A node has one system disk and two unused disks. */
 public final class Disks {
   private final Map<String, Disk> disks = new TreeMap<>();
   private final Map<String, Pool> pools = new TreeMap<>();
@@ -67,7 +67,7 @@ public final class Disks {
 
   /** A ZFS pool; {@code level} is the value given in the call that created it. */
   public record Pool(String name, String level, List<Disk> members) {
-    /** The usable size in bytes, without redundancy. */
+    /** The usable size in bytes, excluding the space used for redundancy. */
     public long size() {
       long all = members.stream().mapToLong(Disk::size).sum();
       int spare =

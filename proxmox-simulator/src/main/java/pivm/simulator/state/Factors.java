@@ -8,7 +8,7 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The second factors of a user, and their locks after wrong answers (proxmox-tfa, src/api/mod.rs).
+ * The second factors of a user, and the lockouts that follow wrong answers (proxmox-tfa, src/api/mod.rs).
  * If the user has no second factor, the password is sufficient.
  */
 public final class Factors {
@@ -18,7 +18,7 @@ public final class Factors {
   /** Number of consecutive wrong TOTP codes after which only a recovery key is accepted. */
   private static final int MOST_CODES = 8;
 
-  /** Number of consecutive wrong answers after which all are rejected for an hour. */
+  /** Number of consecutive wrong answers after which all second factors are rejected for an hour. */
   private static final int MOST_ANSWERS = 100;
 
   private static final long LOCKED_SECONDS = 3600;
@@ -53,8 +53,7 @@ public final class Factors {
   }
 
   /**
-   * Returns true if TOTP codes are rejected until the user enters a recovery key, or an
-   * administrator unlocks them.
+   * Returns true if TOTP codes are rejected until the user enters a recovery key, or until an administrator lifts the lock.
    */
   public boolean codesLocked() {
     return codesLocked;
@@ -122,7 +121,7 @@ public final class Factors {
     return true;
   }
 
-  /** Removes all locks; returns true if there was one. */
+  /** Removes all locks; returns true if anything was locked. */
   public boolean unlock() {
     boolean locked = codesLocked || lockedUntil > 0;
     codesLocked = false;

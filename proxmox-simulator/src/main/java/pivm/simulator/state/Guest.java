@@ -92,7 +92,7 @@ public final class Guest {
     return known;
   }
 
-  /** Replaces the system with the one in a backup. */
+  /** Replaces the guest's operating system with the one from a backup. */
   public void restored(Volume backup) {
     ContainerSystem saved = backup.savedSystem;
     system = saved == null ? null : saved.copy();
@@ -160,7 +160,7 @@ public final class Guest {
     full = on;
   }
 
-  /** Returns the bytes of a VM's boot disk that its file system doesn't use yet. */
+  /** Returns the number of bytes on a VM's boot disk that the file system hasn't been extended to yet. */
   public long unusedDisk() {
     return unusedDisk;
   }
@@ -225,7 +225,7 @@ public final class Guest {
     }
   }
 
-  /** The displayed number of CPUs, limited to those of the node. */
+  /** The displayed number of CPUs, capped at the node's CPU count. */
   public long cpus(int nodeCpus) {
     if (kind() == Kind.LXC) {
       long cores = config.number("cores", config.number("cpulimit", 0));

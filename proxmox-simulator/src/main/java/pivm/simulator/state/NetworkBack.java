@@ -5,8 +5,7 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Rolls back a node's network change unless it is confirmed in time. On a real node, a script with
- * a timer and its own files does this; here, the effects are simulated.
+ * Rolls back a node's network change unless it is confirmed in time. On a real node, this is done by a script that has its own timer and files. This class only simulates the script's effects.
  */
 public final class NetworkBack {
 
@@ -93,7 +92,7 @@ public final class NetworkBack {
     return previous;
   }
 
-  /** Returns the interfaces before the last confirmed change. */
+  /** Returns the interfaces as they were before the last confirmed change. */
   public InterfacesFile earlier(NodeNetwork network) {
     String text = returning(network);
     if (text.equals(network.file())) {
@@ -107,7 +106,7 @@ public final class NetworkBack {
     network.pending(returning(network));
   }
 
-  /** Removes the staged interfaces, unless they have changed since. */
+  /** Removes the staged interfaces, unless they have been modified since they were staged. */
   public void unstage(NodeNetwork network) {
     if (previous != null && previous.equals(network.pending())) {
       network.pending(null);

@@ -62,7 +62,7 @@ public final class NodeNetwork {
     return file;
   }
 
-  /** Writes the file and activates it without side effects, for the initial state. */
+  /** Writes the file and activates it without side effects. This is used to set up the initial state. */
   public void file(String text) {
     file = text;
     running = text;
@@ -140,8 +140,7 @@ public final class NodeNetwork {
   }
 
   /**
-   * Returns Proxmox's diff of the pending changes; null if there are none, or they differ only in
-   * white space.
+   * Returns Proxmox's diff of the pending changes; null if there are no pending changes, or if they only affect white space.
    */
   public @Nullable String changes(long nowMillis) {
     if (pending == null) {
@@ -158,7 +157,7 @@ public final class NodeNetwork {
         pending);
   }
 
-  /** Makes every reload fail with this error; null to stop. */
+  /** Makes every reload fail with this error; pass null to let reloads succeed again. */
   public void reloadError(@Nullable String error) {
     reloadError = error;
   }
@@ -197,7 +196,7 @@ public final class NodeNetwork {
     return false;
   }
 
-  /** A VLAN isn't connected to the cluster's network, which is untagged. */
+  /** The cluster's network is untagged, so a VLAN interface isn't connected to it. */
   private boolean leadsOut(Map<String, Doc> all, String name, int depth) {
     if (plugged.contains(name)) {
       return true;

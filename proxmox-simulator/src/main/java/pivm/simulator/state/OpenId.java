@@ -38,7 +38,7 @@ public final class OpenId {
     return one;
   }
 
-  /** Finishes a login; each can be used only once. */
+  /** Finishes a login. Each pending login can be finished only once. */
   public @Nullable Pending end(String secret, String realm) {
     forget();
     for (Pending one : pending) {
@@ -55,7 +55,7 @@ public final class OpenId {
   }
 
   /**
-   * Simulates a successful login at the provider; returns the code that it passes to the browser.
+   * Simulates a successful login at the provider; returns the code that the provider passes to the browser.
    */
   public String confirm(String name) {
     String code = cluster.random().secret();
@@ -63,7 +63,7 @@ public final class OpenId {
     return code;
   }
 
-  /** Returns the user for a code, which can be used only once. */
+  /** Returns the user to whom a code was issued. Each code can be used only once. */
   public @Nullable String redeem(String code) {
     return codes.remove(code);
   }

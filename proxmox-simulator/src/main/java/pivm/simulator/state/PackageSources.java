@@ -209,7 +209,7 @@ public final class PackageSources {
     }
   }
 
-  /** Afterwards the file contains an explicit setting, which also appears among the options. */
+  /** After this change, the file states explicitly whether the repository is enabled, and that setting also appears among the repository's options. */
   private static void enable(Doc source, boolean on) {
     if (Objects.equals(source.get("Enabled"), on ? 1 : 0)) {
       return;

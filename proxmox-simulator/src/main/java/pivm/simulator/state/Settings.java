@@ -28,18 +28,18 @@ public final class Settings {
     tables.put(name, new LinkedHashMap<>(rows));
   }
 
-  /** Deletes a table and those below it. */
+  /** Deletes a table and all tables below its path. */
   public void drop(String name) {
     tables.keySet().removeIf(table -> isWithin(table, name));
   }
 
-  /** Returns true if the table or one below it has rows. */
+  /** Returns true if the table, or any table below its path, has rows. */
   public boolean hasRows(String name) {
     return tables.entrySet().stream()
         .anyMatch(table -> isWithin(table.getKey(), name) && !table.getValue().isEmpty());
   }
 
-  /** Copies a table and those below it. */
+  /** Copies a table and all tables below its path. */
   public void copy(String from, String to) {
     for (String name : List.copyOf(tables.keySet())) {
       if (isWithin(name, from)) {

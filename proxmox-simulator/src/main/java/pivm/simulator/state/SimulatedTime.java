@@ -34,7 +34,7 @@ public final class SimulatedTime {
     this.speed = speed;
   }
 
-  /** Returns a clock that only {@link #advance} changes. */
+  /** Returns a clock that moves only when {@link #advance} is called. */
   public static SimulatedTime manual(Instant start) {
     return new SimulatedTime(start, 0);
   }
@@ -75,8 +75,7 @@ public final class SimulatedTime {
   }
 
   /**
-   * Runs an action at every full multiple of the period. It doesn't count as a scheduled event, so
-   * that a wait for the next event doesn't go on forever. If several periods pass without an event,
+   * Runs an action at every full multiple of the period. The action doesn't count as a scheduled event; otherwise, waiting for the next event could go on forever. If several periods pass without an event,
    * the action runs only once, because each run would have the same result.
    */
   void every(Duration period, Runnable action) {

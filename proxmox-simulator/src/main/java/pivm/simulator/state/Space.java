@@ -10,8 +10,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The space of a storage. A shared storage has one space for all nodes; any other storage has one
- * per node.
+ * The space of a storage. A shared storage has a single instance for all nodes; any other storage has one instance per node.
  */
 public final class Space {
   private final TreeMap<String, Volume> volumes = new TreeMap<>();

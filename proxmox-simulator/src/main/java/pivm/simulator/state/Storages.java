@@ -159,7 +159,7 @@ public final class Storages {
     rename(storage.space(node), volume, to, volume.owner);
   }
 
-  /** Reassigns the volume to another guest, with the next free name. */
+  /** Reassigns the volume to another guest and gives it the next free name. */
   public void reassign(Storage storage, String node, Volume volume, int vmid) {
     String file = "vm-" + vmid + "-disk-" + nextNumber(storage.space(node), vmid);
     rename(
@@ -202,8 +202,7 @@ public final class Storages {
   }
 
   /**
-   * Returns the volumes, from all of a node's storages, whose names show that they belong to a
-   * guest.
+   * Searches all of a node's storages and returns the volumes that belong to a guest, judging by their names.
    */
   public List<Volume> ownedBy(String node, int vmid) {
     List<Volume> owned = new ArrayList<>();

@@ -1,13 +1,13 @@
 package pivm.simulator.state;
 
 /**
- * Additional load of a guest, which appears in its statistics and in those of its node.
+ * Additional load on a guest. The load appears in the statistics of both the guest and its node.
  *
  * @param sinceMillis when it started
  */
 public record Strain(Resource resource, long sinceMillis) {
 
-  /** The resource that the guest lacks. */
+  /** The resource that the guest is short of. */
   public enum Resource {
     DISK,
     CPU,

@@ -161,7 +161,7 @@ public final class Task {
     }
   }
 
-  /** Sets the exit status that is used if the task is aborted from now on. */
+  /** Sets the exit status that the task will have if it is aborted after this point. */
   public void whenAborted(String exitStatus) {
     whenAborted = exitStatus;
   }

@@ -20,7 +20,7 @@ public interface TaskHook {
         }
       };
 
-  /** Returns the duration of a part, which may differ from the normal one. */
+  /** Returns how long a part of a task takes, which may differ from its normal duration. */
   Duration stretch(Task task, Duration duration);
 
   /** Returns the error with which the next part fails; null for none. */

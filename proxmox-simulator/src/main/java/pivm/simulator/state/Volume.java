@@ -81,7 +81,7 @@ public final class Volume {
     return used;
   }
 
-  /** Makes it older, as if it had been created earlier. */
+  /** Backdates the volume, as if it had been created earlier. */
   public void backdate(Duration age) {
     created -= age.toSeconds();
   }
@@ -113,7 +113,7 @@ public final class Volume {
     data = content;
   }
 
-  /** Returns true if its file system can't be enlarged. */
+  /** Returns true if the volume's file system can't be enlarged. */
   public boolean isStuck() {
     return stuck;
   }
@@ -151,7 +151,7 @@ public final class Volume {
     damaged = on;
   }
 
-  /** Returns true if it is the base volume of a template. */
+  /** Returns true if this is the base volume of a template. */
   public boolean isBase() {
     return name.substring(name.lastIndexOf('/') + 1).startsWith("base");
   }

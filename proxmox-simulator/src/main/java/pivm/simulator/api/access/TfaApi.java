@@ -6,7 +6,7 @@ import pivm.simulator.api.call.Router;
 import pivm.simulator.json.Doc;
 import pivm.simulator.state.User;
 
-/** {@code /access/tfa}: the second factors of all users, and their locks. */
+/** {@code /access/tfa}: the second factors of all users, and whether those factors are locked. */
 final class TfaApi {
   private TfaApi() {}
 

@@ -111,7 +111,7 @@ public final class Call {
     return parameters;
   }
 
-  /** Returns the parameters with an additional one, and {@code force} if requested. */
+  /** Returns the parameters with one more parameter added. Also adds {@code force} if requested. */
   public Map<String, Object> parametersWith(String name, String value, boolean force) {
     Map<String, Object> more = new LinkedHashMap<>(parameters);
     more.put(name, value);

@@ -56,7 +56,7 @@ public final class Figures {
     return memory(cluster, node, Figures::memory);
   }
 
-  /** Memory usage of a node in the last statistics, which may be outdated. */
+  /** Memory usage of a node according to the latest statistics, which may be out of date. */
   private static long toldMemory(Cluster cluster, Node node) {
     return memory(
         cluster,
@@ -87,7 +87,7 @@ public final class Figures {
     return Math.min(used, 1);
   }
 
-  /** Returns a guest in the format of the node's list and its status. */
+  /** Returns a guest in the format used by the node's guest list and by the guest's status call. */
   public static Doc status(Cluster cluster, Guest guest) {
     var config = guest.config();
     long now = cluster.time().millis();
@@ -119,7 +119,7 @@ public final class Figures {
     return doc;
   }
 
-  /** Returns a guest with the values of its node's last statistics. */
+  /** Returns a guest with the values from the latest statistics that its node reported. */
   public static Doc told(Cluster cluster, Guest guest, Statistics.Report report) {
     var doc = status(cluster, guest).put("name", report.name()).put("status", report.status());
     doc.put("template", report.template() ? 1 : 0).put("uptime", report.uptime());
@@ -159,7 +159,7 @@ public final class Figures {
     return report == null ? doc.put("status", "unknown") : told(doc, report, guest, cluster);
   }
 
-  /** Adds the values from the last statistics; the other values are current. */
+  /** Adds the values that come from the latest statistics. All other values reflect the current state. */
   private static Doc told(Doc doc, Statistics.Report report, Guest guest, Cluster cluster) {
     long memory = memory(guest.vmid(), report);
     doc.put("name", report.name()).put("status", report.status());
@@ -233,7 +233,7 @@ public final class Figures {
     return cards;
   }
 
-  /** Returns the size in a drive's value, in bytes. */
+  /** Returns the size given in a drive's config value, in bytes. */
   public static long size(String drive) {
     return Drive.parse(drive).size();
   }

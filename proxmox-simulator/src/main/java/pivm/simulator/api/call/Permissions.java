@@ -66,7 +66,7 @@ public final class Permissions {
     }
   }
 
-  /** Checks the permission rule of the call. */
+  /** Checks that the user satisfies the call's permission rule. */
   public void checkCall(Method method, Map<String, Object> parameters) {
     switch (method.permissions()) {
       case "world" -> {}

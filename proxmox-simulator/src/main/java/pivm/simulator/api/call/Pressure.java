@@ -10,7 +10,7 @@ import pivm.simulator.state.Strain;
 import pivm.simulator.state.Strain.Resource;
 
 /**
- * Pressure stall information and throughput at a time. The values depend only on the guest and the
+ * Pressure stall information and throughput at a given point in time. The values depend only on the guest and the
  * time, so that the statistics of different time frames agree.
  */
 final class Pressure {
@@ -49,7 +49,7 @@ final class Pressure {
     return values;
   }
 
-  /** Adds the CPU usage, and the throughput of disks and network in bytes per second. */
+  /** Adds the CPU usage, as well as the disk and network throughput in bytes per second. */
   static void traffic(Doc point, Guest guest, long seconds) {
     double busy = (1 + Math.sin(2 * Math.PI * (seconds % DAY) / DAY - Math.PI / 2)) / 2;
     double jitter = 0.8 + 0.4 * noise(guest, seconds);
@@ -78,13 +78,13 @@ final class Pressure {
     };
   }
 
-  /** Returns a number from 0 to 1 that is always the same for a guest and minute. */
+  /** Returns a number from 0 to 1 that is always the same for a given guest and minute. */
   private static double noise(Guest guest, long seconds) {
     long mixed = (seconds / 60 + guest.vmid() * 7919L) * 0x9E3779B97F4A7C15L;
     return ((mixed ^ mixed >>> 29) >>> 40 & 0xFFFF) / 65_535.0;
   }
 
-  /** Returns 0 as a whole number, as Perl writes it. */
+  /** Returns zero as an integer, because that is how Perl writes it. */
   private static Number number(double value) {
     return value == 0 ? (Number) 0 : (Number) (Math.round(value * 100) / 100.0);
   }

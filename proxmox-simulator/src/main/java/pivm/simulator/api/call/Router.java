@@ -20,7 +20,7 @@ public final class Router {
    */
   public record Match(String template, Handler handler, Map<String, Object> parameters) {}
 
-  /** Parameters that include the rest of the path with its slashes. */
+  /** Parameters that consume the rest of the path, including any slashes. */
   private static final Set<String> WITH_SLASHES = Set.of("volume", "cidr");
 
   private static final class Branch {

@@ -14,7 +14,7 @@ import pivm.simulator.state.ApiError;
  */
 public record SimResponse(int status, String reason, @Nullable Doc body, Outcome outcome) {
 
-  /** The possible results for the client. */
+  /** The possible outcomes of a request, as seen by the client. */
   public enum Outcome {
     ANSWERED,
     /** The connection broke before the request was processed. */

@@ -1,4 +1,4 @@
-/** The API call being processed: parameters, permissions, and code that all areas share. */
+/** The parameters and permissions of the API call being processed, and code that is shared by all areas of the API. */
 @NullMarked
 package pivm.simulator.api.call;
 

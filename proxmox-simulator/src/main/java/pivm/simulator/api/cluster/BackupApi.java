@@ -28,7 +28,7 @@ final class BackupApi {
     router.delete("/cluster/backup/{id}", BackupApi::delete);
   }
 
-  /** Returns a job as Proxmox parses it: property strings as objects, numbers as numbers. */
+  /** Returns a job as Proxmox parses it: property strings become objects, and numeric values become JSON numbers. */
   private static Doc shown(String id, Map<String, String> job) {
     var doc = new Doc().put("id", id).put("type", "vzdump");
     job.forEach((name, value) -> doc.put(name, shownValue(name, value)));
@@ -71,7 +71,7 @@ final class BackupApi {
     return job;
   }
 
-  /** Returns the guests of a job with their volumes (pve-manager, PVE/API2/Backup.pm). */
+  /** Returns the guests that a job backs up, along with their volumes (pve-manager, PVE/API2/Backup.pm). */
   private static Doc included(Call call) {
     var job = existing(call);
     List<Doc> guests = new ArrayList<>();
@@ -115,7 +115,7 @@ final class BackupApi {
     return chosen && (node == null || node.equals(guest.node()));
   }
 
-  /** Returns the guests that aren't included in any job, whether enabled or disabled. */
+  /** Returns the guests that aren't included in any enabled or disabled backup job. */
   private static List<Doc> notBackedUp(Call call) {
     List<Doc> found = new ArrayList<>();
     for (var guest : call.cluster().guests()) {

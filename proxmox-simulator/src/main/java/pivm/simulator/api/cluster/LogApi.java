@@ -13,7 +13,7 @@ import pivm.simulator.json.Doc;
 import pivm.simulator.state.Node;
 import pivm.simulator.state.Task;
 
-/** The logs of the cluster and its nodes, which contain the start and end of tasks. */
+/** The cluster log and the node logs, which record when tasks start and end. */
 public final class LogApi {
   private static final DateTimeFormatter STAMP =
       DateTimeFormatter.ofPattern("MMM dd HH:mm:ss", Locale.ROOT).withZone(ZoneOffset.UTC);

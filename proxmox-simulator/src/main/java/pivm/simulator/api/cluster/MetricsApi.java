@@ -8,7 +8,7 @@ import pivm.simulator.api.call.Figures;
 import pivm.simulator.api.call.Router;
 import pivm.simulator.json.Doc;
 
-/** {@code /cluster/metrics/export}: current metrics, one entry each. */
+/** {@code /cluster/metrics/export}: the current metrics, with one entry per metric. */
 public final class MetricsApi {
   private final long now;
   private final List<Doc> entries = new ArrayList<>();

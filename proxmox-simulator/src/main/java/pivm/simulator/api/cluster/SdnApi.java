@@ -16,7 +16,7 @@ import pivm.simulator.state.ApiError;
 import pivm.simulator.state.Settings;
 
 /**
- * {@code /cluster/sdn}: the parts of software-defined networking that need more than stored rows
+ * {@code /cluster/sdn}: the parts of software-defined networking that can't be simulated just by storing table rows
  * (pve-network, src/PVE/API2/Network/SDN.pm).
  */
 public final class SdnApi {
@@ -123,7 +123,7 @@ public final class SdnApi {
     return null;
   }
 
-  /** Returns a subnet with the values contained in its ID, {@code z1-10.0.0.0-24}. */
+  /** Returns a subnet, including the values encoded in its ID, such as {@code z1-10.0.0.0-24}. */
   private static Doc shown(Call call, Doc row) {
     String id = String.valueOf(row.text("subnet"));
     String zone = id.substring(0, id.indexOf('-'));

@@ -16,8 +16,7 @@ import pivm.simulator.state.Cluster;
 import pivm.simulator.state.Guest;
 
 /**
- * The content of a VM's cloud-init drive. It is written at each start, on request, and at each
- * change if the VM has hotplug for cloud-init (qemu-server, src/PVE/QemuServer/Cloudinit.pm).
+ * The content of a VM's cloud-init drive. The drive is written at each start and on request. If hotplug is enabled for cloud-init, it is also written after each change (qemu-server, src/PVE/QemuServer/Cloudinit.pm).
  */
 public final class CloudInitDrive {
   private static final long LARGEST = 1 << 20;
@@ -79,7 +78,7 @@ public final class CloudInitDrive {
     return data == null ? "" : new String(data, StandardCharsets.UTF_8);
   }
 
-  /** Cloud-init uses the instance ID to detect if it has already run. */
+  /** Cloud-init uses the instance ID to detect whether it has already run. */
   public static String meta(String user, String network) {
     return "instance-id: " + Digests.sha1(user + network) + "\n";
   }

@@ -118,7 +118,7 @@ public final class Destruction {
     });
   }
 
-  /** Destroys all volumes of a guest, with the given exceptions. */
+  /** Destroys all volumes of a guest, except for the given volumes. */
   public static void freeVolumes(Cluster cluster, Guest guest, List<String> except) {
     for (String id : volumeIds(guest)) {
       if (!except.contains(id)) {

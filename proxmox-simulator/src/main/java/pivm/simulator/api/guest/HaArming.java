@@ -54,7 +54,7 @@ final class HaArming {
     return null;
   }
 
-  /** Adds the state to the entry {@code fencing} of HA's status. */
+  /** Adds the armed or disarmed state to the {@code fencing} entry of the HA status. */
   static Doc status(Cluster cluster, Doc entry) {
     Cluster.Disarming disarming = cluster.disarming();
     if (disarming == null) {

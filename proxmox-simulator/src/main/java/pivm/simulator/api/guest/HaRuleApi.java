@@ -25,7 +25,7 @@ final class HaRuleApi {
     router.delete(RULES + "/{rule}", HaRuleApi::delete);
   }
 
-  /** The digest of the whole file, which all rules share. */
+  /** All rules share one digest, which covers the whole file. */
   private static String digest(Cluster cluster) {
     return Digests.sha1(cluster.haRules().toString());
   }

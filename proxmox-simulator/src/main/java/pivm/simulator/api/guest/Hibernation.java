@@ -14,7 +14,7 @@ import pivm.simulator.state.Volume;
 
 /** The saved memory of hibernated VMs and of snapshots with memory. */
 public final class Hibernation {
-  /** Keys that are stored with the memory. */
+  /** Config keys that are stored along with the saved memory. */
   public static final List<String> RUNNING =
       List.of("runningmachine", "runningcpu", "running-nets-host-mtu");
 
@@ -42,7 +42,7 @@ public final class Hibernation {
     return cluster.storages().enabled("local", guest.node());
   }
 
-  /** Creates the volume for the memory. */
+  /** Creates the volume that holds the VM's saved memory. */
   static Volume save(Cluster cluster, Guest guest, String name, Task task) {
     var storage = storage(cluster, guest);
     var volume =
@@ -78,7 +78,7 @@ public final class Hibernation {
         });
   }
 
-  /** Returns the properties of the running VM that are stored with the memory. */
+  /** Returns the properties of the running VM that are stored along with its saved memory. */
   static java.util.Map<String, String> describe(Guest guest) {
     var keys = new java.util.TreeMap<String, String>();
     keys.put("runningmachine", guest.config().get("machine", "pc-i440fx-10.0"));

@@ -11,7 +11,7 @@ import pivm.simulator.state.Cluster;
 import pivm.simulator.state.Storages;
 import pivm.simulator.state.Task;
 
-/** Creates the volumes in a container's configuration. */
+/** Creates the volumes that a container's configuration specifies. */
 public final class LxcVolumes {
   private static final long[] BACKUPS = {
     32_768, 98_304, 163_840, 229_376, 294_912, 819_200, 884_736, 1_605_632, 2_654_208, 4_096_000

@@ -33,7 +33,7 @@ final class Migration {
   private final @Nullable String targetStorage;
   private final MigrationScan scan;
 
-  /** True if HA requested the migration, which then ignores local devices. */
+  /** True if HA requested the migration, in which case local devices are ignored. */
   private final boolean forced;
 
   private Migration(
@@ -228,7 +228,7 @@ final class Migration {
   }
 
   /**
-   * If the migration of a running container fails, it is started again on the original node
+   * If the migration of a running container fails, the container is started again on the original node
    * (pve-container, src/PVE/LXC/Migrate.pm, final_cleanup).
    */
   private void goOn() {

@@ -9,7 +9,7 @@ import pivm.simulator.config.Kind;
 import pivm.simulator.state.Cluster;
 import pivm.simulator.state.Guest;
 
-/** Applies pending changes, which happens when a guest stops or starts. */
+/** Applies pending changes when a guest stops or starts. */
 public final class Pending {
   private Pending() {}
 

@@ -49,7 +49,7 @@ public final class Power {
         t -> shutDown(cluster, guest, t, timeout, force, () -> {}));
   }
 
-  /** Checks if a guest can start, and starts it after a delay. */
+  /** Checks that a guest can start, and then starts it after a delay. */
   public static void start(Cluster cluster, Guest guest, Task task, boolean skipLock) {
     boolean hibernated = "suspended".equals(guest.lock());
     if (guest.kind() == Kind.LXC) {

@@ -71,7 +71,7 @@ final class PowerApi {
         && guest.isRunning();
   }
 
-  /** Forwards the request to the HA manager if it manages the guest. */
+  /** Forwards the request to the HA manager if the guest is managed by HA. */
   private @org.jspecify.annotations.Nullable String throughHa(
       Call call, String action, String state) {
     var guest = call.cluster().findGuest(call.vmid());

@@ -22,7 +22,7 @@ public final class PowerLoss {
 
   private PowerLoss() {}
 
-  /** Takes a node and its guests down. HA recovers its resources if quorum remains. */
+  /** Takes a node and its guests down. If the cluster keeps its quorum, HA recovers the node's resources. */
   public static void crash(Cluster cluster, Node node) {
     off(cluster, node);
     cluster.time().after(WATCHDOG, () -> fenceWithoutQuorum(cluster));
@@ -57,7 +57,7 @@ public final class PowerLoss {
     cluster.changed();
   }
 
-  /** A node with active HA resources resets itself; without quorum, nothing starts there again. */
+  /** A node with active HA resources resets itself; without quorum, none of its guests start again. */
   private static void fenceWithoutQuorum(Cluster cluster) {
     if (cluster.isQuorate()) {
       return;

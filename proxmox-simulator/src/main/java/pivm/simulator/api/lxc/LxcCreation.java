@@ -28,7 +28,7 @@ import pivm.simulator.state.Guest;
 import pivm.simulator.state.Task;
 import pivm.simulator.state.Volume;
 
-/** Creates containers from templates, OCI archives and backups. */
+/** Creates containers from templates, OCI archives or backups. */
 final class LxcCreation {
   private final Call call;
   private final Cluster cluster;

@@ -18,7 +18,7 @@ import pivm.simulator.state.Task;
 
 /**
  * {@code /nodes/{node}/certificates}: the default or custom certificate of a node's web interface
- * (pve-manager, PVE/API2/Certificates.pm and ACME.pm). An ACME authority accepts every domain.
+ * (pve-manager, PVE/API2/Certificates.pm and ACME.pm). The simulated ACME authority accepts every domain.
  */
 final class CertificateApi {
   private static final String CERTIFICATES = "/nodes/{node}/certificates";
@@ -214,7 +214,7 @@ final class CertificateApi {
     return row == null ? new Doc() : row;
   }
 
-  /** Returns the node's domains with the plugin that proves their ownership. */
+  /** Returns the node's domains, each with the plugin that is used to prove ownership of it. */
   private static Map<String, String> domains(Call call) {
     var config = config(call);
     Map<String, String> domains = new LinkedHashMap<>();

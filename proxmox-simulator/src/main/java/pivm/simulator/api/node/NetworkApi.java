@@ -170,7 +170,7 @@ final class NetworkApi {
     given.put("netmask" + suffix, cidr.toString().substring(slash + 1));
   }
 
-  /** Addresses that the call omits are removed. */
+  /** If the call omits an address, that address is removed from the interface. */
   private static void addresses(Doc iface, Map<String, Object> given) {
     List<String> families = new ArrayList<>();
     if (given.containsKey("address")) {

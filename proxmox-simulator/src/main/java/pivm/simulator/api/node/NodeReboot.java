@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 import pivm.simulator.api.call.Call;
 import pivm.simulator.state.Guest;
 
-/** {@code POST /nodes/N/status}: stops the node with its guests, and starts it again. */
+/** {@code POST /nodes/N/status}: stops the node and its guests, and then starts the node again. */
 final class NodeReboot {
   private static final Duration AWAY = Duration.ofSeconds(60);
   private static final Duration SHUTDOWN = Duration.ofSeconds(10);

@@ -169,8 +169,7 @@ public final class QemuConfig {
   }
 
   /**
-   * Sorts tags and removes duplicates. Passwords stay unchanged, because only an update hashes
-   * them.
+   * Sorts tags and removes duplicates. Passwords are left unchanged, because they are only hashed when a configuration is updated.
    */
   static void normalize(GuestConfig config) {
     var tags = config.get("tags");
@@ -359,7 +358,7 @@ public final class QemuConfig {
     }
   }
 
-  /** A new disk of a template becomes a base volume, like its other disks. */
+  /** A new disk of a template becomes a base volume, like the template's other disks. */
   private String based(Guest guest, String made) {
     var drive = Drive.parse(made);
     if (!guest.isTemplate() || drive.isCdrom() || drive.storage() == null) {

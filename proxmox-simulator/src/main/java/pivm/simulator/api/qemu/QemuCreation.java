@@ -22,7 +22,7 @@ import pivm.simulator.state.ApiError;
 import pivm.simulator.state.Guest;
 import pivm.simulator.state.Task;
 
-/** Creates VMs, including those from backups. */
+/** Creates new VMs and restores VMs from backups. */
 final class QemuCreation {
   private final Call call;
   private final int vmid;

@@ -69,7 +69,7 @@ public final class QemuDiskApi {
         });
   }
 
-  /** Returns the new size, given as an absolute value or an increment. */
+  /** Returns the disk's new size. The request may give an absolute size or an increment. */
   public static long wanted(String text, long now) {
     return text.startsWith("+") ? now + Sizes.parse(text.substring(1)) : Sizes.parse(text);
   }
@@ -151,7 +151,7 @@ public final class QemuDiskApi {
         });
   }
 
-  /** Simulates a copy with the progress output of qemu-img. */
+  /** Simulates copying a disk, and logs the progress in the format of qemu-img. */
   static void copy(Task task, long bytes, long limit, Task.Work then) {
     task.log("transferred 0.0 B of " + Sizes.human(bytes) + " (0.00%)");
     task.after(

@@ -14,7 +14,7 @@ import pivm.simulator.state.Storages;
 import pivm.simulator.state.Task;
 import pivm.simulator.state.Volume;
 
-/** Creates the drives in a VM's configuration. */
+/** Creates the drives that a VM's configuration specifies. */
 final class QemuDrives {
   private QemuDrives() {}
 

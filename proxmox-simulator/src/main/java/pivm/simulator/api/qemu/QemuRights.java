@@ -131,7 +131,7 @@ final class QemuRights {
   }
 
   /**
-   * Allows physical devices for root only, and checks other permissions that depend on the value.
+   * Allows only root to use physical devices, and checks other permissions that depend on the value.
    */
   void checkDevice(String key, String value) {
     if (call.isRoot()) {

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 import pivm.simulator.state.ApiError;
 
 /**
- * Simulates wget on the nodes, with its messages. Files from this machine are really downloaded;
+ * Simulates wget on the nodes, including its messages. Files that are served from this machine are actually downloaded;
  * any other file is assumed to exist.
  */
 final class Wget {
@@ -150,7 +150,7 @@ final class Wget {
     }
   }
 
-  /** Returns the checksum for an algorithm of Proxmox's schema. */
+  /** Returns the checksum, computed with one of the algorithms in Proxmox's schema. */
   static String checksum(String algorithm, byte[] data) {
     String name = algorithm.equals("md5") ? "MD5" : "SHA-" + algorithm.substring(3);
     try {
