@@ -105,7 +105,7 @@ public final class Table {
     return Refusal.fill(own != null ? own : list != null ? list : path, asked.values());
   }
 
-  /** Adds the table's built-in row, if it has one. */
+  /** Adds the table's built-in rows, if it has one. */
   void fill(Settings settings) {
     var given = rules.get("given");
     if (given != null) {

@@ -77,7 +77,7 @@ public final class Cluster {
   }
 
   /**
-   * Guest config keys that belong to a newer Proxmox VE and are missing from the table. They accept any value.
+   * Guest config keys from a newer Proxmox VE than the table covers; they accept any value.
    */
   public Set<String> newerKeys() {
     return newerKeys;

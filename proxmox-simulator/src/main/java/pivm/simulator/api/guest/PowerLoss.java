@@ -57,7 +57,7 @@ public final class PowerLoss {
     cluster.changed();
   }
 
-  /** A node with active HA resources resets itself; without quorum, none of its guests start again. */
+  /** Without quorum, a node with active HA resources resets itself, and its guests stay stopped. */
   private static void fenceWithoutQuorum(Cluster cluster) {
     if (cluster.isQuorate()) {
       return;
