@@ -78,7 +78,10 @@ record ChangeRemarks(PlanningResult planned) {
         .toList();
   }
 
-  /** Reports which guests get PIVM's safety snapshot, and which guests lose an earlier safety snapshot. */
+  /**
+   * Reports which guests get PIVM's safety snapshot, and which guests lose an earlier safety
+   * snapshot.
+   */
   List<String> safetySnapshots() {
     var taken = new TreeSet<Integer>();
     var deleted = new TreeSet<Integer>();

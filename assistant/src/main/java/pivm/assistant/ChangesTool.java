@@ -88,7 +88,10 @@ record ChangesTool(ToolContext scene) {
         .with(Json.object().put("changes", Json.array(history.changes())).build());
   }
 
-  /** Each change causes up to four safety snapshot tasks. Listing them would drown out the changes themselves. */
+  /**
+   * Each change causes up to four safety snapshot tasks. Listing them would drown out the changes
+   * themselves.
+   */
   private static boolean isSafetySnapshot(ActivityEntry deed, Run run) {
     Upid task = Upid.parse(deed.task());
     return task != null

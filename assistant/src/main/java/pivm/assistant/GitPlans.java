@@ -21,7 +21,10 @@ import pivm.gitops.plan.UserRights;
 import pivm.proxmox.TimeSource;
 import pivm.proxmox.json.Json;
 
-/** Handles plans for a cluster that follows a git repository. Such a plan is applied only after a person has merged it. */
+/**
+ * Handles plans for a cluster that follows a git repository. Such a plan is applied only after a
+ * person has merged it.
+ */
 record GitPlans(ToolContext scene, ManagerCaller caller, PlanRecords records, TimeSource time) {
   private static final Duration PATIENCE = Duration.ofSeconds(45);
   private static final Duration LOOK = Duration.ofSeconds(5);

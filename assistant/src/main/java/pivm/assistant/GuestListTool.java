@@ -96,7 +96,10 @@ record GuestListTool(ToolContext scene) {
         .toList();
   }
 
-  /** Most guests on a node have the same start settings, so those guests are listed together on one line. */
+  /**
+   * Most guests on a node have the same start settings, so those guests are listed together on one
+   * line.
+   */
   private static List<String> start(List<ObservedGuest> guests, GuestAspect aspect) {
     SequencedMap<String, List<String>> alike = new LinkedHashMap<>();
     guests.forEach(guest ->
@@ -124,7 +127,8 @@ record GuestListTool(ToolContext scene) {
   }
 
   /**
-   * Lists the guests by name if there are only a few; otherwise lists only their VMIDs, since the names appear in the rows below.
+   * Lists the guests by name if there are only a few; otherwise lists only their VMIDs, since the
+   * names appear in the rows below.
    */
   private static String few(List<ObservedGuest> guests) {
     return guests.stream()

@@ -74,7 +74,8 @@ record GuestTools(ToolContext scene) {
   }
 
   /**
-   * Describes the guest's load. If the guest is slow, explains why; if a disk is full, suggests a request to grow it.
+   * Describes the guest's load. If the guest is slow, explains why; if a disk is full, suggests a
+   * request to grow it.
    */
   private List<String> load(ObservedGuest guest, GuestLoad load, LoadText text) {
     if (!guest.running()) {

@@ -45,7 +45,8 @@ record InfrastructureTool(ToolContext scene) {
   }
 
   /**
-   * Lists the storages, pools or backup jobs that exist in Proxmox, with the fields of their manifest entries.
+   * Lists the storages, pools or backup jobs that exist in Proxmox, with the fields of their
+   * manifest entries.
    */
   private List<String> objects(ClusterCollection row, String id, List<Json.Obj> data) {
     Set<String> declared = scene.manager().declared().of(ResourceKinds.of(row)).objects().keySet();

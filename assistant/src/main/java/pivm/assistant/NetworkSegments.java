@@ -15,7 +15,8 @@ import pivm.engine.report.NameList;
 import pivm.proxmox.config.Subnet;
 
 /**
- * Describes the bridges and VLANs that guests use, and explains how to connect a guest to a different bridge or VLAN.
+ * Describes the bridges and VLANs that guests use, and explains how to connect a guest to a
+ * different bridge or VLAN.
  */
 record NetworkSegments(ToolContext scene) {
   private static final int MOST_NAMED = 5;

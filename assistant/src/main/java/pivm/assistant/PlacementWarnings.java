@@ -16,7 +16,10 @@ import pivm.engine.report.LoadText;
  * Warns when a plan places guests on nodes that {@code cluster_status} shows as slow or at risk.
  */
 record PlacementWarnings(ToolContext scene) {
-  /** Returns a warning for each slow or at-risk node. Makes no API calls if the plan doesn't place any guests. */
+  /**
+   * Returns a warning for each slow or at-risk node. Makes no API calls if the plan doesn't place
+   * any guests.
+   */
   List<String> of(PlanningResult planned) {
     Inventory seen = planned.inventory();
     var nodes = new TreeSet<String>();

@@ -215,7 +215,8 @@ final class PlanStatus {
   }
 
   /**
-   * Returns the reason, such as a limit or missing permissions, why the plan would be refused even if it were approved; empty if an approval would be enough.
+   * Returns the reason, such as a limit or missing permissions, why the plan would be refused even
+   * if it were approved; empty if an approval would be enough.
    */
   String outside(PlanDraft draft) {
     String limit = ApprovalNeed.outside(AssistantPolicy.of(records.store()), draft);
@@ -223,7 +224,8 @@ final class PlanStatus {
   }
 
   /**
-   * Withdraws an approval if the plan would now destroy something that the approval doesn't cover. A person then has to approve the plan again.
+   * Withdraws an approval if the plan would now destroy something that the approval doesn't cover.
+   * A person then has to approve the plan again.
    */
   ApprovalNeed judged(PlanDraft draft, PlanRecord kept) {
     if (ApprovalNeed.outgrown(draft, kept)) {

@@ -202,7 +202,8 @@ final class PlanTools {
   }
 
   /**
-   * Resolves the date of a restore, because the meaning of "yesterday" can change while a plan is waiting to be applied.
+   * Resolves the date of a restore, because the meaning of "yesterday" can change while a plan is
+   * waiting to be applied.
    */
   private Json.Obj dated(Json.Obj arguments) {
     String date = arguments.text("to", "");
@@ -228,7 +229,9 @@ final class PlanTools {
     return all == null || all.isEmpty() ? OwnSnapshot.NAME : all.getLast().name();
   }
 
-  /** Returns the runs named in the arguments. A run can also be identified by the id of its plan. */
+  /**
+   * Returns the runs named in the arguments. A run can also be identified by the id of its plan.
+   */
   private List<Json> runs(Json.Obj arguments) {
     List<Json> runs = new ArrayList<>();
     for (Json target : arguments.list("targets")) {

@@ -23,8 +23,9 @@ import pivm.proxmox.json.Json;
 import pivm.proxmox.schema.GuestKeys;
 
 /**
- * Completes an assistant's request by filling in the details of new guests and resolving guest selectors and
- * relative amounts. The completed request means the same thing whenever it is planned again.
+ * Completes an assistant's request by filling in the details of new guests and resolving guest
+ * selectors and relative amounts. The completed request means the same thing whenever it is planned
+ * again.
  *
  * @param planned VMIDs that other plans use
  */
@@ -60,7 +61,8 @@ record RequestCompletion(ToolContext scene, Set<Integer> planned) {
   }
 
   /**
-   * Extends a completed request so that it also grows file systems, if the request sets disks and PIVM is able to grow their file systems.
+   * Extends a completed request so that it also grows file systems, if the request sets disks and
+   * PIVM is able to grow their file systems.
    */
   Json.Obj withFileSystems(Json.Obj resolved) {
     List<Integer> vms =
@@ -156,7 +158,10 @@ record RequestCompletion(ToolContext scene, Set<Integer> planned) {
         .toList();
   }
 
-  /** Guests without a manifest entry are imported with their current settings before they are changed. */
+  /**
+   * Guests without a manifest entry are imported with their current settings before they are
+   * changed.
+   */
   private List<Json> adopted(Json.Obj change) {
     var foreign = new ArrayList<String>();
     for (String vmid : change.text("id", "").split(",")) {

@@ -83,7 +83,9 @@ public final class ServedAssistants implements AssistantProvider {
     }
 
     /**
-     * Locating the store requires a connection to the cluster. While the cluster is unreachable, the connection is only retried at intervals, so that repeated calls don't block other clients.
+     * Locating the store requires a connection to the cluster. While the cluster is unreachable,
+     * the connection is only retried at intervals, so that repeated calls don't block other
+     * clients.
      */
     private synchronized Store store() {
       Store kept = store;

@@ -34,7 +34,10 @@ import pivm.proxmox.ApiCall;
 import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.json.Json;
 
-/** {@code cluster_status}: reports the health of the cluster and anything that needs a person's attention. */
+/**
+ * {@code cluster_status}: reports the health of the cluster and anything that needs a person's
+ * attention.
+ */
 record StatusTool(ToolContext scene) {
   private static final int MOST_PLANS = 5;
   private static final double BUSY = 0.9;

@@ -4,7 +4,8 @@ import java.util.List;
 import pivm.proxmox.json.Json;
 
 /**
- * The answer of a tool. The text contains all the information, because some clients ignore the structured data.
+ * The answer of a tool. The text contains all the information, because some clients ignore the
+ * structured data.
  *
  * @param error true if trying again may succeed; false if a person has to act
  * @param data the same content as structured data, for programs that request it; empty if there is

@@ -86,7 +86,9 @@ public final class ToolCatalog {
    */
   public record Reading(String tool, Json.Obj arguments) {}
 
-  /** Returns the tool call that reads the resource at an address; null if the address is unknown. */
+  /**
+   * Returns the tool call that reads the resource at an address; null if the address is unknown.
+   */
   public @Nullable Reading reading(String uri) {
     for (Json.Obj one : resources()) {
       if (uri.equals(one.text("uri"))) {

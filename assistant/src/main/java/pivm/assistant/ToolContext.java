@@ -40,7 +40,8 @@ final class ToolContext implements AutoCloseable {
   }
 
   /**
-   * Opens the active manifests. If the cluster follows a git repository, these are the manifests of the applied commit.
+   * Opens the active manifests. If the cluster follows a git repository, these are the manifests of
+   * the applied commit.
    *
    * @param now the current time, used to check whether the agent is suspended
    */

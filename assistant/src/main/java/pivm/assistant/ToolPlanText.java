@@ -278,7 +278,8 @@ final class ToolPlanText {
   }
 
   /**
-   * Lists the requested fields. Other fields that will be reset to their values in git are listed separately.
+   * Lists the requested fields. Other fields that will be reset to their values in git are listed
+   * separately.
    */
   private static List<String> lines(Change change, Json.Obj resolved, Inventory seen) {
     List<FieldChange> beside = RequestedChanges.beside(resolved, change);
@@ -337,7 +338,10 @@ final class ToolPlanText {
         + (fields.isEmpty() ? "" : ": " + fields(fields));
   }
 
-  /** Returns {@code memory 2048 → 4096 MiB}; if the value is untrusted text, says only that it has changed. */
+  /**
+   * Returns {@code memory 2048 → 4096 MiB}; if the value is untrusted text, says only that it has
+   * changed.
+   */
   static String field(FieldChange field, String between) {
     if (isText(field.path())) {
       return field.path() + " differs";

@@ -110,7 +110,8 @@ final class UntrustedText {
   }
 
   /**
-   * Formats untrusted text. Each line starts with a bar so that the text can't fake its own end. Invisible characters are made visible.
+   * Formats untrusted text. Each line starts with a bar so that the text can't fake its own end.
+   * Invisible characters are made visible.
    */
   static List<String> foreign(String text) {
     List<String> lines = new ArrayList<>();

@@ -34,7 +34,8 @@ import pivm.simulator.state.SimulatedTime;
 import pivm.simulator.state.Task;
 
 /**
- * Creates and starts containers on a simulated cluster, and compares the simulated duration with a theoretical minimum that no ordering of the steps can beat.
+ * Creates and starts containers on a simulated cluster, and compares the simulated duration with a
+ * theoretical minimum that no ordering of the steps can beat.
  */
 final class Applying {
   private static final int NODES = 8;

@@ -26,7 +26,8 @@ import pivm.engine.kinds.image.source.WebException;
 import pivm.proxmox.TimeSource;
 
 /**
- * Downloads a file from a local HTTP server to the disk that it is served from, alternating between PIVM's image downloader and curl so that both run under the same conditions.
+ * Downloads a file from a local HTTP server to the disk that it is served from, alternating between
+ * PIVM's image downloader and curl so that both run under the same conditions.
  */
 final class Fetching {
   private static final int SIZE = 512 << 20;

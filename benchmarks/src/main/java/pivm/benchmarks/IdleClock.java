@@ -14,8 +14,8 @@ import pivm.proxmox.TimeSource;
 import pivm.simulator.SimulatedCluster;
 
 /**
- * A clock for a simulated cluster. It only advances while all threads are waiting. Parallel work takes
- * as long as it would in reality, and the speed of this machine doesn't matter.
+ * A clock for a simulated cluster. It only advances while all threads are waiting. Parallel work
+ * takes as long as it would in reality, and the speed of this machine doesn't matter.
  */
 final class IdleClock implements TimeSource, AutoCloseable {
   private static final Duration TICK = Duration.ofMillis(250);

@@ -22,7 +22,9 @@ import javax.net.ssl.X509TrustManager;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends reads as fast as persistent connections allow, and discards the answers. The result is the minimum time that any client could take. This tool accepts every certificate, so use it only with servers on this machine.
+ * Sends reads as fast as persistent connections allow, and discards the answers. The result is the
+ * minimum time that any client could take. This tool accepts every certificate, so use it only with
+ * servers on this machine.
  */
 final class LoadTool {
   private final URI endpoint;

@@ -8,7 +8,10 @@ import java.util.List;
 import java.util.Map;
 import pivm.simulator.Simulation;
 
-/** Measures a single manager that serves many clusters. The clusters share one repository, in which each has its own folder. */
+/**
+ * Measures a single manager that serves many clusters. The clusters share one repository, in which
+ * each has its own folder.
+ */
 final class ManyClusters implements AutoCloseable {
   private static final int CLUSTERS = 50;
   private static final int GUESTS = 200;

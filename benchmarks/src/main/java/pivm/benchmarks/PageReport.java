@@ -38,7 +38,10 @@ record PageReport(Processes processes, Path launcher, Path work, int rounds) {
     }
   }
 
-  /** Measures the web page and the agent while they are idle, and then measures their reaction to a webhook. */
+  /**
+   * Measures the web page and the agent while they are idle, and then measures their reaction to a
+   * webhook.
+   */
   void idle() throws IOException, InterruptedException {
     try (var usual = new Serving(processes, launcher, work, 1000, true)) {
       usual.cost(120);

@@ -148,8 +148,8 @@ final class Patching {
   }
 
   /**
-   * Updates the containers twice, because the second run can use the durations recorded by the first run.
-   * Returns the text for the table.
+   * Updates the containers twice, because the second run can use the durations recorded by the
+   * first run. Returns the text for the table.
    */
   static String run(int containers) throws IOException, InterruptedException {
     var patching = new Patching(Files.createTempDirectory("pivm-patching"), containers);
@@ -220,7 +220,8 @@ final class Patching {
 
   /**
    * Returns a lower bound that holds for any order. Among the longest {@code n * atOnce + 1}
-   * upgrades, {@code n + 1} must share a slot, and together they take at least as long as the {@code n + 1} shortest upgrades in that group.
+   * upgrades, {@code n + 1} must share a slot, and together they take at least as long as the
+   * {@code n + 1} shortest upgrades in that group.
    */
   private static double inRounds(List<Double> times, int atOnce) {
     List<Double> longest = times.stream().sorted(Comparator.reverseOrder()).toList();

@@ -126,7 +126,8 @@ final class Samples {
   }
 
   /**
-   * Returns a manifest that declares all guests with their current settings, except that the memory of some guests is doubled.
+   * Returns a manifest that declares all guests with their current settings, except that the memory
+   * of some guests is doubled.
    *
    * @param changed number of changed guests, evenly distributed
    */

@@ -8,7 +8,8 @@ import java.util.List;
 
 /**
  * A minimal Java program, started with the same options as PIVM and its own start-up cache.
- * Durations of short commands are given relative to this program's run time, so that they can be compared between machines.
+ * Durations of short commands are given relative to this program's run time, so that they can be
+ * compared between machines.
  */
 final class Smallest {
   private static final List<String> FLAGS =

@@ -179,7 +179,8 @@ final class UpdatingAll {
   }
 
   /**
-   * Makes a container's script use the given clock instead of the simulator's clock while it waits for the upgrade.
+   * Makes a container's script use the given clock instead of the simulator's clock while it waits
+   * for the upgrade.
    */
   private record WaitingNodes(NodeShell nodes, TimeSource clock) implements NodeShell {
     @Override
@@ -218,7 +219,10 @@ final class UpdatingAll {
     return task.endSeconds() - task.startSeconds();
   }
 
-  /** Each container is migrated off its node and back, and each VM that needs a restart is restarted once. */
+  /**
+   * Each container is migrated off its node and back, and each VM that needs a restart is restarted
+   * once.
+   */
   private double leastDowntime() {
     return 2 * count(Kind.LXC) * seconds("vzmigrate").getAverage() + seconds("qmreboot").getSum();
   }
@@ -229,8 +233,9 @@ final class UpdatingAll {
   }
 
   /**
-   * Adds up two parts. The first is the time to snapshot and upgrade the guests of the busiest node. The second is the time to upgrade and restart every node, and to migrate its guests away and back. Four guests per
-   * node are processed at a time.
+   * Adds up two parts. The first is the time to snapshot and upgrade the guests of the busiest
+   * node. The second is the time to upgrade and restart every node, and to migrate its guests away
+   * and back. Four guests per node are processed at a time.
    */
   private double leastTime() {
     double snapshot = seconds("(vz|qm)snapshot").getAverage();

@@ -27,7 +27,10 @@ final class Warm {
     }
   }
 
-  /** Returns the number of seconds that it takes to plan all guests, including the time to open new connections. */
+  /**
+   * Returns the number of seconds that it takes to plan all guests, including the time to open new
+   * connections.
+   */
   double plan() throws InterruptedException {
     var caller =
         new ManagerCaller(new Actor.Human("benchmark"), "benchmark", NetworkConfirmation.NOBODY);

@@ -19,8 +19,8 @@ import pivm.proxmox.json.Json;
 import pivm.proxmox.json.JsonText;
 
 /**
- * Runs typical commands during the build, to create AOT caches of the classes that those commands load.
- * {@code mcp} has its own cache, because it uses more libraries.
+ * Runs typical commands during the build, to create AOT caches of the classes that those commands
+ * load. {@code mcp} has its own cache, because it uses more libraries.
  */
 final class AotTraining {
   private static final String FILES = "pve";

@@ -40,7 +40,8 @@ public final class Main {
 
   /**
    * Initialises the classes for decimal numbers in the background. They are needed to read JSON,
-   * and initialising them takes a tenth of a short command's run time. A lambda isn't used here, because the start-up cache can't contain a lambda's class.
+   * and initialising them takes a tenth of a short command's run time. A lambda isn't used here,
+   * because the start-up cache can't contain a lambda's class.
    */
   private static final class Json extends Thread {
     @Override

@@ -222,7 +222,8 @@ class ClusterPowerTest {
       InProcess.Result down = pivm.run("cluster", "shutdown", "--unattended");
 
       assertThat(down.exit()).as(down.toString()).isEqualTo(ExitCode.DONE);
-      assertThat(down.toString()).containsIgnoringCase("on hold, but will also be shut down: lxc 104");
+      assertThat(down.toString())
+          .containsIgnoringCase("on hold, but will also be shut down: lxc 104");
       assertThat(lost).isTrue();
     }
     powerReturns();

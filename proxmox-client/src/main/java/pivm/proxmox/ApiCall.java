@@ -65,7 +65,8 @@ public record ApiCall(Method method, String path, SequencedMap<String, String> p
   }
 
   /**
-   * Returns true if the parameter is a list in Proxmox's schema. The value of such a parameter has one element per line.
+   * Returns true if the parameter is a list in Proxmox's schema. The value of such a parameter has
+   * one element per line.
    */
   public static boolean isRepeated(String name) {
     return name.equals("exclude-path");

@@ -16,7 +16,8 @@ public final class BackupErrors {
       Pattern.compile("ERROR: Backup of VM \\d+ failed - (.+)", Pattern.DOTALL);
 
   /**
-   * The archiver's error message only gives its exit code; the reason is in the preceding log lines.
+   * The archiver's error message only gives its exit code; the reason is in the preceding log
+   * lines.
    */
   private static final Pattern ARCHIVER_FAILED =
       Pattern.compile("command '.*\\b(?:tar|proxmox-backup-client) .+' failed: .+", Pattern.DOTALL);

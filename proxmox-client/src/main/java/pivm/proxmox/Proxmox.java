@@ -9,8 +9,8 @@ import pivm.proxmox.json.Json;
  * A connection to a Proxmox VE cluster: sends calls and returns Proxmox's answers.
  *
  * <p>A call that starts a task returns the task's {@link Upid} as text; {@code ProxmoxTasks}
- * follows it. Implementations that run commands on a node return only when the task has ended.
- * They return {@link Json.Null} if they don't know the task's ID, and throw {@link
+ * follows it. Implementations that run commands on a node return only when the task has ended. They
+ * return {@link Json.Null} if they don't know the task's ID, and throw {@link
  * ProxmoxException.TaskFailed} if the task failed.
  */
 public interface Proxmox extends AutoCloseable {

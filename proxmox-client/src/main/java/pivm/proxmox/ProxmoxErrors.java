@@ -8,7 +8,8 @@ import pivm.proxmox.ProxmoxException.Remedy;
 
 /**
  * Maps error answers to exceptions. The HTTP status alone isn't enough: Proxmox answers most errors
- * with 500, even for missing objects. The exception is therefore chosen based on the message, and contains that message unchanged.
+ * with 500, even for missing objects. The exception is therefore chosen based on the message, and
+ * contains that message unchanged.
  */
 public final class ProxmoxErrors {
 

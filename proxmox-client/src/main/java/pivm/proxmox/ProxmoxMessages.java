@@ -3,7 +3,8 @@ package pivm.proxmox;
 import java.util.regex.Pattern;
 
 /**
- * Classifies Proxmox's error messages, whether they come from calls or from tasks. The first matching pattern wins.
+ * Classifies Proxmox's error messages, whether they come from calls or from tasks. The first
+ * matching pattern wins.
  */
 public enum ProxmoxMessages {
   /** Only {@code root@pam} may do this; no role or token is sufficient. */

@@ -100,7 +100,8 @@ public final class ProxmoxTasks {
   }
 
   /**
-   * Lengthens the polling interval as the task runs longer. This limits the number of calls. The end of a task is noticed with a delay of at most about a sixth of the task's duration.
+   * Lengthens the polling interval as the task runs longer. This limits the number of calls. The
+   * end of a task is noticed with a delay of at most about a sixth of the task's duration.
    */
   private static Duration longer(Duration wait) {
     Duration longer = wait.multipliedBy(6).dividedBy(5);
@@ -159,7 +160,8 @@ public final class ProxmoxTasks {
   }
 
   /**
-   * Asks a task to stop. The task may still finish normally before the request takes effect, so the outcome is only known once the task has ended.
+   * Asks a task to stop. The task may still finish normally before the request takes effect, so the
+   * outcome is only known once the task has ended.
    */
   public void abort(Upid upid) {
     proxmox.call(ApiCall.delete(path(upid)));
@@ -219,7 +221,10 @@ public final class ProxmoxTasks {
         && !upid.startTime().isAfter(until);
   }
 
-  /** If a task was started with a token, some of Proxmox's task lists include the token's name and others don't. */
+  /**
+   * If a task was started with a token, some of Proxmox's task lists include the token's name and
+   * others don't.
+   */
   private static boolean sameUser(String listed, String user) {
     int token = user.indexOf('!');
     return listed.equals(user) || (token > 0 && listed.equals(user.substring(0, token)));

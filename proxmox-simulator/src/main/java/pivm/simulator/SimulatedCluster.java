@@ -27,8 +27,8 @@ import pivm.simulator.state.Task;
 import pivm.simulator.state.User;
 
 /**
- * A simulated Proxmox VE cluster that runs in this process and answers API requests. It is deterministic:
- * the same seed, requests and clock changes give the same answers.
+ * A simulated Proxmox VE cluster that runs in this process and answers API requests. It is
+ * deterministic: the same seed, requests and clock changes give the same answers.
  *
  * <p>Thread-safe; requests are processed one at a time.
  */
@@ -73,14 +73,17 @@ public final class SimulatedCluster {
     change(c -> api.authorize(request));
   }
 
-  /** Returns the script that contains the API schema. A real node serves this script without requiring a login. */
+  /**
+   * Returns the script that contains the API schema. A real node serves this script without
+   * requiring a login.
+   */
   public String publishedSchema() {
     return with(c -> PublishedSchema.script(c.newerKeys()));
   }
 
   /**
-   * Returns a node's simulated commands, which run as root in this process. Waiting for a task advances the
-   * clock.
+   * Returns a node's simulated commands, which run as root in this process. Waiting for a task
+   * advances the clock.
    */
   public NodeShell shell(String node) {
     return new NodeShell(new Root(node));
@@ -281,7 +284,8 @@ public final class SimulatedCluster {
     }
 
     /**
-     * Adds a file to a storage on all nodes, such as the {@code vztmpl} file {@code debian-13….tar.zst}.
+     * Adds a file to a storage on all nodes, such as the {@code vztmpl} file {@code
+     * debian-13….tar.zst}.
      */
     public Builder file(String storage, String content, String file, String format, long size) {
       steps.add(c ->

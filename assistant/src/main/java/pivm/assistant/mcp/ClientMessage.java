@@ -64,7 +64,10 @@ record ClientMessage(String text, Json.Obj form, boolean whole) {
     return new ClientMessage(text, form, true);
   }
 
-  /** Returns the tool, prompt or address that the call refers to; null if the method doesn't take one. */
+  /**
+   * Returns the tool, prompt or address that the call refers to; null if the method doesn't take
+   * one.
+   */
   @Nullable String name() {
     String field = NAMED.get(method());
     return field == null ? null : params().text(field, "");

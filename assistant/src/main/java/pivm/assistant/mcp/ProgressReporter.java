@@ -6,7 +6,8 @@ import pivm.assistant.ToolCalls;
 import pivm.server.service.AssistantService;
 
 /**
- * Reports a run's progress to a client while the client's call waits in the manager. The manager can't do this itself, because it answers each call only once.
+ * Reports a run's progress to a client while the client's call waits in the manager. The manager
+ * can't do this itself, because it answers each call only once.
  */
 record ProgressReporter(@Nullable Thread thread) implements AutoCloseable {
   private static final Duration LOOK = Duration.ofMillis(200);

@@ -3,7 +3,8 @@ package pivm.assistant.mcp;
 import io.modelcontextprotocol.server.McpServer.StatelessSyncSpecification;
 
 /**
- * The features of a server. The SDK has one server for clients that use a handshake and another for clients that don't. This class gives both servers the same features.
+ * The features of a server. The SDK has one server for clients that use a handshake and another for
+ * clients that don't. This class gives both servers the same features.
  */
 interface ServerOffer {
 

@@ -41,7 +41,8 @@ import pivm.assistant.ToolCatalog;
 import pivm.proxmox.json.Json;
 
 /**
- * The server for the revision of 2026-07-28, whose messages need no handshake. The server's features only change between versions of PIVM, so clients may cache them.
+ * The server for the revision of 2026-07-28, whose messages need no handshake. The server's
+ * features only change between versions of PIVM, so clients may cache them.
  */
 record StatelessServer(ProtocolForms forms) {
   private static final long KEPT_MILLIS = 300_000;

@@ -21,8 +21,8 @@ import pivm.proxmox.https.CertificateFingerprint;
 import pivm.proxmox.https.TlsConnector;
 
 /**
- * Forwards messages to a server, on behalf of clients that can only talk to a local process. This process needs only
- * the client's token.
+ * Forwards messages to a server, on behalf of clients that can only talk to a local process. This
+ * process needs only the client's token.
  */
 final class StdioRelay implements StdioServer.Answerer {
   static final String URL = "PIVM_ASSISTANT_URL";

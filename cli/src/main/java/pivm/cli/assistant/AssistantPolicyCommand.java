@@ -98,7 +98,9 @@ public final class AssistantPolicyCommand implements Command {
     }
   }
 
-  /** Returns the new limits. A limit that isn't given on the command line keeps its current value. */
+  /**
+   * Returns the new limits. A limit that isn't given on the command line keeps its current value.
+   */
   private static AssistantLimits limits(CommandCall call, AssistantLimits known) {
     AssistantLimits before = call.parsed().has("--everywhere") ? AssistantLimits.none() : known;
     List<String> kinds = call.parsed().texts("--kind");

@@ -30,7 +30,10 @@ import pivm.proxmox.json.Json;
  */
 final class AgentSettings {
 
-  /** Settings that are superseded by the repository's manifests, or that are used only by timers and set-up. */
+  /**
+   * Settings that are superseded by the repository's manifests, or that are used only by timers and
+   * set-up.
+   */
   private static final Set<SettingKey> LEFT_OUT =
       Set.of(
           SettingKeys.MANIFEST,

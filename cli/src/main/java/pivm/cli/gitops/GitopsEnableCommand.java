@@ -151,7 +151,8 @@ public final class GitopsEnableCommand implements Command {
           ExitCode.WRONG_USAGE,
           List.of(
               fresh + " follows git already.",
-              "To change the repository that the cluster follows: pivm gitops enable URL --cluster " + fresh),
+              "To change the repository that the cluster follows: pivm gitops enable URL --cluster "
+                  + fresh),
           null);
     }
     return fresh;

@@ -40,7 +40,8 @@ final class StatusNotices {
       case DIFFERS -> Notice.Event.DRIFT;
       case WAITS -> Notice.Event.BLOCKED;
       case FAILED, REFUSED, UNREACHABLE -> Notice.Event.FAILED;
-      // Notify in advance, so that the user can still approve the plan before the maintenance window opens.
+      // Notify in advance, so that the user can still approve the plan before the maintenance
+      // window opens.
       case SCHEDULED -> status.details().isEmpty() ? null : Notice.Event.APPROVAL;
       case SUSPENDED -> null;
     };

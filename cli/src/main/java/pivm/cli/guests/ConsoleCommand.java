@@ -14,7 +14,8 @@ import pivm.engine.model.inventory.ObservedGuest;
 import pivm.proxmox.GuestType;
 
 /**
- * {@code pivm guest console}: opens the guest's console when run on the guest's node, and otherwise shows how to reach the console.
+ * {@code pivm guest console}: opens the guest's console when run on the guest's node, and otherwise
+ * shows how to reach the console.
  */
 public final class ConsoleCommand implements Command {
 

@@ -107,7 +107,8 @@ public final class GuestAddCommand implements Command {
             List.of(change(call, vmids)),
             add ? "Add guest " + title : title,
             Actors.of(call.shell()));
-    call.say("This cluster follows a git repository, so the change is proposed in that repository:");
+    call.say(
+        "This cluster follows a git repository, so the change is proposed in that repository:");
     return new ProposalPrinter(call).send(git, draft);
   }
 

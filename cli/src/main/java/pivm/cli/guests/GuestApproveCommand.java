@@ -25,7 +25,8 @@ import pivm.engine.rails.Actor;
 import pivm.engine.report.PrintableText;
 
 /**
- * {@code pivm guest approve GUEST}: allows PIVM, now and in future, to remove parts of a declared key's current value if the guest's entry doesn't list them.
+ * {@code pivm guest approve GUEST}: allows PIVM, now and in future, to remove parts of a declared
+ * key's current value if the guest's entry doesn't list them.
  */
 public final class GuestApproveCommand implements Command {
   private final FollowedCluster followed;

@@ -74,12 +74,15 @@ public final class GuestRemoveCommand implements Command {
     call.say(
         gone
             ? "Guest " + vmid + " no longer exists. A proposal in git removes its entry:"
-            : "Guest " + vmid + " is declared in git, so its removal is proposed as a change to the repository:");
+            : "Guest "
+                + vmid
+                + " is declared in git, so its removal is proposed as a change to the repository:");
     ExitCode exit =
         new ProposalPrinter(call)
             .send(git, git.draft(List.of(change), "Remove guest " + vmid, Actors.of(call.shell())));
     if (!gone) {
-      call.say("The guest is destroyed only after the proposal is merged and you approve the removal with pivm approve.");
+      call.say(
+          "The guest is destroyed only after the proposal is merged and you approve the removal with pivm approve.");
     }
     return exit;
   }

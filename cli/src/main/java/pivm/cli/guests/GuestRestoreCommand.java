@@ -31,7 +31,10 @@ public final class GuestRestoreCommand implements Command {
             "--from",
             "DATE",
             "use the latest backup made on or before this date: 2026-12-24, yesterday, 3d")
-        .value("--as", "NEW", "restore the backup as a separate guest; give a free VMID, a name, or 'next'")
+        .value(
+            "--as",
+            "NEW",
+            "restore the backup as a separate guest; give a free VMID, a name, or 'next'")
         .value("--to", "NODE", "the node to restore it on (default: its current node)")
         .flag("--live", "start a VM while it is being restored; requires a Proxmox Backup Server")
         .value("--storage", "ID", "storage for its disks (default: their previous storage)");

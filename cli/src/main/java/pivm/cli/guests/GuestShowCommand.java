@@ -100,7 +100,10 @@ public final class GuestShowCommand implements Command {
     return ExitCode.DONE;
   }
 
-  /** Requests the guest's snapshots and the list of storages on its node that could hold backups of the guest. */
+  /**
+   * Requests the guest's snapshots and the list of storages on its node that could hold backups of
+   * the guest.
+   */
   private static PlanningNeeds needs(ObservedGuest guest, Inventory seen) {
     var storages = new TreeSet<String>();
     for (Storage storage : seen.storages().values()) {

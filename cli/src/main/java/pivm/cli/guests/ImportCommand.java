@@ -157,7 +157,8 @@ public final class ImportCommand implements Command {
       call.output().line("Nothing to import: every visible guest is in git.");
       return ExitCode.DONE;
     }
-    call.say("This cluster follows a git repository, so the import is proposed as a change to that repository:");
+    call.say(
+        "This cluster follows a git repository, so the import is proposed as a change to that repository:");
     List<ManifestChange> changes = new ArrayList<>(others);
     List<String> counts = new ArrayList<>();
     if (!guests.isEmpty()) {
@@ -286,7 +287,8 @@ public final class ImportCommand implements Command {
   }
 
   /**
-   * Records that the imported entries are complete. If this fails, and a value is later deleted from an entry, the next plan asks before removing that value from the guest.
+   * Records that the imported entries are complete. If this fails, and a value is later deleted
+   * from an entry, the next plan asks before removing that value from the guest.
    */
   private static void remember(CommandCall call, Store store, GuestAdoption adoption) {
     try {

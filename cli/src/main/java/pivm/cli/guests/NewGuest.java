@@ -58,7 +58,8 @@ final class NewGuest {
   private static final List<String> KEYS = List.of("id_ed25519.pub", "id_ecdsa.pub", "id_rsa.pub");
 
   /**
-   * How long a VMID stays reserved. A commit can't be applied if two merged proposals use the same VMID.
+   * How long a VMID stays reserved. A commit can't be applied if two merged proposals use the same
+   * VMID.
    */
   private static final Duration MERGING = Duration.ofDays(14);
 
@@ -151,7 +152,8 @@ final class NewGuest {
 
   private ExitCode propose(GitProposals repository, int vmid, FoundImage found)
       throws IOException, InterruptedException {
-    call.say("This cluster follows a git repository, so the new guest is proposed as a change to that repository:");
+    call.say(
+        "This cluster follows a git repository, so the new guest is proposed as a change to that repository:");
     return new ProposalPrinter(call)
         .send(
             repository,
@@ -159,7 +161,10 @@ final class NewGuest {
                 changes(repository.newest(), vmid, found), "Add " + name, Actors.of(call.shell())));
   }
 
-  /** If the image isn't on any storage, it is added to the manifests too, so that it is downloaded in the same run. */
+  /**
+   * If the image isn't on any storage, it is added to the manifests too, so that it is downloaded
+   * in the same run.
+   */
   private List<ManifestChange> changes(Workspace site, int vmid, FoundImage image)
       throws IOException {
     List<ManifestChange> changes = new ArrayList<>();
@@ -197,7 +202,8 @@ final class NewGuest {
   }
 
   /**
-   * Returns the fields that the defaults already define. Options are returned in the form {@code options.onboot}.
+   * Returns the fields that the defaults already define. Options are returned in the form {@code
+   * options.onboot}.
    */
   private static Set<String> defaults(String manifest) {
     var names = new HashSet<String>();

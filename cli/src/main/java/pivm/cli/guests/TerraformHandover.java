@@ -25,8 +25,9 @@ import pivm.proxmox.command.NodeCommand;
 import pivm.proxmox.json.Json;
 
 /**
- * Imports guests that Terraform or OpenTofu manages: reads the VMIDs from the state file, and the settings from the guests themselves. A guest should be removed from Terraform only after a plan has shown no
- * differences.
+ * Imports guests that Terraform or OpenTofu manages: reads the VMIDs from the state file, and the
+ * settings from the guests themselves. A guest should be removed from Terraform only after a plan
+ * has shown no differences.
  */
 final class TerraformHandover {
   static final String OPTION = "--terraform";
@@ -54,7 +55,10 @@ final class TerraformHandover {
       return null;
     }
     if (!call.parsed().parameters().isEmpty()) {
-      throw call.parsed().usage(OPTION + " takes the guests from the state file, so don't name any guests on the command line");
+      throw call.parsed()
+          .usage(
+              OPTION
+                  + " takes the guests from the state file, so don't name any guests on the command line");
     }
     Path path = call.shell().directory().resolve(file);
     try {

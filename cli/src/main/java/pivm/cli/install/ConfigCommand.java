@@ -14,7 +14,8 @@ import pivm.engine.report.TextTable;
 /** {@code pivm config}: shows all settings, and reports invalid ones. */
 public final class ConfigCommand implements Command {
   /**
-   * Shortens a fingerprint to its first and last bytes, which are enough to identify it and fit into the column.
+   * Shortens a fingerprint to its first and last bytes, which are enough to identify it and fit
+   * into the column.
    */
   private static final Pattern FINGERPRINT =
       Pattern.compile(

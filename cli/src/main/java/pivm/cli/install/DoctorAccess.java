@@ -25,7 +25,8 @@ import pivm.proxmox.https.CertificateFingerprint;
 import pivm.proxmox.json.Json;
 
 /**
- * Checks the connected user's permissions. Also compares the local clock with the node's clock, and the recorded certificate with the node's certificate.
+ * Checks the connected user's permissions. Also compares the local clock with the node's clock, and
+ * the recorded certificate with the node's certificate.
  */
 final class DoctorAccess {
   private static final String TAG = "pivm-auto";

@@ -26,7 +26,9 @@ final class DoctorTimers {
     this.report = report;
   }
 
-  /** Reports nothing if set-up has not run, or if the user isn't allowed to read the set-up record. */
+  /**
+   * Reports nothing if set-up has not run, or if the user isn't allowed to read the set-up record.
+   */
   void check() throws IOException {
     if (!Machine.isSetUp(call)) {
       return;

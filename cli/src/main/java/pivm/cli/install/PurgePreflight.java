@@ -33,8 +33,8 @@ final class PurgePreflight {
   }
 
   /**
-   * Returns the folders that will be deleted along with their contents: the folders created by set-up, and PIVM's
-   * state folder.
+   * Returns the folders that will be deleted along with their contents: the folders created by
+   * set-up, and PIVM's state folder.
    */
   List<Path> folders() {
     List<Path> folders = new ArrayList<>();

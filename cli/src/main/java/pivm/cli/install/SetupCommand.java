@@ -40,7 +40,10 @@ public final class SetupCommand implements Command {
         .value("--repo", "URL", "clone the manifests from this git repository")
         .value("--user", "USER", "Proxmox user for PIVM (default: pivm@pve)")
         .value("--role", "ROLE", "role for PIVM (default: PIVM)")
-        .value("--token-name", "NAME", "name of the token (default: pivm- followed by the node's name)")
+        .value(
+            "--token-name",
+            "NAME",
+            "name of the token (default: pivm- followed by the node's name)")
         .values(
             "--also", "PRIVILEGE", "add a privilege to the role; pivm doctor lists missing ones")
         .flag("--new-token", "replace the token; the old one stops working")

@@ -206,7 +206,10 @@ final class SetupParts {
         .orElse(otherwise);
   }
 
-  /** Returns the privileges of the role: the minimum set, plus any privileges named by {@code --also}. */
+  /**
+   * Returns the privileges of the role: the minimum set, plus any privileges named by {@code
+   * --also}.
+   */
   static List<String> privileges(CommandCall call) {
     List<String> more = call.parsed().texts("--also");
     for (String privilege : more) {

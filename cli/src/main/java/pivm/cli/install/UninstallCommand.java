@@ -22,7 +22,10 @@ import pivm.engine.report.TextTable;
 import pivm.engine.store.FileStores;
 import pivm.engine.store.Store;
 
-/** {@code pivm uninstall}: removes the objects that are listed in the set-up record as created by set-up. */
+/**
+ * {@code pivm uninstall}: removes the objects that are listed in the set-up record as created by
+ * set-up.
+ */
 public final class UninstallCommand implements Command {
 
   @Override

@@ -39,7 +39,8 @@ public final class InitCommand implements Command {
     boolean there = Files.exists(folder.resolve(ManifestTree.GUESTS));
     String storage = there ? null : new StorageQuestion(call).answer();
     for (ManifestTree.Item item : ManifestTree.items(call.shell(), storage)) {
-      // The scripts are written only for an installation, because they expect the program to be next to them.
+      // The scripts are written only for an installation, because they expect the program to be
+      // next to them.
       if (!item.executable()) {
         make(folder, item, made);
       }

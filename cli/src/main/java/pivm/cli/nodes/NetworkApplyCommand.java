@@ -99,7 +99,8 @@ final class NetworkApplyCommand implements Command {
             + "Nothing is active yet: PIVM needs a root shell on the node to apply the changes with an automatic revert. The changes are pending on "
             + String.join(", ", nodes)
             + ", and a reboot there would activate them without an automatic revert.");
-    call.say("Next: run pivm network apply on the node as root. To discard the pending changes instead:");
+    call.say(
+        "Next: run pivm network apply on the node as root. To discard the pending changes instead:");
     nodes.forEach(node -> call.say("  pvesh delete /nodes/" + node + "/network"));
     return ExitCode.NOT_PERMITTED;
   }

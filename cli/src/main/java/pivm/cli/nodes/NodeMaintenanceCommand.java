@@ -65,7 +65,8 @@ public final class NodeMaintenanceCommand implements Command {
           return refused;
         }
       }
-      // If another run is in progress, this call throws an exception, and the web page can still start the maintenance later.
+      // If another run is in progress, this call throws an exception, and the web page can still
+      // start the maintenance later.
       ExitCode exit = flow.apply();
       if (waits) {
         endSchedule(manager.maintenance().schedule(), request, exit);
@@ -80,7 +81,10 @@ public final class NodeMaintenanceCommand implements Command {
     }
   }
 
-  /** A run removes the scheduled entry when it starts, so if the entry still exists, no run has started. */
+  /**
+   * A run removes the scheduled entry when it starts, so if the entry still exists, no run has
+   * started.
+   */
   private static void endSchedule(
       MaintenanceSchedule schedule, Request.Maintenance request, ExitCode exit) {
     ScheduledMaintenance left = schedule.of(request.node());

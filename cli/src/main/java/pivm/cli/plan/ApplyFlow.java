@@ -34,7 +34,10 @@ import pivm.engine.run.progress.RunEventForm;
 import pivm.engine.run.progress.RunResult;
 import pivm.proxmox.TimeSource;
 
-/** Runs an apply in the terminal: shows the plan, asks for approval, shows the run's progress, and prints the result. */
+/**
+ * Runs an apply in the terminal: shows the plan, asks for approval, shows the run's progress, and
+ * prints the result.
+ */
 public final class ApplyFlow implements ApplyClient {
   private static final String QUESTION = "Apply this?";
 

@@ -37,9 +37,7 @@ public final class ApproveCommand implements Command {
         .parameters("ID", 0, 1, "the plan's id, or its first characters; omit it to list approvals")
         .value("--decline", "ID", "decline a plan; PIVM asks again only if the plan changes")
         .value(
-            "--withdraw",
-            "ID",
-            "withdraw an unused approval, or your decision to decline a plan")
+            "--withdraw", "ID", "withdraw an unused approval, or your decision to decline a plan")
         .flag(
             Prompt.BACKUP_FIRST,
             "back up guests and disks before they are destroyed, without asking")

@@ -226,7 +226,8 @@ public final class DriftCommand implements Command {
   }
 
   /**
-   * Shows ready-to-run commands that resolve the drift, using the first suitable field as an example.
+   * Shows ready-to-run commands that resolve the drift, using the first suitable field as an
+   * example.
    *
    * @param watched true if the cluster follows git, so that changes are proposed
    */

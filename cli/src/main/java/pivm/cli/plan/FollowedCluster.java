@@ -20,7 +20,10 @@ public interface FollowedCluster {
    */
   @Nullable Workspace site(CommandCall call) throws InterruptedException;
 
-  /** Returns the workspace of the applied commit, or a workspace with empty manifests if no commit has been applied yet. */
+  /**
+   * Returns the workspace of the applied commit, or a workspace with empty manifests if no commit
+   * has been applied yet.
+   */
   @Nullable Workspace sofar(CommandCall call) throws InterruptedException;
 
   /** Returns the repository for proposals; null if the cluster follows none. */
@@ -42,8 +45,9 @@ public interface FollowedCluster {
   }
 
   /**
-   * True if a call uses the manifests from the cluster's git repository. A call uses those manifests unless it runs in a
-   * folder that has its own manifests. Manifests installed by set-up on this machine are ignored once the cluster follows a repository.
+   * True if a call uses the manifests from the cluster's git repository. A call uses those
+   * manifests unless it runs in a folder that has its own manifests. Manifests installed by set-up
+   * on this machine are ignored once the cluster follows a repository.
    */
   static boolean meant(CommandCall call) {
     Workspace site = call.workspace();
@@ -69,7 +73,10 @@ public interface FollowedCluster {
     return ClusterManager.open(workspace(call), call.caller());
   }
 
-  /** Opens the manager for actions on individual guests, which don't have to be declared in a manifest. */
+  /**
+   * Opens the manager for actions on individual guests, which don't have to be declared in a
+   * manifest.
+   */
   default ClusterManager acting(CommandCall call) throws InterruptedException {
     Workspace site = meant(call) ? sofar(call) : null;
     return ClusterManager.open(site == null ? call.workspace() : site, call.caller());

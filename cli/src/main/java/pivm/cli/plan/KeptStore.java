@@ -43,8 +43,8 @@ public record KeptStore(Store store, ExitCode end) {
   }
 
   /**
-   * Opens the stored data for commands that can read several clusters. If the cluster is unreachable, it uses
-   * the stored data of all clusters and prints a message.
+   * Opens the stored data for commands that can read several clusters. If the cluster is
+   * unreachable, it uses the stored data of all clusters and prints a message.
    */
   public static List<KeptStore> orAll(CommandCall call) {
     try {
@@ -66,7 +66,10 @@ public record KeptStore(Store store, ExitCode end) {
     if (known.size() < 2) {
       throw outOfReach;
     }
-    call.say("The output covers all " + known.size() + " clusters that PIVM has managed from this machine.");
+    call.say(
+        "The output covers all "
+            + known.size()
+            + " clusters that PIVM has managed from this machine.");
     return known.stream().map(store -> new KeptStore(store, end)).toList();
   }
 

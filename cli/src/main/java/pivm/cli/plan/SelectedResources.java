@@ -33,7 +33,10 @@ public final class SelectedResources {
     return named(call, manager, ResourceKinds.planned());
   }
 
-  /** Returns the selected resources. If the command line names no resources, returns everything except networks. */
+  /**
+   * Returns the selected resources. If the command line names no resources, returns everything
+   * except networks.
+   */
   public static Request.Reconcile toApply(CommandCall call, ClusterManager manager) {
     return named(call, manager, ResourceKinds.applied());
   }

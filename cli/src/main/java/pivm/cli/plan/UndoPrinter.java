@@ -13,7 +13,10 @@ import pivm.engine.model.settings.GitKeys;
 import pivm.engine.report.PrintableText;
 import pivm.engine.workspace.Workspace;
 
-/** Prints anything that an undo can't restore, followed by the manifests as they will be after the undo. */
+/**
+ * Prints anything that an undo can't restore, followed by the manifests as they will be after the
+ * undo.
+ */
 final class UndoPrinter {
 
   /**

@@ -10,7 +10,8 @@ import pivm.engine.PivmException;
 import pivm.engine.workspace.SafeFile;
 
 /**
- * The file that lists the public keys used to encrypt secrets. It is stored next to the manifests, in the format of the age encryption tool.
+ * The file that lists the public keys used to encrypt secrets. It is stored next to the manifests,
+ * in the format of the age encryption tool.
  */
 final class SecretRecipients {
   static final String FILE = "recipients.txt";

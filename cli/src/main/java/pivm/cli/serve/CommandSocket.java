@@ -155,7 +155,8 @@ public final class CommandSocket implements AutoCloseable {
   }
 
   /**
-   * Interrupts the command when the launcher exits. The launcher sends nothing more, so the read blocks until the launcher exits.
+   * Interrupts the command when the launcher exits. The launcher sends nothing more, so the read
+   * blocks until the launcher exits.
    */
   private static void endWith(SocketChannel caller, Thread command) {
     try {

@@ -87,7 +87,8 @@ final class PageListener implements AutoCloseable {
   }
 
   /**
-   * Returns this process's class path, plus the classes stored next to it that only the web page needs.
+   * Returns this process's class path, plus the classes stored next to it that only the web page
+   * needs.
    */
   private static String classPath() {
     String own = System.getProperty("java.class.path", "");

@@ -10,7 +10,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
- * The properties of a process that can affect a command. Java reads them only at startup, so a command that needs different properties must run in its own process.
+ * The properties of a process that can affect a command. Java reads them only at startup, so a
+ * command that needs different properties must run in its own process.
  *
  * @param build identifies PIVM's program files
  * @param mounts identifies the mounted file systems
@@ -70,7 +71,8 @@ record ProcessContext(String build, String mounts, String clock, String language
   }
 
   /**
-   * A service has its own temporary folders, so a command that uses a path in a temporary folder must run in its own process.
+   * A service has its own temporary folders, so a command that uses a path in a temporary folder
+   * must run in its own process.
    */
   private static boolean namesTemporary(HandedCommand command) {
     return Stream.concat(

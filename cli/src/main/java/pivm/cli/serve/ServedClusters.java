@@ -77,8 +77,8 @@ record ServedClusters(CommandCall call) {
   }
 
   /**
-   * Returns the data that AI assistants need for each cluster, keyed by cluster name; the name is empty if there is only one
-   * cluster.
+   * Returns the data that AI assistants need for each cluster, keyed by cluster name; the name is
+   * empty if there is only one cluster.
    */
   Map<String, AssistantApi.Site> sites() {
     SortedMap<String, @Nullable ManagedCluster> all = all();

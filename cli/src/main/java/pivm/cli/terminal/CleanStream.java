@@ -56,7 +56,10 @@ public final class CleanStream extends PrintStream {
     print(String.valueOf(value));
   }
 
-  /** Writes text that contains cursor movements. The caller must already have escaped any external text. */
+  /**
+   * Writes text that contains cursor movements. The caller must already have escaped any external
+   * text.
+   */
   public void draw(String text) {
     flush();
     under.print(unicode ? text : ScreenStyle.ascii(text));

@@ -5,8 +5,8 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.workspace.Workspace;
 
 /**
- * Adds the cluster's name to the commands suggested in a text, so that those commands don't act on a different
- * cluster.
+ * Adds the cluster's name to the commands suggested in a text, so that those commands don't act on
+ * a different cluster.
  *
  * @param cluster as named with {@code --cluster}; null to leave texts unchanged
  */

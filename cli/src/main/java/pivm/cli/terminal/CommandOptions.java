@@ -141,7 +141,11 @@ public final class CommandOptions {
     common(
         valueSpec(
             "--pmxcfs", "PATH", "read the cluster file system: /etc/pve on a node, or a copy"));
-    common(valueSpec("--via", "WAY", "how to reach Proxmox: 'api' (default), or 'cli' to use this node's command-line tools"));
+    common(
+        valueSpec(
+            "--via",
+            "WAY",
+            "how to reach Proxmox: 'api' (default), or 'cli' to use this node's command-line tools"));
     return this;
   }
 
@@ -150,7 +154,9 @@ public final class CommandOptions {
     flag(ALL_CLUSTERS, "run on every cluster that this machine's git agent manages");
     common(
         valueSpec(
-            CLUSTER_TIMEOUT, "TIME", "with --all-clusters, the time limit for each cluster (default: 1m)"));
+            CLUSTER_TIMEOUT,
+            "TIME",
+            "with --all-clusters, the time limit for each cluster (default: 1m)"));
     return this;
   }
 

@@ -6,7 +6,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Handles Ctrl-C until it is closed. Unlike a shutdown hook, it ignores other ways in which a
- * process ends. The signal API is called by reflection, because javac warns about any direct use of the module jdk.unsupported. If that module is missing, Ctrl-C keeps its usual effect.
+ * process ends. The signal API is called by reflection, because javac warns about any direct use of
+ * the module jdk.unsupported. If that module is missing, Ctrl-C keeps its usual effect.
  */
 public final class CtrlC implements AutoCloseable {
   /** The exit code that shells use for an interrupted program: 128 plus the signal's number. */

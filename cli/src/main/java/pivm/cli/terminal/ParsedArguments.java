@@ -50,7 +50,8 @@ public final class ParsedArguments {
   }
 
   /**
-   * Returns a command line that repeats the request, omitting any options that give answers, secrets or an output format.
+   * Returns a command line that repeats the request, omitting any options that give answers,
+   * secrets or an output format.
    */
   public String line() {
     var line = new StringBuilder("pivm " + command);

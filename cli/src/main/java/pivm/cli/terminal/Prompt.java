@@ -23,7 +23,8 @@ import pivm.engine.report.WrappedText;
 
 /**
  * Asks questions at the terminal. Without a terminal it reads nothing, because input from a pipe or
- * file isn't an answer; in that case, only {@code --yes} and {@code --confirm} are accepted as answers.
+ * file isn't an answer; in that case, only {@code --yes} and {@code --confirm} are accepted as
+ * answers.
  */
 public final class Prompt {
   /** Requests a backup of everything that will be destroyed. */
@@ -89,8 +90,8 @@ public final class Prompt {
   }
 
   /**
-   * Asks for any approvals that a plan still needs before it can run. The question about the number of changes
-   * comes last, and counts only the changes that the user has selected.
+   * Asks for any approvals that a plan still needs before it can run. The question about the number
+   * of changes comes last, and counts only the changes that the user has selected.
    *
    * @param waits true if a restart can be postponed, because the request is for more than just the
    *     restart
@@ -180,7 +181,8 @@ public final class Prompt {
   }
 
   /**
-   * Offers a backup of anything that would be destroyed, unless the command line already requests backups of everything.
+   * Offers a backup of anything that would be destroyed, unless the command line already requests
+   * backups of everything.
    */
   private boolean backupFirst(Question question, ReviewRequest request) {
     BackupFirst.Offer offer = BackupFirst.offer(question, request);

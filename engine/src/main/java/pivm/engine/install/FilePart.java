@@ -39,7 +39,8 @@ public record FilePart(
   }
 
   /**
-   * Returns a checksum to detect edits. The checksum doesn't need to be cryptographic, because nobody would benefit from forging it.
+   * Returns a checksum to detect edits. The checksum doesn't need to be cryptographic, because
+   * nobody would benefit from forging it.
    */
   private static String mark(String text) {
     var sum = new CRC32();

@@ -73,7 +73,10 @@ public record GitPart(Path place, String path, @Nullable String repository, Comm
     }
   }
 
-  /** The repository is removed together with its folder; if the folder contains other files, both are kept. */
+  /**
+   * The repository is removed together with its folder; if the folder contains other files, both
+   * are kept.
+   */
   @Override
   public String remove() {
     return Files.exists(place.resolve(".git")) ? "it holds the history of the manifests" : "";

@@ -56,7 +56,9 @@ public interface InstallPart {
     return false;
   }
 
-  /** Returns true if the object is known to have been created when PIVM was set up on another node. */
+  /**
+   * Returns true if the object is known to have been created when PIVM was set up on another node.
+   */
   default boolean fromOtherSetup() throws IOException {
     return false;
   }

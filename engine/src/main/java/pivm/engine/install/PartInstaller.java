@@ -6,7 +6,10 @@ import java.util.List;
 import java.util.function.Consumer;
 import pivm.engine.install.SetupRecord.Progress;
 
-/** Installs parts in order. It writes an entry to the set-up record before and after it creates each part. */
+/**
+ * Installs parts in order. It writes an entry to the set-up record before and after it creates each
+ * part.
+ */
 public final class PartInstaller {
 
   /** The possible actions for a part. */

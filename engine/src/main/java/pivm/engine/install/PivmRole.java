@@ -63,8 +63,8 @@ public final class PivmRole {
 
   /**
    * Returns the additional privileges for the declared images. The privilege to delete images is
-   * granted on individual storages instead, because granting it for the whole cluster would also allow
-   * changing storage definitions.
+   * granted on individual storages instead, because granting it for the whole cluster would also
+   * allow changing storage definitions.
    */
   public static List<String> forImages(DesiredImages declared) {
     return declared.images().isEmpty() ? List.of() : List.of("Sys.AccessNetwork");

@@ -82,7 +82,8 @@ public record SettingsPart(
   }
 
   /**
-   * The settings are removed when their file is removed. If the file belongs to the operator, the settings stay in it but have no effect.
+   * The settings are removed when their file is removed. If the file belongs to the operator, the
+   * settings stay in it but have no effect.
    */
   @Override
   public String remove() {

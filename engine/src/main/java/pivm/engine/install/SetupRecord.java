@@ -63,14 +63,16 @@ public final class SetupRecord {
   }
 
   /**
-   * Returns a record that is never written to disk. It is used for objects that must be kept when PIVM is uninstalled from this machine.
+   * Returns a record that is never written to disk. It is used for objects that must be kept when
+   * PIVM is uninstalled from this machine.
    */
   public static SetupRecord unwritten() {
     return new SetupRecord(null);
   }
 
   /**
-   * An incomplete last line means that the process was killed while writing that line, and did nothing after that.
+   * An incomplete last line means that the process was killed while writing that line, and did
+   * nothing after that.
    */
   private void take(String line) {
     try {

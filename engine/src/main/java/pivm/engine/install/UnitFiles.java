@@ -18,7 +18,8 @@ public final class UnitFiles {
   public static final String PAGE = "pivm-serve";
 
   /**
-   * The folder for the socket between the web page's two processes. The listening process runs as the user {@code nobody} and needs access to this folder.
+   * The folder for the socket between the web page's two processes. The listening process runs as
+   * the user {@code nobody} and needs access to this folder.
    */
   private static final String MEETING = "/run/pivm-serve";
 
@@ -128,9 +129,9 @@ public final class UnitFiles {
 
   /**
    * Returns the unit's command. Jobs that change something wait for each other; read-only jobs
-   * don't wait. After {@code flock} has acquired the lock, it replaces itself with PIVM in the same process. As a result, stopping the
-   * unit signals only PIVM ({@code KillMode}), and the commands that PIVM is waiting for can
-   * finish.
+   * don't wait. After {@code flock} has acquired the lock, it replaces itself with PIVM in the same
+   * process. As a result, stopping the unit signals only PIVM ({@code KillMode}), and the commands
+   * that PIVM is waiting for can finish.
    */
   private String run(ScheduledJob job) {
     String command = InstallLayout.PROGRAM + " " + String.join(" ", job.command());
@@ -239,8 +240,8 @@ public final class UnitFiles {
       """;
 
   /**
-   * Rotates the logs daily and keeps the last seven files. The agent and the web page keep their log file open for
-   * months, so the file is copied and truncated instead of renamed.
+   * Rotates the logs daily and keeps the last seven files. The agent and the web page keep their
+   * log file open for months, so the file is copied and truncated instead of renamed.
    */
   public String rotation() {
     return layout.logs()

@@ -16,7 +16,10 @@ import pivm.engine.model.settings.SettingKey;
 public record ManifestLocation(
     String path, boolean severalFiles, @Nullable SettingKey setting, @Nullable String option) {
 
-  /** Returns the location of a single-file manifest. The user can choose another file with {@code --manifest} or a setting. */
+  /**
+   * Returns the location of a single-file manifest. The user can choose another file with {@code
+   * --manifest} or a setting.
+   */
   public static ManifestLocation file(String path, @Nullable SettingKey setting) {
     return new ManifestLocation(path, false, setting, null);
   }

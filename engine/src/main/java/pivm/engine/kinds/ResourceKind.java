@@ -4,7 +4,8 @@ import pivm.engine.model.plan.ObjectKind;
 import pivm.engine.model.plan.RequiredPrivileges;
 
 /**
- * A kind of resource that manifests declare. Commands, the git agent, assistants and the web page iterate over {@link ResourceKinds#ALL} and get all details of a kind from here.
+ * A kind of resource that manifests declare. Commands, the git agent, assistants and the web page
+ * iterate over {@link ResourceKinds#ALL} and get all details of a kind from here.
  *
  * @param <T> the declared resources
  * @param object the corresponding kind of object in plans, which provides the names
@@ -27,7 +28,10 @@ public record ResourceKind<T>(
     ALWAYS,
     /** Compared by {@code pivm plan}, applied only if named: {@code pivm apply network}. */
     IF_NAMED,
-    /** The manifest only holds the settings of a command such as {@code pivm update hosts}, so there is nothing to compare. */
+    /**
+     * The manifest only holds the settings of a command such as {@code pivm update hosts}, so there
+     * is nothing to compare.
+     */
     NEVER
   }
 

@@ -16,7 +16,8 @@ import pivm.engine.model.manifest.HighAvailability;
  */
 public final class ActionFollowUp {
   /**
-   * Returns the fields to change in each entry that declares a different value. The fields are written as a user would type them.
+   * Returns the fields to change in each entry that declares a different value. The fields are
+   * written as a user would type them.
    */
   public static SortedMap<Integer, List<String>> fields(
       DesiredState entries, GuestActionPlanner action) {

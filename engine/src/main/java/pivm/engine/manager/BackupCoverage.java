@@ -50,8 +50,8 @@ public final class BackupCoverage {
   }
 
   /**
-   * Sends a notification for each kind of gap in the backup coverage. The backups aren't read if no notification would be
-   * sent.
+   * Sends a notification for each kind of gap in the backup coverage. The backups aren't read if no
+   * notification would be sent.
    */
   public static void notify(
       ClusterManager manager, Inventory seen, NoticeSender sender, String pages)

@@ -146,8 +146,8 @@ public final class ClusterManager implements AutoCloseable {
   }
 
   /**
-   * Plans everything that is declared; the plan is only meant to be displayed. Only guests that seem to have changed since an
-   * earlier observation are read again.
+   * Plans everything that is declared; the plan is only meant to be displayed. Only guests that
+   * seem to have changed since an earlier observation are read again.
    */
   public Proposal plan(Request.Reconcile request, EarlierObservation earlier)
       throws InterruptedException {
@@ -160,7 +160,8 @@ public final class ClusterManager implements AutoCloseable {
   }
 
   /**
-   * This variant reads the answers later, because PIVM only knows where the answers are stored after the cluster has responded.
+   * This variant reads the answers later, because PIVM only knows where the answers are stored
+   * after the cluster has responded.
    */
   private Proposal plan(
       Request request, Supplier<PlanApprovals> answers, @Nullable EarlierObservation earlier)
@@ -193,7 +194,8 @@ public final class ClusterManager implements AutoCloseable {
   }
 
   /**
-   * Applies the parts of a request that the client permits and that either need no approval or have been approved.
+   * Applies the parts of a request that the client permits and that either need no approval or have
+   * been approved.
    *
    * @param ids of questions that this call answers
    */
@@ -205,7 +207,10 @@ public final class ClusterManager implements AutoCloseable {
     return applier().apply(request, ids, face);
   }
 
-  /** Completes an interrupted run, and rolls back the guests that stopped working because of that run. */
+  /**
+   * Completes an interrupted run, and rolls back the guests that stopped working because of that
+   * run.
+   */
   public void settle(ApplyClient face) throws InterruptedException {
     applier().settle(face);
   }
@@ -274,7 +279,8 @@ public final class ClusterManager implements AutoCloseable {
   }
 
   /**
-   * Lists the containers that were shut down for a restart and that no current run is going to start again.
+   * Lists the containers that were shut down for a restart and that no current run is going to
+   * start again.
    */
   public List<String> openRestarts() {
     List<String> open = new History(around().store()).openRestarts();

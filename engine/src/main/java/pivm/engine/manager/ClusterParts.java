@@ -181,7 +181,8 @@ final class ClusterParts {
   }
 
   /**
-   * Identifies the manager that is changing the cluster, whichever machine it runs on. If there is no such manager, identifies the run that is in progress on this machine.
+   * Identifies the manager that is changing the cluster, whichever machine it runs on. If there is
+   * no such manager, identifies the run that is in progress on this machine.
    */
   @Nullable String changing() {
     String holder = lock.holder();
@@ -289,7 +290,8 @@ final class ClusterParts {
   }
 
   /**
-   * Returns the context for a request's run. If a run updates both guests and nodes, that whole update is resumed after a restart.
+   * Returns the context for a request's run. If a run updates both guests and nodes, that whole
+   * update is resumed after a restart.
    */
   PipelineContext around(Request request) {
     if (request.urgent()) {

@@ -42,8 +42,9 @@ record CollectionParts(Workspace site, Proxmox proxmox, SecretReader secrets) {
   }
 
   /**
-   * Compares only the backup jobs that are named in the entries of the requested guests. This is used for requests that
-   * cover guests but not jobs. Returns null if the guests' entries don't name any backup jobs.
+   * Compares only the backup jobs that are named in the entries of the requested guests. This is
+   * used for requests that cover guests but not jobs. Returns null if the guests' entries don't
+   * name any backup jobs.
    */
   @Nullable KindObserver jobsOfGuests(Request.Reconcile request, DeclaredResources declared) {
     boolean alone =

@@ -80,7 +80,9 @@ public final class DeclaredResources {
                 + " manifest "
                 + kind.path()
                 + " in this folder or its subfolders.",
-            "Select a manifest in another location with --manifest; " + kind.docs() + " describes the format."),
+            "Select a manifest in another location with --manifest; "
+                + kind.docs()
+                + " describes the format."),
         null);
   }
 
@@ -150,7 +152,8 @@ public final class DeclaredResources {
   }
 
   /**
-   * Returns the declared guests. If the manifests have not been parsed yet, returns all VMIDs that a quick scan of their text finds.
+   * Returns the declared guests. If the manifests have not been parsed yet, returns all VMIDs that
+   * a quick scan of their text finds.
    */
   synchronized SortedSet<Integer> named() {
     ManifestFile.Declared<?> read = known.get(ResourceKinds.GUESTS);

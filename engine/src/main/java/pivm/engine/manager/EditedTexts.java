@@ -16,7 +16,9 @@ import pivm.engine.model.manifest.Finding;
 import pivm.engine.workspace.FileEdits;
 import pivm.engine.workspace.Workspace;
 
-/** Edited texts of manifests. The edited texts are checked before they are written to their files. */
+/**
+ * Edited texts of manifests. The edited texts are checked before they are written to their files.
+ */
 final class EditedTexts {
   /** The text of a manifest that declares nothing. */
   static final String EMPTY_LIST = "[]\n";
@@ -82,7 +84,8 @@ final class EditedTexts {
   }
 
   /**
-   * Returns the edited texts that differ from the files on disk, keyed by path within the workspace's folder.
+   * Returns the edited texts that differ from the files on disk, keyed by path within the
+   * workspace's folder.
    *
    * @throws PivmException if one of them has an error
    */

@@ -18,7 +18,8 @@ import pivm.engine.report.GuestAspect;
 import pivm.proxmox.Proxmox;
 
 /**
- * Searches the guests of a cluster, to produce the guest lists for the command line and for assistants.
+ * Searches the guests of a cluster, to produce the guest lists for the command line and for
+ * assistants.
  */
 public record GuestSearch(ClusterManager manager) {
   /**

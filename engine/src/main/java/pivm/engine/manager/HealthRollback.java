@@ -35,7 +35,8 @@ import pivm.engine.run.progress.RunResult;
 import pivm.engine.workspace.Workspace;
 
 /**
- * Restores the previous configuration of guests whose health check fails after a change. Each guest is rolled back only once; it then stays on hold until its manifest entry changes.
+ * Restores the previous configuration of guests whose health check fails after a change. Each guest
+ * is rolled back only once; it then stays on hold until its manifest entry changes.
  */
 final class HealthRollback {
   /** If a guest can't be checked for this long, the decision is left to the user. */
@@ -228,7 +229,8 @@ final class HealthRollback {
   }
 
   /**
-   * Approving a change also approves any restart needed to roll the change back; the approval question says so.
+   * Approving a change also approves any restart needed to roll the change back; the approval
+   * question says so.
    */
   private Proposal approved(Proposal back) {
     Instant now = back.planned().request().now();

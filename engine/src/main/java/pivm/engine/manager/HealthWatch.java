@@ -18,7 +18,8 @@ import pivm.engine.store.Store;
 import pivm.proxmox.json.Json;
 
 /**
- * The guests to check after a run, because they were healthy before it. These guests stay on record until the check is complete, so that an interruption doesn't prevent the rollback.
+ * The guests to check after a run, because they were healthy before it. These guests stay on record
+ * until the check is complete, so that an interruption doesn't prevent the rollback.
  *
  * @param plan the id of the run's plan
  * @param since a time before the start of the run
@@ -39,7 +40,8 @@ public record HealthWatch(String plan, Instant since, List<Guest> guests) {
   }
 
   /**
-   * Reads the records, oldest first, because the guests of an earlier run may not have been checked yet.
+   * Reads the records, oldest first, because the guests of an earlier run may not have been checked
+   * yet.
    */
   static List<HealthWatch> of(Store store) {
     return of(store.read(DOCUMENT));

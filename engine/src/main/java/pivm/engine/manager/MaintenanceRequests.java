@@ -82,7 +82,8 @@ public final class MaintenanceRequests {
   }
 
   /**
-   * Any run for a node cancels that node's scheduled maintenance. Otherwise, the maintenance would start later without asking the user.
+   * Any run for a node cancels that node's scheduled maintenance. Otherwise, the maintenance would
+   * start later without asking the user.
    */
   PlanRenewal unscheduling(String node) {
     return agreed -> {

@@ -53,7 +53,10 @@ public record MaintenanceSchedule(Store store) {
                 : all);
   }
 
-  /** Removes a node's scheduled maintenance and its approval; returns false if nothing is scheduled for the node. */
+  /**
+   * Removes a node's scheduled maintenance and its approval; returns false if nothing is scheduled
+   * for the node.
+   */
   public boolean cancel(String node) {
     if (!store.read(DOCUMENT).asObject().has(node)) {
       return false;

@@ -46,7 +46,8 @@ public record NetworkParts(
   private static final Duration ANSWER = Duration.ofSeconds(5);
 
   /**
-   * Pings the default router first. If the router doesn't answer pings, it still counts as reachable if it has an entry in the ARP table.
+   * Pings the default router first. If the router doesn't answer pings, it still counts as
+   * reachable if it has an entry in the ARP table.
    */
   private static final String OUTSIDE =
       """

@@ -22,7 +22,9 @@ import pivm.engine.rails.review.Rails;
 import pivm.engine.workspace.Workspace;
 
 /**
- * Handles the answers to plans for all interfaces. It stores the questions, records approvals and declines, and passes these answers to the review. When the run starts, it marks the approvals as used.
+ * Handles the answers to plans for all interfaces. It stores the questions, records approvals and
+ * declines, and passes these answers to the review. When the run starts, it marks the approvals as
+ * used.
  */
 public final class PlanApprovals {
   private final PipelineContext around;
@@ -54,7 +56,8 @@ public final class PlanApprovals {
   }
 
   /**
-   * Stores a plan and its questions, so that users can approve the plan or answer a question by giving its id.
+   * Stores a plan and its questions, so that users can approve the plan or answer a question by
+   * giving its id.
    *
    * @throws java.io.UncheckedIOException if the store is not writable
    */
@@ -73,8 +76,8 @@ public final class PlanApprovals {
   }
 
   /**
-   * Approves a plan exactly as it was shown; the approval applies to the plan's next run. The approval also covers any permanent
-   * permissions in the manifests that the plan relies on.
+   * Approves a plan exactly as it was shown; the approval applies to the plan's next run. The
+   * approval also covers any permanent permissions in the manifests that the plan relies on.
    *
    * @param answers must include the questions for which a guest's name is typed; all others are
    *     approved by this call
@@ -161,7 +164,8 @@ public final class PlanApprovals {
   }
 
   /**
-   * Declines questions. A declined question is not asked again unless a different change is planned.
+   * Declines questions. A declined question is not asked again unless a different change is
+   * planned.
    *
    * @throws IllegalArgumentException if the actor is not a person
    */
@@ -210,8 +214,8 @@ public final class PlanApprovals {
   }
 
   /**
-   * Approvals are not marked as used until just before the run starts. The wait for the run can take hours, and users
-   * may change their minds in that time.
+   * Approvals are not marked as used until just before the run starts. The wait for the run can
+   * take hours, and users may change their minds in that time.
    */
   void use(PlanningResult planned) {
     List<Answer> now = store.approvals();

@@ -14,7 +14,8 @@ import pivm.proxmox.json.Json;
 
 /**
  * A plan that is stored by its id until it is applied or expires. Users, timers and git create
- * plans with a {@link Request}, which is planned again when it is approved or applied. Assistants request tasks and manifest changes, and PIVM plans these using a copy of the manifests.
+ * plans with a {@link Request}, which is planned again when it is approved or applied. Assistants
+ * request tasks and manifest changes, and PIVM plans these using a copy of the manifests.
  *
  * @param asked the assistant's original request; empty for others
  * @param resolved the assistant's request with all defaults filled in, so that it means the same
@@ -84,7 +85,10 @@ public record PlanRecord(
       return name().toLowerCase(Locale.ROOT);
     }
 
-    /** Parses a requirement. Plans stored by earlier versions don't record this requirement, so they need a person's approval. */
+    /**
+     * Parses a requirement. Plans stored by earlier versions don't record this requirement, so they
+     * need a person's approval.
+     */
     static Needs of(String word) {
       for (Needs one : values()) {
         if (one.word().equals(word)) {

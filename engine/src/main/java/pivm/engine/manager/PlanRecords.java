@@ -34,7 +34,8 @@ public record PlanRecords(Store store) {
   private static final int SHORTEST = 6;
 
   /**
-   * The start times of the plans that ran without needing approval. These times are stored separately from the plans, so that an assistant that is stuck in a loop can be detected.
+   * The start times of the plans that ran without needing approval. These times are stored
+   * separately from the plans, so that an assistant that is stuck in a loop can be detected.
    */
   private static final String BEGUN = "assistant-begun";
 
@@ -83,7 +84,10 @@ public record PlanRecords(Store store) {
     return store.read(DOCUMENT).objects().stream().map(PlanRecord::of).toList();
   }
 
-  /** Finds an assistant's plan by its id, an unambiguous prefix of the id, or the id of its run; null if not found. */
+  /**
+   * Finds an assistant's plan by its id, an unambiguous prefix of the id, or the id of its run;
+   * null if not found.
+   */
   public @Nullable PlanRecord find(String id) {
     if (id.length() < SHORTEST) {
       return null;
@@ -137,7 +141,8 @@ public record PlanRecords(Store store) {
   }
 
   /**
-   * Approves a plan exactly as it was shown. If a different plan has since been given the same id, that plan isn't approved.
+   * Approves a plan exactly as it was shown. If a different plan has since been given the same id,
+   * that plan isn't approved.
    *
    * @throws IllegalArgumentException if the actor is not a person
    */
@@ -208,9 +213,9 @@ public record PlanRecords(Store store) {
   }
 
   /**
-   * Marks a plan as running. If there are several concurrent callers, only one succeeds, so that nothing is done twice.
-   * It fails if the same plan has since been requested again, because the approval was for the
-   * first request.
+   * Marks a plan as running. If there are several concurrent callers, only one succeeds, so that
+   * nothing is done twice. It fails if the same plan has since been requested again, because the
+   * approval was for the first request.
    *
    * @param judged the plan as it was when it needed no further approval
    * @param most the number of plans that may start in an hour without a person
@@ -252,7 +257,8 @@ public record PlanRecords(Store store) {
   }
 
   /**
-   * Stores the result of a run. If the same plan has been requested again in the meantime, the new request stays open.
+   * Stores the result of a run. If the same plan has been requested again in the meantime, the new
+   * request stays open.
    */
   public void end(PlanRecord begun, State state, String run, String told) {
     change(

@@ -66,7 +66,8 @@ record RecoveryRequests(
   }
 
   /**
-   * Returns the same VMID each time as long as nothing changes, because the id that confirms a plan depends on the VMID.
+   * Returns the same VMID each time as long as nothing changes, because the id that confirms a plan
+   * depends on the VMID.
    */
   int spare(Inventory seen) {
     return spare(seen, 0);

@@ -105,7 +105,10 @@ public record RehearsalPlanning(
     return proposal(request, planner, planner.plan(vmids, vmids.size(), false), trials.untried());
   }
 
-  /** Ensures that each container is only upgraded after the same upgrade has succeeded on a copy of it. */
+  /**
+   * Ensures that each container is only upgraded after the same upgrade has succeeded on a copy of
+   * it.
+   */
   public Plan triedFirst(Plan updates, Inventory seen) {
     var trials = new TreeMap<Integer, RehearsalOperation.Trial>();
     for (Step step : updates.steps()) {

@@ -17,12 +17,14 @@ import pivm.engine.rails.move.StayingGuests;
 import pivm.engine.workspace.Workspace;
 
 /**
- * Describes what the manager is asked to do. A request can be planned again, to check whether its plan is still current or whether any work remains after the run.
+ * Describes what the manager is asked to do. A request can be planned again, to check whether its
+ * plan is still current or whether any work remains after the run.
  */
 public sealed interface Request {
 
   /**
-   * True if the request can be planned again after its run to find out what remains to be done. A one-off action is not repeated.
+   * True if the request can be planned again after its run to find out what remains to be done. A
+   * one-off action is not repeated.
    */
   default boolean lasts() {
     return switch (this) {

@@ -12,8 +12,8 @@ import pivm.engine.kinds.network.NetworkOptions;
 import pivm.engine.rails.move.StayingGuests;
 
 /**
- * The actions that can be requested by name. The web page and assistants translate their input into a
- * {@link Request} here, so that names, limits and defaults are the same for both.
+ * The actions that can be requested by name. The web page and assistants translate their input into
+ * a {@link Request} here, so that names, limits and defaults are the same for both.
  */
 public enum RequestAction {
   START,

@@ -117,7 +117,10 @@ record RequestApplier(
     return new SwitchedBack(answerStore(), agreed.planned(), leftOut);
   }
 
-  /** Completes an interrupted run, and rolls back the guests that stopped working because of that run. */
+  /**
+   * Completes an interrupted run, and rolls back the guests that stopped working because of that
+   * run.
+   */
   void settle(ApplyClient face) throws InterruptedException {
     try (FollowedRun run = begin(Request.Reconcile.of(ResourceKinds.GUESTS), face)) {
       settled(run);
@@ -140,7 +143,10 @@ record RequestApplier(
         : planner.answered(chosen, decision.given(), answers.approvals());
   }
 
-  /** Plans again to find out what remains to be done, and records the current state of the manifest entries. */
+  /**
+   * Plans again to find out what remains to be done, and records the current state of the manifest
+   * entries.
+   */
   private @Nullable PlanningResult left(
       PlanApplier application, Proposal applied, PlanApprovals answers)
       throws InterruptedException {

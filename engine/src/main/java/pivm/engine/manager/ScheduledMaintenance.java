@@ -5,7 +5,8 @@ import pivm.engine.report.DateText;
 import pivm.engine.report.PrintableText;
 
 /**
- * Maintenance that is scheduled and waiting for its window. The approval for the maintenance is stored like any other approval.
+ * Maintenance that is scheduled and waiting for its window. The approval for the maintenance is
+ * stored like any other approval.
  *
  * @param by the user who has scheduled it
  * @param opens the start of the window

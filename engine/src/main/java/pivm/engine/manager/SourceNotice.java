@@ -11,7 +11,8 @@ import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.json.Json;
 
 /**
- * Uses the comment of an empty resource pool to tell managers on other machines which repository the cluster follows. Managers that run on nodes read this from the cluster file system instead.
+ * Uses the comment of an empty resource pool to tell managers on other machines which repository
+ * the cluster follows. Managers that run on nodes read this from the cluster file system instead.
  */
 final class SourceNotice {
   private static final String POOL = "pivm-source";

@@ -27,8 +27,8 @@ public record WholeUpdate(Store store, ContainerPatching patching, HostUpdate ho
   private static final int NODES = ContainerPatching.LAST_RESTARTS - 1;
 
   /**
-   * Returns the time at which the last update of guests and nodes was started from this machine; null if there was
-   * none.
+   * Returns the time at which the last update of guests and nodes was started from this machine;
+   * null if there was none.
    */
   public @Nullable Instant began() {
     String began = store.read(DOCUMENT).asObject().text("began");

@@ -19,7 +19,8 @@ import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.json.Json;
 
 /**
- * Determines when guests were created, from their configurations and their nodes' tasks. A backup that is older than the guest with its VMID belongs to an earlier guest.
+ * Determines when guests were created, from their configurations and their nodes' tasks. A backup
+ * that is older than the guest with its VMID belongs to an earlier guest.
  */
 public final class CreationTimes {
   private static final int MOST_TASKS = 5000;
@@ -75,7 +76,8 @@ public final class CreationTimes {
   }
 
   /**
-   * Returns a guest's creation time. A restored guest counts as created when the original guest was created, and the restore task doesn't show that time. The task of a clone has the VMID of its
+   * Returns a guest's creation time. A restored guest counts as created when the original guest was
+   * created, and the restore task doesn't show that time. The task of a clone has the VMID of its
    * source (pve-container, src/PVE/API2/LXC.pm {@code clone_vm}), so it is of no use here.
    *
    * @param tasks returns the guest's tasks of a type

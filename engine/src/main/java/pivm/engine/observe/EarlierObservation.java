@@ -18,10 +18,10 @@ import pivm.proxmox.config.GuestConfig;
 
 /**
  * An observation whose configurations are used again, so that only guests that seem to have changed
- * are read. Proxmox has no list of changed configurations. The cluster's resource list and task list show
- * most changes, but not, for example, a different network interface of a container. The earlier
- * observation must therefore be recent, and must only be used for display, never for changing a
- * cluster.
+ * are read. Proxmox has no list of changed configurations. The cluster's resource list and task
+ * list show most changes, but not, for example, a different network interface of a container. The
+ * earlier observation must therefore be recent, and must only be used for display, never for
+ * changing a cluster.
  *
  * @param age time since it began
  * @param changed guests to read in any case, by VMID
@@ -43,7 +43,8 @@ public record EarlierObservation(Inventory inventory, Duration age, SortedSet<In
   }
 
   /**
-   * Returns the volumes of the guests that seem unchanged, by VMID; empty if the volumes of some guests weren't read.
+   * Returns the volumes of the guests that seem unchanged, by VMID; empty if the volumes of some
+   * guests weren't read.
    */
   Map<Integer, List<VolumeUses.Use>> uses(Collection<ObservedGuest> listed, RecentTasks tasks) {
     Map<Integer, List<VolumeUses.Use>> kept = new HashMap<>();

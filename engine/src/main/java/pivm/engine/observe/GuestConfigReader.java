@@ -29,7 +29,8 @@ final class GuestConfigReader {
   private static final int LOOKS = 3;
 
   /**
-   * The number of consecutive failures after which a node is no longer queried. The limit exists because each failure can take half a minute.
+   * The number of consecutive failures after which a node is no longer queried. The limit exists
+   * because each failure can take half a minute.
    */
   private static final int NODE_FAILURES = 2;
 
@@ -95,8 +96,8 @@ final class GuestConfigReader {
   }
 
   /**
-   * Adds missing names. The cluster's resource list has no names for guests on nodes that have not reported
-   * their status recently. Guests that can't be read stay unchanged.
+   * Adds missing names. The cluster's resource list has no names for guests on nodes that have not
+   * reported their status recently. Guests that can't be read stay unchanged.
    */
   void readNames(SortedMap<Integer, ObservedGuest> guests) {
     List<ObservedGuest> nameless =

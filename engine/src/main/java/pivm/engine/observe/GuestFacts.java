@@ -14,7 +14,9 @@ final class GuestFacts {
   private GuestFacts() {}
 
   /**
-   * Adds the configuration to a guest, and replaces the guest's listed values with those from the configuration. The resource list takes the name, memory and template flag from statistics that can be ten seconds old.
+   * Adds the configuration to a guest, and replaces the guest's listed values with those from the
+   * configuration. The resource list takes the name, memory and template flag from statistics that
+   * can be ten seconds old.
    */
   static ObservedGuest with(ObservedGuest guest, GuestConfig config) {
     String name = config.name();

@@ -228,7 +228,10 @@ final class InventoryDetails {
     }
   }
 
-  /** The resource list only shows used and total space; the available space may be less than the difference. */
+  /**
+   * The resource list only shows used and total space; the available space may be less than the
+   * difference.
+   */
   private void use(String node, SortedSet<String> ids) {
     List<Json.Obj> rows =
         ask(ApiCall.get("/nodes/" + node + "/storage"), "free space on " + node, Json::objects);

@@ -54,7 +54,8 @@ public final class LoadReader {
   }
 
   /**
-   * Reads a guest's load for the last 24 hours in one call; for a VM, a second call reads the file systems. Also reads the load of the guest's node, but only if the guest is short of a resource.
+   * Reads a guest's load for the last 24 hours in one call; for a VM, a second call reads the file
+   * systems. Also reads the load of the guest's node, but only if the guest is short of a resource.
    *
    * @param guest with its configuration, which tells if the guest agent is enabled
    */
@@ -96,7 +97,10 @@ public final class LoadReader {
     return found == null ? List.of() : found;
   }
 
-  /** Reads a guest's load for the last week at half-hour intervals; returns null if the load can't be read. */
+  /**
+   * Reads a guest's load for the last week at half-hour intervals; returns null if the load can't
+   * be read.
+   */
   public @Nullable LoadSeries week(ObservedGuest guest) {
     return week(new GuestLocation(guest.type(), guest.vmid(), guest.node()).path());
   }
@@ -217,7 +221,8 @@ public final class LoadReader {
   }
 
   /**
-   * The agent lists the partitions of a file system (QEMU, qga/commands-linux.c). The default serial number that QEMU gives a SCSI disk ends with the disk's config key.
+   * The agent lists the partitions of a file system (QEMU, qga/commands-linux.c). The default
+   * serial number that QEMU gives a SCSI disk ends with the disk's config key.
    */
   private static FileSystemUse fileSystem(Json.Obj row, long total, long used) {
     List<Json.Obj> disks = row.has("disk") ? row.get("disk").objects() : List.of();

@@ -16,7 +16,8 @@ import pivm.proxmox.ProxmoxException;
 /**
  * Reads a cluster from one of its nodes, as root. The first pass only reads files, except for the
  * power state of guests that are missing from the status file or that a task has changed since the
- * file was written. The API is used for data that is missing from the files or is ten seconds out of date in them.
+ * file was written. The API is used for data that is missing from the files or is ten seconds out
+ * of date in them.
  */
 final class NodeObserver implements Observer {
   private static final int LOOKS = 3;

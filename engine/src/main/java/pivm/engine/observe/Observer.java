@@ -25,8 +25,8 @@ public interface Observer {
   Inventory observe(ObservationRequest request);
 
   /**
-   * Returns all guests from the cluster's resource list, with name, tags and pool but without configuration.
-   * Over the API, this is a single call.
+   * Returns all guests from the cluster's resource list, with name, tags and pool but without
+   * configuration. Over the API, this is a single call.
    *
    * @throws ProxmoxException as {@link #observe}
    */
@@ -88,7 +88,9 @@ public interface Observer {
   @Nullable ObservedGuest guest(int vmid);
 
   /**
-   * Reads a guest like {@link #guest(int)}, but first tries the expected node. This usually avoids reading the cluster's resource list. The guest's pool is only known if the resource list was read.
+   * Reads a guest like {@link #guest(int)}, but first tries the expected node. This usually avoids
+   * reading the cluster's resource list. The guest's pool is only known if the resource list was
+   * read.
    */
   default @Nullable ObservedGuest guest(GuestLocation expected) {
     return guest(expected.vmid());

@@ -17,7 +17,9 @@ final class ParallelReads {
   /** Beyond this number of connections, a Proxmox node doesn't process quick reads any faster. */
   static final int QUICK = 4;
 
-  /** The number of quick reads that together take about as long as opening another TLS connection. */
+  /**
+   * The number of quick reads that together take about as long as opening another TLS connection.
+   */
   private static final int WORTH_A_CONNECTION = 16;
 
   /**

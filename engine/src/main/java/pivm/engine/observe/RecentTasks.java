@@ -12,8 +12,10 @@ import pivm.proxmox.Upid;
 import pivm.proxmox.json.Json;
 
 /**
- * Finds guests whose listed power state may be outdated. The resource list shows the state as of pvestatd's last update, which can be ten seconds old, or older if a storage hangs. If a task has changed a
- * guest since, the guest may have stopped, or been replaced by another guest with the same VMID.
+ * Finds guests whose listed power state may be outdated. The resource list shows the state as of
+ * pvestatd's last update, which can be ten seconds old, or older if a storage hangs. If a task has
+ * changed a guest since, the guest may have stopped, or been replaced by another guest with the
+ * same VMID.
  *
  * <p>Tasks count as recent if they are close in time to the node's newest task. This rule covers
  * all tasks from the last few seconds and doesn't require synchronised clocks.

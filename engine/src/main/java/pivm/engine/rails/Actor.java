@@ -12,8 +12,8 @@ public sealed interface Actor {
   record Timer(String unit) implements Actor {}
 
   /**
-   * A commit of the repository that a cluster follows. Merging the commit counts as approval of any permissions
-   * that its manifests grant.
+   * A commit of the repository that a cluster follows. Merging the commit counts as approval of any
+   * permissions that its manifests grant.
    *
    * @param id abbreviated
    * @param requested the actors who requested its changes: {@code human:mara@pam}

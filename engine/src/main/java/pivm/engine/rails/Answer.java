@@ -22,13 +22,13 @@ public record Answer(Question question, When when, String by, Instant at, boolea
     /** The answer applies to the current run and comes from the user who started it. */
     NOW,
     /**
-     * The answer applies to the current run and is given by passing the id that an earlier call returned: {@code
-     * --confirm ID}.
+     * The answer applies to the current run and is given by passing the id that an earlier call
+     * returned: {@code --confirm ID}.
      */
     NOW_BY_ID,
     /**
-     * Everything is applied now except the restart; the changes that need a restart wait until the guest
-     * next restarts.
+     * Everything is applied now except the restart; the changes that need a restart wait until the
+     * guest next restarts.
      */
     LATER,
     /** The next run that contains the change. */
@@ -136,8 +136,9 @@ public record Answer(Question question, When when, String by, Instant at, boolea
 
   /**
    * Explains why this answer no longer counts now that the question is being asked again. An
-   * advance approval may be a week old, so it only becomes invalid if the action would now destroy more than the user approved. An answer
-   * for the current run becomes invalid after any change to the guest.
+   * advance approval may be a week old, so it only becomes invalid if the action would now destroy
+   * more than the user approved. An answer for the current run becomes invalid after any change to
+   * the guest.
    *
    * @return empty if it counts
    */

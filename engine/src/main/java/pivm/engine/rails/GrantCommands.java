@@ -18,9 +18,10 @@ import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.TextDigest;
 
 /**
- * Generates commands that grant missing privileges on a path without removing existing ones. A role on a path
- * replaces all inherited roles (pve-access-control, src/PVE/AccessControl.pm {@code roles}), so the
- * new role also contains the existing privileges. The commands create the role, because the role {@code PIVM} only exists if set-up has run.
+ * Generates commands that grant missing privileges on a path without removing existing ones. A role
+ * on a path replaces all inherited roles (pve-access-control, src/PVE/AccessControl.pm {@code
+ * roles}), so the new role also contains the existing privileges. The commands create the role,
+ * because the role {@code PIVM} only exists if set-up has run.
  *
  * @param who {@code USER@REALM} or {@code USER@REALM!TOKEN}; null if unknown
  * @param rights the current privileges

@@ -82,7 +82,8 @@ public record Hold(
   }
 
   /**
-   * True if the hold only prevents PIVM from reverting a manual change. A command that names the guest explicitly can still change the guest.
+   * True if the hold only prevents PIVM from reverting a manual change. A command that names the
+   * guest explicitly can still change the guest.
    */
   public boolean isByHand() {
     return cause == Cause.SWITCHED || cause == Cause.CHANGED;

@@ -13,8 +13,8 @@ public final class OwnSnapshot {
   public static final String INTERIM = NAME + "_new";
 
   /**
-   * The prefix of the snapshot's description. The prefix is needed because a user may have created a
-   * snapshot with the same name.
+   * The prefix of the snapshot's description. The prefix is needed because a user may have created
+   * a snapshot with the same name.
    */
   public static final String MARK = "PIVM ";
 
@@ -22,7 +22,10 @@ public final class OwnSnapshot {
     return isName(snapshot.name()) && snapshot.description().startsWith(MARK);
   }
 
-  /** True if PIVM uses this name for its snapshots. A snapshot with this name may nevertheless have been created by a user. */
+  /**
+   * True if PIVM uses this name for its snapshots. A snapshot with this name may nevertheless have
+   * been created by a user.
+   */
   public static boolean isName(String name) {
     return name.equals(NAME) || name.equals(INTERIM);
   }

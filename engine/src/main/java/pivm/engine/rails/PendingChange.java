@@ -23,7 +23,8 @@ import pivm.proxmox.schema.SubKey;
 /**
  * A change that is pending in Proxmox while the guest runs. For a VM, the change is applied when
  * the VM stops (qemu-server, src/PVE/QemuServer.pm {@code vm_stop_cleanup}), for a container at its
- * next start (pve-container, src/PVE/LXC.pm {@code vm_start}). A live migration leaves the change pending.
+ * next start (pve-container, src/PVE/LXC.pm {@code vm_start}). A live migration leaves the change
+ * pending.
  *
  * @param key of the guest's config
  * @param from null if it isn't set now
@@ -157,7 +158,8 @@ public record PendingChange(
   }
 
   /**
-   * Returns the usual name of a part. For example, users know the only part of a VM's {@code memory} simply as "memory".
+   * Returns the usual name of a part. For example, users know the only part of a VM's {@code
+   * memory} simply as "memory".
    */
   private String path(GuestKey known, String part) {
     SubKey bare = known.defaultPart();

@@ -118,7 +118,9 @@ public record Preflight(
     return with(lastDown, duty, last, goesToo);
   }
 
-  /** Returns the facts that apply if the guest is destroyed but its VMID stays in its backup jobs. */
+  /**
+   * Returns the facts that apply if the guest is destroyed but its VMID stays in its backup jobs.
+   */
   public Preflight keepingJobs() {
     return goesToo instanceof Reading.Known(var all)
         ? with(

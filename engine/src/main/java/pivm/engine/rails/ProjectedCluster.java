@@ -31,7 +31,9 @@ public final class ProjectedCluster {
 
   private final ReviewRequest request;
 
-  /** The guests that were changed or looked up so far; all other guests keep their observed state. */
+  /**
+   * The guests that were changed or looked up so far; all other guests keep their observed state.
+   */
   private final SortedMap<Integer, ProjectedGuest> guests = new TreeMap<>();
 
   private final Set<Integer> gone = new HashSet<>();

@@ -47,7 +47,10 @@ public record Question(
 
   /** The type of loss. */
   public enum Loss {
-    /** The action destroys data that can only be restored from a backup. The user has to type the guest's name. */
+    /**
+     * The action destroys data that can only be restored from a backup. The user has to type the
+     * guest's name.
+     */
     DATA,
     /** The action is only a restart, which can be postponed while the other changes are applied. */
     RESTART,
@@ -88,7 +91,8 @@ public record Question(
   }
 
   /**
-   * Returns an identifier that stays the same as long as the actions and losses don't change. The question's id, in contrast, changes with each plan.
+   * Returns an identifier that stays the same as long as the actions and losses don't change. The
+   * question's id, in contrast, changes with each plan.
    */
   public String key() {
     return TextDigest.of(
@@ -130,7 +134,8 @@ public record Question(
   }
 
   /**
-   * True if the typed text approves the question. The guest's name is always accepted, because typing it is a stronger confirmation than "yes".
+   * True if the typed text approves the question. The guest's name is always accepted, because
+   * typing it is a stronger confirmation than "yes".
    */
   public boolean isApprovedBy(@Nullable String typed) {
     return typed != null && (typed.strip().equals(word()) || typed.strip().equals(name()));

@@ -8,11 +8,13 @@ public enum Rail {
   PLAN("plan"),
   RIGHTS("rights"),
   /**
-   * Checks that the connected token can make changes at all. In machine-readable output, this check appears as the rights rail.
+   * Checks that the connected token can make changes at all. In machine-readable output, this check
+   * appears as the rights rail.
    */
   TOKEN("rights"),
   /**
-   * The privilege to delete files on a storage. If this privilege is missing, other files can still be downloaded.
+   * The privilege to delete files on a storage. If this privilege is missing, other files can still
+   * be downloaded.
    */
   FILE_RIGHTS("file-rights", true),
   QUORUM("quorum"),
@@ -28,7 +30,8 @@ public enum Rail {
   /** A user has put the guest on hold. */
   HOLD("hold", true),
   /**
-   * A user has to decide what happens to the guest. In machine-readable output, this rail appears as the hold rail.
+   * A user has to decide what happens to the guest. In machine-readable output, this rail appears
+   * as the hold rail.
    */
   DECISION("hold", true),
   FOREIGN("foreign"),

@@ -3,7 +3,9 @@ package pivm.engine.rails;
 import java.util.List;
 import pivm.engine.model.plan.Step;
 
-/** A rule of a safety rail. It checks a step or a plan in a given situation and has no side effects. */
+/**
+ * A rule of a safety rail. It checks a step or a plan in a given situation and has no side effects.
+ */
 public interface RailRule {
 
   /**

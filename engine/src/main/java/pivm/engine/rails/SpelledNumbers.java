@@ -82,8 +82,8 @@ public final class SpelledNumbers {
   }
 
   /**
-   * Returns a share in percent. The value is rounded down, so that an exceeded limit never appears to be
-   * met.
+   * Returns a share in percent. The value is rounded down, so that an exceeded limit never appears
+   * to be met.
    */
   public static long percent(long part, long whole) {
     return Math.floorDiv(part * 100, whole);

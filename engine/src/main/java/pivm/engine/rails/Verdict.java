@@ -25,7 +25,9 @@ public record Verdict(
     this(rail, step, result, message, "", null, null);
   }
 
-  /** The possible results, from best to worst. An approval is valid as long as no result gets worse. */
+  /**
+   * The possible results, from best to worst. An approval is valid as long as no result gets worse.
+   */
   public enum Result {
     ALLOWED,
     CONFIRM,

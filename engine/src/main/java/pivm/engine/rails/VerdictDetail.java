@@ -3,7 +3,9 @@ package pivm.engine.rails;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** The facts behind a verdict. Reports use these details instead of parsing the verdict's message. */
+/**
+ * The facts behind a verdict. Reports use these details instead of parsing the verdict's message.
+ */
 public sealed interface VerdictDetail {
   /**
    * The way a guest is protected when no snapshot is taken before a change.

@@ -12,7 +12,10 @@ import pivm.proxmox.json.Json;
 public final class BackupJson {
   private BackupJson() {}
 
-  /** Returns the VMIDs of the guests with each kind of backup gap, and of the guests that can't be checked. */
+  /**
+   * Returns the VMIDs of the guests with each kind of backup gap, and of the guests that can't be
+   * checked.
+   */
   public static Json.Obj gaps(BackupStatus status) {
     Json.Builder form = Json.object();
     for (BackupGap gap : BackupGap.values()) {

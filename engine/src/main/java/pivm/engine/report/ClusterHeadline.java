@@ -12,7 +12,8 @@ import pivm.engine.model.inventory.Node;
 import pivm.engine.model.plan.CountedNouns;
 
 /**
- * Collects the problems of a cluster. The most urgent problem becomes the title, regardless of the order in which the problems are added.
+ * Collects the problems of a cluster. The most urgent problem becomes the title, regardless of the
+ * order in which the problems are added.
  */
 public final class ClusterHeadline {
   private static final int MOST_NAMES = 3;

@@ -88,7 +88,9 @@ public record DiskGrowth(ObservedGuest guest, FileSystemUse full, List<GuestDisk
     boolean restart = full.path().equals("/") && !full.device().isEmpty() && hasCloudInit();
     return restart
         ? "cloud-init enlarges the file system when the VM next starts"
-            + (commands.isEmpty() ? "." : "; to enlarge it without a restart, run this in the VM: " + commands)
+            + (commands.isEmpty()
+                ? "."
+                : "; to enlarge it without a restart, run this in the VM: " + commands)
         : commands.isEmpty()
             ? "The file system doesn't grow with the disk: enlarge the partition and file system in"
                 + " the VM."

@@ -4,7 +4,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Wraps text at spaces or, failing that, after commas. Text with no spaces or commas, such as an id, path or number, always stays on one line so that it can be copied, even if it is too long.
+ * Wraps text at spaces or, failing that, after commas. Text with no spaces or commas, such as an
+ * id, path or number, always stays on one line so that it can be copied, even if it is too long.
  */
 final class LineWrapper {
 

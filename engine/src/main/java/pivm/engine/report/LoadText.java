@@ -145,8 +145,8 @@ public record LoadText(DateText dates, UnaryOperator<String> path) {
   }
 
   /**
-   * Describes the node's load for the resource that the guest is short of. If a guest waits for a CPU
-   * while its node has idle CPUs, the guest's own limit is the cause.
+   * Describes the node's load for the resource that the guest is short of. If a guest waits for a
+   * CPU while its node has idle CPUs, the guest's own limit is the cause.
    */
   private static String onNode(Shortage one, @Nullable NodeLoad node) {
     LoadSeries series = node == null ? null : node.series();

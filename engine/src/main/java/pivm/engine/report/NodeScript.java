@@ -10,7 +10,8 @@ import pivm.engine.report.PlanReport.Standing;
 import pivm.engine.report.PlanReport.StepLine;
 
 /**
- * Converts a plan into shell commands to run on the nodes. Guests with the same commands are handled in one loop, which runs exactly the same commands as the individual steps would.
+ * Converts a plan into shell commands to run on the nodes. Guests with the same commands are
+ * handled in one loop, which runs exactly the same commands as the individual steps would.
  */
 public final class NodeScript {
   private static final String ID = "$id";

@@ -94,7 +94,8 @@ public record OutageText(DateText dates) {
               + ".");
     }
     if (outage.estimated()) {
-      lines.add("The target nodes are only a prediction: HA may choose other nodes that its rules allow.");
+      lines.add(
+          "The target nodes are only a prediction: HA may choose other nodes that its rules allow.");
     }
     return lines;
   }

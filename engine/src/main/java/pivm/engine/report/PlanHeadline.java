@@ -40,7 +40,8 @@ final class PlanHeadline {
   }
 
   /**
-   * The reason why no changes are possible at all. If no changes are possible at all, problems with individual guests don't matter.
+   * The reason why no changes are possible at all. If no changes are possible at all, problems with
+   * individual guests don't matter.
    */
   private static Optional<String> nothing(List<PlanLine> changes) {
     return changes.stream()

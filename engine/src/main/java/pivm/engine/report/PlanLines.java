@@ -388,8 +388,8 @@ final class PlanLines {
   }
 
   /**
-   * Formats a sentence. If the text ends with a command, the full stop is omitted so that the command can
-   * be copied.
+   * Formats a sentence. If the text ends with a command, the full stop is omitted so that the
+   * command can be copied.
    */
   private String sentence(String message) {
     String sentence = dates.moments(LossText.sentence(message));

@@ -47,7 +47,9 @@ public record PlanReport(
     Seen seen,
     String grant) {
 
-  /** The version of the JSON format. The version only increases when the meaning of a field changes. */
+  /**
+   * The version of the JSON format. The version only increases when the meaning of a field changes.
+   */
   public static final int FORMAT = 1;
 
   /**
@@ -66,7 +68,9 @@ public record PlanReport(
   /** The status of a step. */
   public enum Standing {
     RUNS,
-    /** The step is waiting for approval, or depends on another step that is waiting for approval. */
+    /**
+     * The step is waiting for approval, or depends on another step that is waiting for approval.
+     */
     ASKS,
     BLOCKED
   }
@@ -174,7 +178,8 @@ public record PlanReport(
   }
 
   /**
-   * If one command grants all missing permissions at once, removes a message's own command for granting a single permission.
+   * If one command grants all missing permissions at once, removes a message's own command for
+   * granting a single permission.
    */
   String said(String sentence) {
     return grant.isEmpty() ? sentence : sentence.replaceFirst("(?s); grant (?:it|them): .*", ".");

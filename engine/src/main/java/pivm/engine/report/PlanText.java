@@ -63,7 +63,8 @@ public final class PlanText {
   }
 
   /**
-   * Formats a plan that was made by another user or program and that the reader has to approve as a whole.
+   * Formats a plan that was made by another user or program and that the reader has to approve as a
+   * whole.
    */
   public static String ofAnother(PlanReport report, OutputMedium screen) {
     return of(new PlanText(report, screen, true, "Changes"), null);

@@ -168,7 +168,8 @@ final class CallSender {
   }
 
   /**
-   * Returns true if the call only sent a request to the HA manager. The task's type shows this. If the connection can't identify the task, the result is derived from the guest's state.
+   * Returns true if the call only sent a request to the HA manager. The task's type shows this. If
+   * the connection can't identify the task, the result is derived from the guest's state.
    */
   private static boolean onlyAsked(Sending sending) {
     Upid upid = sending.flight().upid();
@@ -214,7 +215,8 @@ final class CallSender {
   }
 
   /**
-   * Determines whether a call whose response was lost had any effect. The call must not be repeated until its effect is known.
+   * Determines whether a call whose response was lost had any effect. The call must not be repeated
+   * until its effect is known.
    */
   private StepAttempt settle(Sending sending, ProxmoxException lost) {
     return settle(sending, "the response was lost (" + lost.getMessage() + ")");
@@ -310,7 +312,8 @@ final class CallSender {
   }
 
   /**
-   * The guest's operating system may keep a device busy; Proxmox then removes the device when the guest stops.
+   * The guest's operating system may keep a device busy; Proxmox then removes the device when the
+   * guest stops.
    */
   private StepAttempt waitsForRestart(Sending sending, String exitStatus, List<String> log) {
     SentCall flight = sending.flight();

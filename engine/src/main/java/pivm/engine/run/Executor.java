@@ -159,7 +159,8 @@ public final class Executor {
       return plan.unconfirmedSteps().contains(step.id()) && !plan.blockedSteps().contains(step.id())
           ? skipped(step, "it needs approval: pivm approve " + plan.plan().id())
               .because(StepOmission.UNAPPROVED)
-          : skipped(step, "it depends on a step that is skipped in this run").because(StepOmission.DEPENDENT);
+          : skipped(step, "it depends on a step that is skipped in this run")
+              .because(StepOmission.DEPENDENT);
     }
 
     private StepResult skipped(Step step, String message) {
@@ -230,7 +231,9 @@ public final class Executor {
 
     private StepResult without(Step first, Step dependent) {
       return first.operation() instanceof Operation.Backup && dependent.operation().destroysGuest()
-          ? skipped(dependent, "it was not destroyed, because the backup that had to be made first failed")
+          ? skipped(
+              dependent,
+              "it was not destroyed, because the backup that had to be made first failed")
           : skipped(dependent, "it depends on " + first.id() + ", which was not completed")
               .because(StepOmission.DEPENDENT);
     }

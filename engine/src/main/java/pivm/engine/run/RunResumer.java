@@ -44,8 +44,10 @@ import pivm.proxmox.TimeSource;
 import pivm.proxmox.Upid;
 
 /**
- * Determines the results of steps that were in progress when a run was killed or abandoned. It doesn't repeat any of these steps; the next plan will include any work that remains. The exception is a
- * container that was shut down for a restart: it is started again, because no later plan would start it.
+ * Determines the results of steps that were in progress when a run was killed or abandoned. It
+ * doesn't repeat any of these steps; the next plan will include any work that remains. The
+ * exception is a container that was shut down for a restart: it is started again, because no later
+ * plan would start it.
  */
 public final class RunResumer {
 

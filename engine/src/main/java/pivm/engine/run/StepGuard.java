@@ -10,8 +10,8 @@ import pivm.engine.rails.Verdict;
 public interface StepGuard {
 
   /**
-   * Checks a step against the current state of the cluster. Resources for an accepted step (such as memory on a
-   * node) stay reserved until {@link #ended}.
+   * Checks a step against the current state of the cluster. Resources for an accepted step (such as
+   * memory on a node) stay reserved until {@link #ended}.
    *
    * @param node the node on which the step will run
    * @param guest its current state; null if it doesn't exist

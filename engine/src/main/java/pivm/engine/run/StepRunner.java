@@ -80,9 +80,7 @@ final class StepRunner {
     return result;
   }
 
-  /**
-   * Returns true if the step could not start but may be attempted again.
-   */
+  /** Returns true if the step could not start but may be attempted again. */
   private boolean isUntried(StepAttempt.End end) {
     return switch (end.status()) {
       case CANCELLED, SKIPPED -> true;

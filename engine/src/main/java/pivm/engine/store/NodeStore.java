@@ -13,12 +13,14 @@ import org.jspecify.annotations.Nullable;
 import pivm.proxmox.json.Json;
 
 /**
- * The store of a manager on a node. The cluster file system holds the data that a manager on another node needs to take over. Everything else, including the full journals, is stored on the node itself.
+ * The store of a manager on a node. The cluster file system holds the data that a manager on
+ * another node needs to take over. Everything else, including the full journals, is stored on the
+ * node itself.
  *
  * <p>The cluster file system supports files of up to 1 MiB. It sends every write to all nodes, and
  * each node writes the whole file to its disk (pve-cluster, {@code src/pmxcfs/memdb.c
- * memdb_pwrite}). PIVM therefore stores only an extract of each journal in the cluster file system, and only until the run has
- * ended.
+ * memdb_pwrite}). PIVM therefore stores only an extract of each journal in the cluster file system,
+ * and only until the run has ended.
  */
 public final class NodeStore implements Store {
   private static final Set<String> SHARED =

@@ -27,7 +27,8 @@ import pivm.proxmox.json.Json;
 
 /**
  * Converts records to JSON and back. Each component becomes a member with the same name, unless its
- * value is null. A component can be a string, number, boolean, enum, record or any type with a {@link Spelling}. It can also be a list, sorted set or map of these types.
+ * value is null. A component can be a string, number, boolean, enum, record or any type with a
+ * {@link Spelling}. It can also be a list, sorted set or map of these types.
  *
  * @param names of members that differ from their component: by {@code component}, or by {@code
  *     Record.component}
@@ -229,7 +230,10 @@ public record RecordCodec(
     return json.objects().stream().map(form -> read(type, form)).toList();
   }
 
-  /** Reads a JSON object as a map from names to values; returns an empty map if the object is missing. */
+  /**
+   * Reads a JSON object as a map from names to values; returns an empty map if the object is
+   * missing.
+   */
   public <T> SortedMap<String, T> map(Class<T> type, Json json) {
     var map = new TreeMap<String, T>();
     json.asObject()

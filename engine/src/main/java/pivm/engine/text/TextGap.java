@@ -82,7 +82,10 @@ record TextGap(List<Comment> comments, int comma, int newlines) {
       return end;
     }
 
-    /** Returns true if the rest of the line contains only comments and the gap continues on the next line. */
+    /**
+     * Returns true if the rest of the line contains only comments and the gap continues on the next
+     * line.
+     */
     private boolean lineEnds(int from) {
       int at = from;
       while (at < to && text.charAt(at) != '\n') {

@@ -42,7 +42,8 @@ public final class ManifestEditLock {
   }
 
   /**
-   * Returns null if the lock file can't be created. In that case, conflicts are only prevented by checking whether a file has changed.
+   * Returns null if the lock file can't be created. In that case, conflicts are only prevented by
+   * checking whether a file has changed.
    */
   private static @Nullable FileChannel open(Path state) {
     try {

@@ -17,7 +17,9 @@ import pivm.engine.model.manifest.read.ReadManifest;
 import pivm.engine.model.manifest.schema.KnownKeys;
 
 /**
- * The manifest of one kind of resource in a workspace: a single file, or several for guests. PIVM looks for the manifest's location first in the options, then in the settings, and finally in the manifest folder. A file is only read if no other user can write to it.
+ * The manifest of one kind of resource in a workspace: a single file, or several for guests. PIVM
+ * looks for the manifest's location first in the options, then in the settings, and finally in the
+ * manifest folder. A file is only read if no other user can write to it.
  */
 public final class ManifestFile<T> {
   private static final List<String> EXTENSIONS = List.of(".json", ".yaml", ".yml");
@@ -112,7 +114,8 @@ public final class ManifestFile<T> {
   }
 
   /**
-   * Reads the manifest and reports all findings. If there is no manifest file, no resources are declared.
+   * Reads the manifest and reports all findings. If there is no manifest file, no resources are
+   * declared.
    *
    * @throws PivmException if a file can't be read
    */

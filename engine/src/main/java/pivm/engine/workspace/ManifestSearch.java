@@ -39,7 +39,8 @@ record ManifestSearch(Workspace site, ResourceKind<?> kind, boolean alone) {
   }
 
   /**
-   * Returns the files that {@code --manifest} names, or all manifest files in use if that option wasn't given.
+   * Returns the files that {@code --manifest} names, or all manifest files in use if that option
+   * wasn't given.
    */
   List<Path> inNamed() {
     List<Path> found = byOption();

@@ -74,7 +74,8 @@ final class SettingsFile {
   }
 
   /**
-   * Returns the file that the user named. If the user named no file, returns the nearest settings file in the current folder or its parents, or else PIVM's own settings file.
+   * Returns the file that the user named. If the user named no file, returns the nearest settings
+   * file in the current folder or its parents, or else PIVM's own settings file.
    */
   private static @Nullable Path file(Workspace site) {
     String named = site.option("--variables");

@@ -154,7 +154,8 @@ public final class Workspace {
   }
 
   /**
-   * True if PIVM's own sources are used as the manifest folder, because the current folder isn't in a manifest folder.
+   * True if PIVM's own sources are used as the manifest folder, because the current folder isn't in
+   * a manifest folder.
    */
   public boolean borrowsSources() {
     return home.equals(shipped)

@@ -129,7 +129,8 @@ public record AgentState(
   }
 
   /**
-   * Returns a copy whose status explains why the repository can't be checked or the newest commit can't be applied.
+   * Returns a copy whose status explains why the repository can't be checked or the newest commit
+   * can't be applied.
    */
   AgentState with(SyncStatus other) {
     return new AgentState(
@@ -249,7 +250,8 @@ public record AgentState(
   }
 
   /**
-   * The state after the cluster was compared with the applied commit. The status reports any differences first, and also mentions the unapplied part of the commit.
+   * The state after the cluster was compared with the applied commit. The status reports any
+   * differences first, and also mentions the unapplied part of the commit.
    */
   AgentState compared(SyncStatus result, Instant now) {
     if (isBeside(result)) {

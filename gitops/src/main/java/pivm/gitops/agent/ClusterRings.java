@@ -45,7 +45,8 @@ record ClusterRings(List<ManagedCluster> before, Duration rest, String version) 
   record Passage(@Nullable Commit commit, String waits) {}
 
   /**
-   * @throws PivmException if the settings name a cluster that has no git agent on this machine, or a cluster that itself waits for this cluster
+   * @throws PivmException if the settings name a cluster that has no git agent on this machine, or
+   *     a cluster that itself waits for this cluster
    */
   static ClusterRings of(Workspace settings, String version) {
     var clusters = new ManagedClusters(settings);
@@ -130,7 +131,10 @@ record ClusterRings(List<ManagedCluster> before, Duration rest, String version) 
     return ill.isEmpty() ? new Passage(ready, waits) : new Passage(null, ill);
   }
 
-  /** Returns true if a person has allowed this cluster to apply a commit before the clusters it normally waits for. */
+  /**
+   * Returns true if a person has allowed this cluster to apply a commit before the clusters it
+   * normally waits for.
+   */
   private static boolean isBehind(Commit ready, String applied, RepositoryMirror mirror)
       throws InterruptedException {
     Commit here = mirror.find(applied);

@@ -40,7 +40,8 @@ record CommitResult(
   private static final Pattern GUEST = Pattern.compile("(?:vm|lxc) (\\d{1,9})\\b.*");
 
   /**
-   * @param again true if the commit had already been fully applied and this run reverted manual changes
+   * @param again true if the commit had already been fully applied and this run reverted manual
+   *     changes
    */
   static CommitResult of(
       Commit commit, boolean again, ApplyOutcome outcome, List<Answer> declines) {

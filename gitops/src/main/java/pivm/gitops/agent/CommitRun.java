@@ -98,7 +98,10 @@ record CommitRun(
         : schedule(tree, delta, state, window);
   }
 
-  /** Rolls back guests that were left broken when a run was killed, and retries until the rollback succeeds. */
+  /**
+   * Rolls back guests that were left broken when a run was killed, and retries until the rollback
+   * succeeds.
+   */
   void settle(CommitTree tree, ShutdownSignal ending) throws InterruptedException {
     try (ClusterManager manager = ClusterManager.open(tree.site(), caller(tree.commit()))) {
       manager.settle(new UnattendedClient(ending, events));

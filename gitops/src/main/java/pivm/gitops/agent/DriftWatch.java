@@ -166,7 +166,10 @@ record DriftWatch(CommitRun runs, Store store) {
         now);
   }
 
-  /** Returns the storages, pools and other objects that differ from git, except those that are still waiting for a commit to be applied. */
+  /**
+   * Returns the storages, pools and other objects that differ from git, except those that are still
+   * waiting for a commit to be applied.
+   */
   private static List<Change> objects(Plan plan, AgentState state) {
     return plan.changes().stream()
         .filter(change ->

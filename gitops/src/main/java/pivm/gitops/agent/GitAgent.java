@@ -80,7 +80,8 @@ public final class GitAgent {
   }
 
   /**
-   * Returns true if the repository could not be read at the last check; in that case, the git server is contacted less often.
+   * Returns true if the repository could not be read at the last check; in that case, the git
+   * server is contacted less often.
    */
   boolean isUnread() {
     return unread;

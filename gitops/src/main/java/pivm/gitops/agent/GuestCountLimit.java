@@ -12,7 +12,10 @@ import pivm.engine.model.manifest.row.VmidRange;
 import pivm.engine.text.JsonTree;
 import pivm.engine.text.JsonTreeReader;
 
-/** Counts the declared guests before their entries are expanded, since a short entry can declare millions of guests. */
+/**
+ * Counts the declared guests before their entries are expanded, since a short entry can declare
+ * millions of guests.
+ */
 final class GuestCountLimit {
   private static final int MOST = 20_000;
 

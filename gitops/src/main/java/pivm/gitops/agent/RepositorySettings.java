@@ -106,7 +106,8 @@ public record RepositorySettings(
   }
 
   /**
-   * Reads a secret that is stored in the settings or referenced by them; returns null if no secret is set.
+   * Reads a secret that is stored in the settings or referenced by them; returns null if no secret
+   * is set.
    *
    * @throws PivmException if it can't be found
    */

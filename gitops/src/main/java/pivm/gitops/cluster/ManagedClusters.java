@@ -178,7 +178,8 @@ public final class ManagedClusters {
   }
 
   /**
-   * Returns the git-following cluster that the local settings refer to. If they don't name a cluster and only one exists, returns that cluster. Returns null if there is no such cluster.
+   * Returns the git-following cluster that the local settings refer to. If they don't name a
+   * cluster and only one exists, returns that cluster. Returns null if there is no such cluster.
    *
    * @throws PivmException if several match
    */

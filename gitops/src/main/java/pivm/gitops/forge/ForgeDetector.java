@@ -37,7 +37,8 @@ public final class ForgeDetector {
 
   /**
    * Returns the address of a commit's page, which GitHub, GitLab, Gitea and Forgejo all understand.
-   * The address is empty if the repository is a local folder, or uses an ssh account that doesn't look like a forge's account.
+   * The address is empty if the repository is a local folder, or uses an ssh account that doesn't
+   * look like a forge's account.
    *
    * @param web the forge's web address; null if it is that of the git server
    */

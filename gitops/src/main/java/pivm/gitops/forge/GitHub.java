@@ -96,7 +96,8 @@ final class GitHub extends PullForge {
   }
 
   /**
-   * Only the ruleset itself lists who may bypass it. If that list is hidden, PIVM assumes that this login can bypass the ruleset.
+   * Only the ruleset itself lists who may bypass it. If that list is hidden, PIVM assumes that this
+   * login can bypass the ruleset.
    */
   private boolean bypassed(Json.Obj rule) throws GitException, InterruptedException {
     long id = rule.integer("ruleset_id", 0);

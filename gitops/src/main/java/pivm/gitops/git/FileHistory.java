@@ -170,7 +170,8 @@ public final class FileHistory {
 
   private static GitException tooLong() {
     return new GitException(
-        GitException.Kind.UNUSABLE, "the manifest's lines have been edited too many times since the value was set");
+        GitException.Kind.UNUSABLE,
+        "the manifest's lines have been edited too many times since the value was set");
   }
 
   private @Nullable FieldSource find(

@@ -12,7 +12,9 @@ import java.util.List;
 final class FolderServer {
   private static final int ROOT = 0;
 
-  /** Reading doesn't run hooks or configured commands, so it is enough to mark this folder as safe. */
+  /**
+   * Reading doesn't run hooks or configured commands, so it is enough to mark this folder as safe.
+   */
   static List<String> toRead(RepositoryAddress address) {
     return isOthers(address)
         ? List.of("--upload-pack=GIT_NO_LAZY_FETCH=1 git -c safe.directory='*' upload-pack")
@@ -20,7 +22,8 @@ final class FolderServer {
   }
 
   /**
-   * A push can trigger hooks. If the caller is root, git runs as the folder's owner, who then owns the new files. For other callers, hooks are disabled.
+   * A push can trigger hooks. If the caller is root, git runs as the folder's owner, who then owns
+   * the new files. For other callers, hooks are disabled.
    */
   static List<String> toWrite(RepositoryAddress address) {
     if (!isOthers(address)) {

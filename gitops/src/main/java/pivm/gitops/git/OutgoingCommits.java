@@ -16,7 +16,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Creates commits in a copy of a repository, and pushes them to separate branches. Pushing uses a different login from fetching.
+ * Creates commits in a copy of a repository, and pushes them to separate branches. Pushing uses a
+ * different login from fetching.
  *
  * @param address to push to
  * @param access the credentials

@@ -220,7 +220,10 @@ public final class RepositoryMirror {
     }
   }
 
-  /** Returns the commits after one commit, up to and including another. The list is limited in length and sorted newest first. */
+  /**
+   * Returns the commits after one commit, up to and including another. The list is limited in
+   * length and sorted newest first.
+   */
   public List<Commit> between(String earlier, Commit later, int most)
       throws GitException, InterruptedException {
     return commits(
@@ -237,7 +240,10 @@ public final class RepositoryMirror {
     return commits;
   }
 
-  /** Returns the lines that a commit removes and adds, along with their file names: {@code -…}, {@code +…}. */
+  /**
+   * Returns the lines that a commit removes and adds, along with their file names: {@code -…},
+   * {@code +…}.
+   */
   public List<String> difference(Commit before, Commit after)
       throws GitException, InterruptedException {
     return local(

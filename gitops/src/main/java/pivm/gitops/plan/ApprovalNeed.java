@@ -235,7 +235,8 @@ public record ApprovalNeed(Needs needs, String why) {
   }
 
   /**
-   * Returns true if the plan undoes a run. Runs that an assistant applied without approval don't count.
+   * Returns true if the plan undoes a run. Runs that an assistant applied without approval don't
+   * count.
    */
   private static boolean undoesPeople(Json.Obj resolved, PlanRecords records) {
     return resolved.text("task", "").equals("undo")

@@ -123,7 +123,8 @@ public record AssistantLimits(
   }
 
   /**
-   * Returns the declared object if it is outside the limits and represents a node, all guests or all nodes.
+   * Returns the declared object if it is outside the limits and represents a node, all guests or
+   * all nodes.
    */
   private @Nullable String wide(String kind, String id) {
     String node = id.replaceFirst("/.*", "");

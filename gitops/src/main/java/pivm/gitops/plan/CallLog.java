@@ -10,18 +10,22 @@ import pivm.engine.store.Store;
 import pivm.proxmox.json.Json;
 
 /**
- * Records the calls that AI assistants make on a cluster, in chronological order. The resulting changes are recorded in the run history.
+ * Records the calls that AI assistants make on a cluster, in chronological order. The resulting
+ * changes are recorded in the run history.
  */
 public record CallLog(Store store) {
   private static final String DOCUMENT = "assistant-calls";
 
-  /** Limits the log's size: if an assistant makes too many calls, the oldest entries are dropped. */
+  /**
+   * Limits the log's size: if an assistant makes too many calls, the oldest entries are dropped.
+   */
   private static final int MOST = 500;
 
   private static final int LONGEST = 200;
 
   /**
-   * Passwords aren't allowed in manifests, but one could still reach the log, because an assistant's refused calls are recorded too.
+   * Passwords aren't allowed in manifests, but one could still reach the log, because an
+   * assistant's refused calls are recorded too.
    */
   private static final Pattern PASSWORD =
       Pattern.compile("(?i)(password\\\\*\"?\\s*[=:]\\s*\"?)(?:[^\"\\\\]|\\\\.)*+");

@@ -88,7 +88,9 @@ public final class PlanDraft implements AutoCloseable {
   }
 
   /**
-   * Plans a stored request so that a person can review it. The plan is made on behalf of the assistant that sent the request, because the safety rails are stricter for assistants than for a person's own plans.
+   * Plans a stored request so that a person can review it. The plan is made on behalf of the
+   * assistant that sent the request, because the safety rails are stricter for assistants than for
+   * a person's own plans.
    *
    * @param site the workspace with the manifests
    * @throws PivmException if it can't be declared or planned

@@ -25,7 +25,10 @@ import pivm.engine.model.manifest.edit.ManifestChange;
 import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.TimeSource;
 
-/** Runs plans. A run continues even if the assistant that started it has stopped waiting for the result. */
+/**
+ * Runs plans. A run continues even if the assistant that started it has stopped waiting for the
+ * result.
+ */
 public final class PlanRuns implements AutoCloseable {
   private final TimeSource time;
   private final Map<String, Running> running = new ConcurrentHashMap<>();

@@ -174,7 +174,10 @@ public final class GitProposals implements Proposals {
     return files;
   }
 
-  /** If the guest doesn't reflect the newest commit yet, proposing its current state would revert that commit. */
+  /**
+   * If the guest doesn't reflect the newest commit yet, proposing its current state would revert
+   * that commit.
+   */
   private static void refuseOutdated(SortedSet<Integer> guests, SortedSet<Integer> waiting) {
     for (int vmid : guests) {
       if (waiting.contains(vmid)) {

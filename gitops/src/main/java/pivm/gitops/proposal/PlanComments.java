@@ -58,7 +58,8 @@ public final class PlanComments {
   private static final Pattern SEAL = Pattern.compile("<!-- pivm ([^ ]+) ([0-9a-f]{64}) -->\\n");
 
   /**
-   * The full id is required, because an attacker could craft a commit with the same abbreviated id within hours.
+   * The full id is required, because an attacker could craft a commit with the same abbreviated id
+   * within hours.
    */
   private static final Pattern ASKED =
       Pattern.compile("(?i)\\s*pivm (plan|try) ([0-9a-f]{40,64})\\s*");
@@ -74,7 +75,10 @@ public final class PlanComments {
    */
   private final Map<String, Instant> again = new HashMap<>();
 
-  /** The open pull requests that need no comment. They are remembered to avoid querying the forge about them on every pass. */
+  /**
+   * The open pull requests that need no comment. They are remembered to avoid querying the forge
+   * about them on every pass.
+   */
   private final Map<String, Settled> settled = new HashMap<>();
 
   private final ReentrantLock turn = new ReentrantLock();
@@ -86,7 +90,8 @@ public final class PlanComments {
   private record Settled(String state, Instant at) {}
 
   /**
-   * @param clusters supplies the git-following clusters that this machine manages; called again on each pass
+   * @param clusters supplies the git-following clusters that this machine manages; called again on
+   *     each pass
    * @param version of PIVM
    */
   public PlanComments(Supplier<List<ManagedCluster>> clusters, String version, TimeSource time) {

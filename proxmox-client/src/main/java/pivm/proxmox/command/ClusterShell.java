@@ -17,7 +17,8 @@ import pivm.proxmox.json.JsonText;
  */
 record ClusterShell(String local, Path pmxcfs, @Nullable Path folder) implements NodeShell {
   /**
-   * This limit is large enough for the output of any PIVM script, yet small enough that scripts can run in many containers at once.
+   * This limit is large enough for the output of any PIVM script, yet small enough that scripts can
+   * run in many containers at once.
    */
   private static final int MAX_OUTPUT = 4 << 20;
 

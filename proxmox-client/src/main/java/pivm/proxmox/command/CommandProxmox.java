@@ -192,7 +192,10 @@ public final class CommandProxmox implements Proxmox {
     }
   }
 
-  /** Converts a command's standard error to the exception that the same call would have thrown over the API. */
+  /**
+   * Converts a command's standard error to the exception that the same call would have thrown over
+   * the API.
+   */
   static ProxmoxException failure(ApiCall call, String standardError) {
     List<String> lines = new ArrayList<>();
     for (String line : standardError.strip().split("\n")) {

@@ -102,7 +102,8 @@ public interface NodeShell {
   }
 
   /**
-   * The shells of a cluster's nodes, for a process that runs as root on one of them. Like Proxmox, it uses ssh to reach the other nodes.
+   * The shells of a cluster's nodes, for a process that runs as root on one of them. Like Proxmox,
+   * it uses ssh to reach the other nodes.
    *
    * @param local the name of this node
    * @param pmxcfs the mount point of the cluster file system

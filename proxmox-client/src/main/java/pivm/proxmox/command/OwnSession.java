@@ -7,7 +7,8 @@ import java.util.List;
 
 /**
  * Runs commands in their own session. Ctrl-C sends a signal to every process of the terminal's
- * foreground group, and {@code qm} and {@code pct} forward it to their task, which would cancel the task (pve-common, PVE/RESTEnvironment.pm, {@code fork_worker}). Once a task has started, it
+ * foreground group, and {@code qm} and {@code pct} forward it to their task, which would cancel the
+ * task (pve-common, PVE/RESTEnvironment.pm, {@code fork_worker}). Once a task has started, it
  * should be allowed to finish.
  */
 final class OwnSession {

@@ -137,7 +137,8 @@ final class RunningCommand {
   }
 
   /**
-   * Child processes are stopped as well: otherwise they could keep the output stream open, and the reader would block forever.
+   * Child processes are stopped as well: otherwise they could keep the output stream open, and the
+   * reader would block forever.
    */
   private void end() {
     over = true;
@@ -148,8 +149,8 @@ final class RunningCommand {
   }
 
   /**
-   * Doesn't look for child processes if the process has exited, because it no longer has any and the search reads all of
-   * {@code /proc}.
+   * Doesn't look for child processes if the process has exited, because it no longer has any and
+   * the search reads all of {@code /proc}.
    */
   private Stream<ProcessHandle> children() {
     return process.isAlive() ? process.descendants() : Stream.of();

@@ -33,8 +33,8 @@ public record ByteSize(long bytes) implements Comparable<ByteSize> {
   }
 
   /**
-   * A fast path for the most common form in configs: a whole number with a unit. Returns the
-   * size in bytes, or -1 for any other form.
+   * A fast path for the most common form in configs: a whole number with a unit. Returns the size
+   * in bytes, or -1 for any other form.
    */
   private static long usual(String text) {
     int unit = UNITS.indexOf(text.charAt(text.length() - 1));

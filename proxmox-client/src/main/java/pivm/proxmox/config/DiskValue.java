@@ -61,7 +61,8 @@ public record DiskValue(String volumePart, VolumeRef volume, PropertyString stri
   }
 
   /**
-   * Returns a copy that refers to another volume. The size is dropped because it described the previous volume.
+   * Returns a copy that refers to another volume. The size is dropped because it described the
+   * previous volume.
    */
   public DiskValue withVolume(VolumeRef other) {
     PropertyString changed = string.with(volumePart, other.toString()).with("size", null);

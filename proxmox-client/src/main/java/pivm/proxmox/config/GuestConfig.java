@@ -141,7 +141,8 @@ public record GuestConfig(
   }
 
   /**
-   * The operation that holds the guest's lock: {@code backup}, {@code migrate} …; null if it isn't locked.
+   * The operation that holds the guest's lock: {@code backup}, {@code migrate} …; null if it isn't
+   * locked.
    */
   public @Nullable String lock() {
     return values.get("lock");

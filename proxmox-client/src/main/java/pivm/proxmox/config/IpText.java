@@ -8,7 +8,8 @@ final class IpText {
   private IpText() {}
 
   /**
-   * Normalises an address, with or without prefix length, so that equal addresses are always spelled the same way.
+   * Normalises an address, with or without prefix length, so that equal addresses are always
+   * spelled the same way.
    */
   static String normal(String value) {
     String text = value.toLowerCase(Locale.ROOT);

@@ -11,7 +11,8 @@ public final class PercentEscapes {
   private PercentEscapes() {}
 
   /**
-   * Encodes a value whose format is {@code urlencoded}, such as {@code sshkeys}. The result has to be encoded a second time when it is sent in a form or query.
+   * Encodes a value whose format is {@code urlencoded}, such as {@code sshkeys}. The result has to
+   * be encoded a second time when it is sent in a form or query.
    */
   public static String url(String text) {
     var encoded = new StringBuilder();

@@ -26,7 +26,8 @@ public record Subnet(String address, int prefix) {
   }
 
   /**
-   * Returns the normalised text of an IP address, so that equal addresses are always spelled the same way; null if the text is not an address.
+   * Returns the normalised text of an IP address, so that equal addresses are always spelled the
+   * same way; null if the text is not an address.
    */
   public static @Nullable String address(String text) {
     if (V4.matcher(text).matches()) {

@@ -17,8 +17,8 @@ public final class ValueCheck {
   private ValueCheck() {}
 
   /**
-   * Returns the reason why Proxmox would reject a value, as a phrase to be appended to the key's name; null if
-   * the value is valid according to the schema.
+   * Returns the reason why Proxmox would reject a value, as a phrase to be appended to the key's
+   * name; null if the value is valid according to the schema.
    */
   public static @Nullable String problem(GuestKey key, String value) {
     String lines = lines(key.constraint(), value);

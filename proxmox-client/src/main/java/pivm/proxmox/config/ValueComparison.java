@@ -42,7 +42,10 @@ public final class ValueComparison {
     };
   }
 
-  /** Returns the same text for all equivalent values. Use the result only for comparisons, not in API calls. */
+  /**
+   * Returns the same text for all equivalent values. Use the result only for comparisons, not in
+   * API calls.
+   */
   public static String normal(GuestKey key, String value) {
     return key.kind() == ValueKind.PROPERTY_STRING
         ? normal(PropertyString.parseLeniently(key, value))

@@ -74,7 +74,10 @@ public sealed interface VolumeRef {
     }
   }
 
-  /** A file name without a storage prefix; Proxmox assumes that the file is on the storage {@code local}. */
+  /**
+   * A file name without a storage prefix; Proxmox assumes that the file is on the storage {@code
+   * local}.
+   */
   record FileName(String name) implements VolumeRef {
     @Override
     public String toString() {

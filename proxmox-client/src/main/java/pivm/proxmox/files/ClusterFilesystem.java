@@ -41,7 +41,8 @@ public record ClusterFilesystem(Path root) {
   public record Guest(GuestFile file, GuestConfigFile config) {}
 
   /**
-   * The names of all nodes that have a folder. The list may include nodes that were removed from the cluster.
+   * The names of all nodes that have a folder. The list may include nodes that were removed from
+   * the cluster.
    */
   public SortedSet<String> nodes() {
     var names = new TreeSet<String>();
@@ -51,7 +52,10 @@ public record ClusterFilesystem(Path root) {
     return names;
   }
 
-  /** The node on which this file system is mounted; null if unknown, for example when reading a copy. */
+  /**
+   * The node on which this file system is mounted; null if unknown, for example when reading a
+   * copy.
+   */
   public @Nullable String localNode() {
     try {
       return Files.readSymbolicLink(root.resolve("local")).getFileName().toString();

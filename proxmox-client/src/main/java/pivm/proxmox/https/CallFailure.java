@@ -22,7 +22,9 @@ final class CallFailure extends Exception {
     this.sent = sent;
   }
 
-  /** Variant for uploads. The server acts on an upload only after it has received the whole file. */
+  /**
+   * Variant for uploads. The server acts on an upload only after it has received the whole file.
+   */
   CallFailure ofUpload(boolean whole) {
     return new CallFailure(why, whole);
   }

@@ -52,7 +52,8 @@ public record CertificateFingerprint(String text) {
   }
 
   /**
-   * Implemented explicitly because a record's generated method is slow on first use, and this method is called before the first connection is opened.
+   * Implemented explicitly because a record's generated method is slow on first use, and this
+   * method is called before the first connection is opened.
    */
   @Override
   public boolean equals(@Nullable Object other) {

@@ -118,7 +118,8 @@ final class ConnectionPool implements AutoCloseable {
   }
 
   /**
-   * Opens a connection in the background, ready for the first read. If the connection fails, that read reports the error.
+   * Opens a connection in the background, ready for the first read. If the connection fails, that
+   * read reports the error.
    */
   void openAhead() {
     var begun = new FutureTask<>(this::open);
@@ -151,7 +152,10 @@ final class ConnectionPool implements AutoCloseable {
     }
   }
 
-  /** Puts a connection back into the pool. The answer must have been read completely, and must not have asked for the connection to be closed. */
+  /**
+   * Puts a connection back into the pool. The answer must have been read completely, and must not
+   * have asked for the connection to be closed.
+   */
   void giveBack(Connection connection) {
     connection.requests++;
     connection.idleSince = System.nanoTime();

@@ -46,7 +46,8 @@ public sealed interface Credentials {
   }
 
   /**
-   * A user name and password. The client uses them to get a login ticket, which it renews automatically.
+   * A user name and password. The client uses them to get a login ticket, which it renews
+   * automatically.
    *
    * @param user {@code user@realm}
    */

@@ -86,8 +86,8 @@ final class HttpExchange {
   }
 
   /**
-   * If the server refuses an upload, it answers before it has received the whole file; the answer contains
-   * the reason.
+   * If the server refuses an upload, it answers before it has received the whole file; the answer
+   * contains the reason.
    */
   private static void send(ConnectionPool.Connection connection, ClassicHttpRequest request)
       throws IOException, HttpException {

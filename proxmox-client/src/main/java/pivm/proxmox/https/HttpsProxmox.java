@@ -19,8 +19,8 @@ import pivm.proxmox.json.JsonText;
  * limit have to wait.
  *
  * <p>A read is retried after a connection failure, on the next node if there is one. A write is
- * retried only if it definitely wasn't sent; otherwise the exception reports that the write may have taken
- * effect. Proxmox delays the answer to a failed login by 3 seconds.
+ * retried only if it definitely wasn't sent; otherwise the exception reports that the write may
+ * have taken effect. Proxmox delays the answer to a failed login by 3 seconds.
  */
 public final class HttpsProxmox implements Proxmox {
   private static final int ATTEMPTS = 3;

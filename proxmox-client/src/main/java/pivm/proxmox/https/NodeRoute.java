@@ -60,7 +60,8 @@ final class NodeRoute implements AutoCloseable {
   }
 
   /**
-   * Returns true if the node is listed in the settings. If such a node presents the wrong certificate, the user must be told.
+   * Returns true if the node is listed in the settings. If such a node presents the wrong
+   * certificate, the user must be told.
    */
   boolean isNamed(ConnectionPool node) {
     return nodes.indexOf(node) < named;

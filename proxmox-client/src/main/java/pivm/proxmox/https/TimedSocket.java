@@ -9,8 +9,8 @@ import java.net.SocketTimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A socket that aborts reads once a deadline has passed. A read timeout isn't enough, because it restarts with
- * each byte: a server that sends one byte at a time could block a call forever.
+ * A socket that aborts reads once a deadline has passed. A read timeout isn't enough, because it
+ * restarts with each byte: a server that sends one byte at a time could block a call forever.
  */
 final class TimedSocket extends Socket {
   private volatile @Nullable Deadline deadline;

@@ -18,7 +18,8 @@ final class UrlEncoding {
   }
 
   /**
-   * Encodes a form or query. Equals signs in values are escaped too, because the server would otherwise misinterpret them.
+   * Encodes a form or query. Equals signs in values are escaped too, because the server would
+   * otherwise misinterpret them.
    */
   static String form(Map<String, String> parameters) {
     var form = new StringBuilder();

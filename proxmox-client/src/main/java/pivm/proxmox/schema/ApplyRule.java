@@ -14,7 +14,8 @@ public enum ApplyRule {
   /** Takes effect only after the guest has been stopped. */
   PENDING,
   /**
-   * Changes the config immediately, but only affects the guest once its cloud-init drive has been regenerated.
+   * Changes the config immediately, but only affects the guest once its cloud-init drive has been
+   * regenerated.
    */
   CLOUD_INIT,
   /** Stays pending, unless {@code fstrim_cloned_disks} is the only part that changes. */
@@ -45,7 +46,8 @@ public enum ApplyRule {
   /** Takes effect immediately, but the key can't be removed while the guest is running. */
   CT_MEMORY,
   /**
-   * Changes to a container's network card take effect immediately, but only the first ten cards can be removed while the container is running.
+   * Changes to a container's network card take effect immediately, but only the first ten cards can
+   * be removed while the container is running.
    */
   CT_NET,
   /** Removal immediately. */

@@ -30,7 +30,9 @@ public enum KeyAuthority {
    * requires root.
    */
   USB("VM.Config.HWType"),
-  /** Requires VM.Config.HWType and Mapping.Use for a mapping, or root access for a physical device. */
+  /**
+   * Requires VM.Config.HWType and Mapping.Use for a mapping, or root access for a physical device.
+   */
   PCI("VM.Config.HWType"),
   /**
    * Requires VM.Config.HWType, plus Mapping.Use on {@code /mapping/hwrng} for the host's random

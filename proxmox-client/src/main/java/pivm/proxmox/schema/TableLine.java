@@ -20,7 +20,8 @@ final class TableLine {
   static List<String> lines(String resource) {
     try (InputStream stream = TableLine.class.getResourceAsStream(resource)) {
       if (stream == null) {
-        throw new IllegalStateException("the table " + resource + " is missing from the class path");
+        throw new IllegalStateException(
+            "the table " + resource + " is missing from the class path");
       }
       List<String> lines = split(new String(stream.readAllBytes(), StandardCharsets.UTF_8), '\n');
       lines.removeIf(line -> line.isEmpty() || line.charAt(0) == '#');

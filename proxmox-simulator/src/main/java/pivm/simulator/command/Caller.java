@@ -7,7 +7,10 @@ import pivm.simulator.api.call.SimResponse;
 import pivm.simulator.json.Doc;
 import pivm.simulator.state.Cluster;
 
-/** Sends API calls as root on a node, and prints each task's output while waiting for the task to end. */
+/**
+ * Sends API calls as root on a node, and prints each task's output while waiting for the task to
+ * end.
+ */
 public abstract class Caller {
   private static final String UPID = "UPID:";
 

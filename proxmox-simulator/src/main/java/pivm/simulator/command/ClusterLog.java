@@ -9,7 +9,8 @@ import pivm.simulator.state.Cluster;
 import pivm.simulator.state.Task;
 
 /**
- * The file {@code .clusterlog} with the latest log entries of all nodes. In the simulation, the entries record when tasks start and end.
+ * The file {@code .clusterlog} with the latest log entries of all nodes. In the simulation, the
+ * entries record when tasks start and end.
  */
 final class ClusterLog {
 

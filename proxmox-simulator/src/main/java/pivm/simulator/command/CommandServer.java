@@ -46,8 +46,8 @@ public final class CommandServer implements AutoCloseable {
   }
 
   /**
-   * Starts the server, and writes scripts for Proxmox's commands. The folder with the scripts can be put first in
-   * the {@code PATH}.
+   * Starts the server, and writes scripts for Proxmox's commands. The folder with the scripts can
+   * be put first in the {@code PATH}.
    *
    * @param folder for the scripts; created if necessary
    * @throws IOException if the folder or socket can't be created

@@ -9,7 +9,8 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A guest's configuration: current values, pending changes and snapshots. All changes go through the methods of this class, so that the digest is always correct.
+ * A guest's configuration: current values, pending changes and snapshots. All changes go through
+ * the methods of this class, so that the digest is always correct.
  */
 public final class GuestConfig {
   private final Kind kind;

@@ -27,8 +27,8 @@ public record FaultClient(URI endpoint, String token, String fingerprint) {
   private static final int MILLIS = 10_000;
 
   /**
-   * An answer and its body. The body is normally JSON, but may not be if the server isn't a simulated
-   * cluster.
+   * An answer and its body. The body is normally JSON, but may not be if the server isn't a
+   * simulated cluster.
    */
   public record Reply(int status, String text) {}
 

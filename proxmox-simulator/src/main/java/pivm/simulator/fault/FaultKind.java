@@ -101,7 +101,9 @@ public enum FaultKind {
     }
   };
 
-  /** When an overload fault begins, the load is backdated by this amount in the guest's statistics. */
+  /**
+   * When an overload fault begins, the load is backdated by this amount in the guest's statistics.
+   */
   private static final Duration STRAINED = Duration.ofMinutes(40);
 
   private final String word;

@@ -21,7 +21,8 @@ import pivm.simulator.state.TaskHook;
 
 /**
  * Injects faults into a simulated cluster: at the nth call or nth write, for requests that match a
- * condition, or at random. {@link #history} contains the injected faults, and {@link #toString} also includes the random seed, so that a failed test can be repeated.
+ * condition, or at random. {@link #history} contains the injected faults, and {@link #toString}
+ * also includes the random seed, so that a failed test can be repeated.
  */
 public final class Faults {
   private record Conditional(Predicate<SimRequest> when, Fault fault) {}
@@ -46,7 +47,10 @@ public final class Faults {
     this.simulated = simulated;
   }
 
-  /** Installs the fault injector in a cluster. The injector has no effect until faults are configured. */
+  /**
+   * Installs the fault injector in a cluster. The injector has no effect until faults are
+   * configured.
+   */
   public static Faults in(SimulatedCluster cluster) {
     var faults = new Faults(cluster);
     cluster.intercept(faults::handle);

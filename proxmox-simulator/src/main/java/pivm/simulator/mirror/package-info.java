@@ -1,5 +1,6 @@
 /**
- * A local web server that imitates the usual image mirrors, including their failures. It is used to test image synchronisation.
+ * A local web server that imitates the usual image mirrors, including their failures. It is used to
+ * test image synchronisation.
  */
 @NullMarked
 package pivm.simulator.mirror;

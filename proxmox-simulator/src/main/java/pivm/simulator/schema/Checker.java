@@ -41,8 +41,9 @@ public final class Checker {
   }
 
   /**
-   * Converts repeated form fields to a single string that contains a list, or vice versa, depending on the parameter's type. This is needed because a form can't distinguish the two (pve-common, src/PVE/RESTHandler.pm,
-   * normalize_legacy_param_formats).
+   * Converts repeated form fields to a single string that contains a list, or vice versa, depending
+   * on the parameter's type. This is needed because a form can't distinguish the two (pve-common,
+   * src/PVE/RESTHandler.pm, normalize_legacy_param_formats).
    */
   public static void normalize(Method method, Map<String, Object> values) {
     values.replaceAll((name, value) -> {
@@ -62,7 +63,8 @@ public final class Checker {
   }
 
   /**
-   * Validates the parts of a property string; {@code path} is prepended to the part names in error messages.
+   * Validates the parts of a property string; {@code path} is prepended to the part names in error
+   * messages.
    */
   static Map<String, String> checkParts(
       ApiTable table, String path, Map<String, Parameter> parts, Map<String, String> values) {

@@ -85,8 +85,8 @@ public final class Method {
   }
 
   /**
-   * Converts a value as if it were read from a config file: numeric and boolean values become JSON numbers
-   * (pve-common, src/PVE/SectionConfig.pm, check_value).
+   * Converts a value as if it were read from a config file: numeric and boolean values become JSON
+   * numbers (pve-common, src/PVE/SectionConfig.pm, check_value).
    */
   public Object typed(String name, Object value) {
     var parameter = find(name);

@@ -87,8 +87,8 @@ public final class Table {
     }
 
     /**
-     * Returns true if the call supports this flag and the flag is set. Some calls accept unknown flags without
-     * an error.
+     * Returns true if the call supports this flag and the flag is set. Some calls accept unknown
+     * flags without an error.
      */
     boolean wants(String flag) {
       return method.knows(flag) && text(flag).equals("1");

@@ -146,7 +146,10 @@ public final class Access {
     return openId;
   }
 
-  /** Returns true if the text is a valid ticket for the user. Such a ticket is accepted as a password. */
+  /**
+   * Returns true if the text is a valid ticket for the user. Such a ticket is accepted as a
+   * password.
+   */
   public boolean isTicket(String id, String text) {
     return id.equals(tickets.get(text));
   }
@@ -195,7 +198,10 @@ public final class Access {
     return token;
   }
 
-  /** Returns the user to whom a ticket was issued; null if the ticket is invalid or older than two hours. */
+  /**
+   * Returns the user to whom a ticket was issued; null if the ticket is invalid or older than two
+   * hours.
+   */
   public @Nullable String ticketUser(String ticket) {
     var user = tickets.get(ticket);
     var parts = ticket.split(":");

@@ -60,7 +60,10 @@ public final class ApiError extends RuntimeException {
     return errors;
   }
 
-  /** Returns the exit status of a task that fails with this error. The status includes any parameter errors. */
+  /**
+   * Returns the exit status of a task that fails with this error. The status includes any parameter
+   * errors.
+   */
   public String asExitStatus() {
     if (errors.isEmpty()) {
       return text();

@@ -9,8 +9,9 @@ import org.jspecify.annotations.Nullable;
 import pivm.simulator.json.Doc;
 
 /**
- * Ceph with a monitor and an OSD on every node of the cluster, and a full copy of the data on each node. Copies are degraded while a node is offline, and recover steadily afterwards. The answers contain
- * the same fields and messages as those of a real Ceph cluster.
+ * Ceph with a monitor and an OSD on every node of the cluster, and a full copy of the data on each
+ * node. Copies are degraded while a node is offline, and recover steadily afterwards. The answers
+ * contain the same fields and messages as those of a real Ceph cluster.
  */
 public final class Ceph {
   private static final int GROUPS = 129;

@@ -76,9 +76,7 @@ public final class Cluster {
     return name;
   }
 
-  /**
-   * Guest config keys from a newer Proxmox VE than the table covers; they accept any value.
-   */
+  /** Guest config keys from a newer Proxmox VE than the table covers; they accept any value. */
   public Set<String> newerKeys() {
     return newerKeys;
   }
@@ -305,8 +303,9 @@ public final class Cluster {
   }
 
   /**
-   * Controls whether guests have a complete operating system. Such a system configures the guest's network. In a VM, it also reacts to a shutdown and to the removal of devices. Containers always react to a
-   * shutdown.
+   * Controls whether guests have a complete operating system. Such a system configures the guest's
+   * network. In a VM, it also reacts to a shutdown and to the removal of devices. Containers always
+   * react to a shutdown.
    */
   public void guestsCooperate(boolean on) {
     guestsCooperate = on;

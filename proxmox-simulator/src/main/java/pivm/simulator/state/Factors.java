@@ -8,8 +8,8 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The second factors of a user, and the lockouts that follow wrong answers (proxmox-tfa, src/api/mod.rs).
- * If the user has no second factor, the password is sufficient.
+ * The second factors of a user, and the lockouts that follow wrong answers (proxmox-tfa,
+ * src/api/mod.rs). If the user has no second factor, the password is sufficient.
  */
 public final class Factors {
   private static final String TOTP = "totp:";
@@ -18,7 +18,9 @@ public final class Factors {
   /** Number of consecutive wrong TOTP codes after which only a recovery key is accepted. */
   private static final int MOST_CODES = 8;
 
-  /** Number of consecutive wrong answers after which all second factors are rejected for an hour. */
+  /**
+   * Number of consecutive wrong answers after which all second factors are rejected for an hour.
+   */
   private static final int MOST_ANSWERS = 100;
 
   private static final long LOCKED_SECONDS = 3600;
@@ -53,7 +55,8 @@ public final class Factors {
   }
 
   /**
-   * Returns true if TOTP codes are rejected until the user enters a recovery key, or until an administrator lifts the lock.
+   * Returns true if TOTP codes are rejected until the user enters a recovery key, or until an
+   * administrator lifts the lock.
    */
   public boolean codesLocked() {
     return codesLocked;

@@ -160,7 +160,10 @@ public final class Guest {
     full = on;
   }
 
-  /** Returns the number of bytes on a VM's boot disk that the file system hasn't been extended to yet. */
+  /**
+   * Returns the number of bytes on a VM's boot disk that the file system hasn't been extended to
+   * yet.
+   */
   public long unusedDisk() {
     return unusedDisk;
   }

@@ -5,7 +5,8 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Rolls back a node's network change unless it is confirmed in time. On a real node, this is done by a script that has its own timer and files. This class only simulates the script's effects.
+ * Rolls back a node's network change unless it is confirmed in time. On a real node, this is done
+ * by a script that has its own timer and files. This class only simulates the script's effects.
  */
 public final class NetworkBack {
 

@@ -174,7 +174,8 @@ public final class Node {
   }
 
   /**
-   * Returns true if the node's latest statistics are still in use. They are kept for up to five minutes after the node goes offline.
+   * Returns true if the node's latest statistics are still in use. They are kept for up to five
+   * minutes after the node goes offline.
    */
   public boolean isFresh() {
     return online || clock.getAsLong() - offlineSince < 300_000;
@@ -208,7 +209,8 @@ public final class Node {
   }
 
   /**
-   * The installed kernels, including the running one. If a newer kernel is installed, it is used after the next reboot.
+   * The installed kernels, including the running one. If a newer kernel is installed, it is used
+   * after the next reboot.
    */
   public Set<String> kernels() {
     return kernels;

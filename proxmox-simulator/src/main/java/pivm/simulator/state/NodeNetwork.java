@@ -62,7 +62,10 @@ public final class NodeNetwork {
     return file;
   }
 
-  /** Writes the file and activates it without side effects. This is used to set up the initial state. */
+  /**
+   * Writes the file and activates it without side effects. This is used to set up the initial
+   * state.
+   */
   public void file(String text) {
     file = text;
     running = text;
@@ -140,7 +143,8 @@ public final class NodeNetwork {
   }
 
   /**
-   * Returns Proxmox's diff of the pending changes; null if there are no pending changes, or if they only affect white space.
+   * Returns Proxmox's diff of the pending changes; null if there are no pending changes, or if they
+   * only affect white space.
    */
   public @Nullable String changes(long nowMillis) {
     if (pending == null) {

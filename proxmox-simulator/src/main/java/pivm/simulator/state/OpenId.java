@@ -55,7 +55,8 @@ public final class OpenId {
   }
 
   /**
-   * Simulates a successful login at the provider; returns the code that the provider passes to the browser.
+   * Simulates a successful login at the provider; returns the code that the provider passes to the
+   * browser.
    */
   public String confirm(String name) {
     String code = cluster.random().secret();

@@ -209,7 +209,10 @@ public final class PackageSources {
     }
   }
 
-  /** After this change, the file states explicitly whether the repository is enabled, and that setting also appears among the repository's options. */
+  /**
+   * After this change, the file states explicitly whether the repository is enabled, and that
+   * setting also appears among the repository's options.
+   */
   private static void enable(Doc source, boolean on) {
     if (Objects.equals(source.get("Enabled"), on ? 1 : 0)) {
       return;

@@ -10,7 +10,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The space of a storage. A shared storage has a single instance for all nodes; any other storage has one instance per node.
+ * The space of a storage. A shared storage has a single instance for all nodes; any other storage
+ * has one instance per node.
  */
 public final class Space {
   private final TreeMap<String, Volume> volumes = new TreeMap<>();

@@ -8,8 +8,9 @@ import pivm.simulator.config.Kind;
 
 /**
  * The latest statistics of all guests. pvestatd updates them every ten seconds (pve-manager
- * PVE/Service/pvestatd.pm); until the next update, all nodes show the values that were last recorded for each VMID, for up to five minutes (pve-cluster src/pmxcfs/status.c). Therefore a guest that has just stopped is still
- * listed as running, and so is a new guest with the same VMID.
+ * PVE/Service/pvestatd.pm); until the next update, all nodes show the values that were last
+ * recorded for each VMID, for up to five minutes (pve-cluster src/pmxcfs/status.c). Therefore a
+ * guest that has just stopped is still listed as running, and so is a new guest with the same VMID.
  */
 public final class Statistics {
   private static final Duration EVERY = Duration.ofSeconds(10);
@@ -55,8 +56,8 @@ public final class Statistics {
   }
 
   /**
-   * Returns the last record for a VMID, even if the VMID now belongs to another guest; null if there is
-   * none.
+   * Returns the last record for a VMID, even if the VMID now belongs to another guest; null if
+   * there is none.
    */
   public @Nullable Report of(int vmid) {
     return reports.get(vmid);

@@ -202,7 +202,8 @@ public final class Storages {
   }
 
   /**
-   * Searches all of a node's storages and returns the volumes that belong to a guest, judging by their names.
+   * Searches all of a node's storages and returns the volumes that belong to a guest, judging by
+   * their names.
    */
   public List<Volume> ownedBy(String node, int vmid) {
     List<Volume> owned = new ArrayList<>();

@@ -88,7 +88,10 @@ public final class UnifiedDiff {
     return edits;
   }
 
-  /** Like diff, moves a group of added lines up to join the previous group if the result is equivalent. */
+  /**
+   * Like diff, moves a group of added lines up to join the previous group if the result is
+   * equivalent.
+   */
   private static void join(List<Edit> edits) {
     for (int start = 2; start < edits.size(); start++) {
       int end = start;

@@ -4,7 +4,8 @@ import pivm.engine.workspace.Workspace;
 import pivm.server.service.AssistantService;
 
 /**
- * Handles requests from AI assistants inside the process that serves the web page. It is loaded as a service, so that only the server starts it.
+ * Handles requests from AI assistants inside the process that serves the web page. It is loaded as
+ * a service, so that only the server starts it.
  */
 public interface AssistantProvider {
 

@@ -35,7 +35,9 @@ final class CachedReading<T> {
     this.time = time;
   }
 
-  /** Returns a copy that keeps the value but is marked as outdated, so that the value is read again. */
+  /**
+   * Returns a copy that keeps the value but is marked as outdated, so that the value is read again.
+   */
   CachedReading<T> outdated() {
     var next = new CachedReading<T>(time);
     synchronized (this) {

@@ -51,7 +51,10 @@ final class ClusterCache {
   /** How long a page waits for a new reading before it shows the previous one. */
   private static final Duration PATIENCE = Duration.ofSeconds(5);
 
-  /** How long a page waits for data from a large cluster. The limit leaves enough time to build the page within one second. */
+  /**
+   * How long a page waits for data from a large cluster. The limit leaves enough time to build the
+   * page within one second.
+   */
   private static final Duration SOON = Duration.ofMillis(400);
 
   /**
@@ -272,7 +275,10 @@ final class ClusterCache {
     return view;
   }
 
-  /** Returns the last observation if it is enough to read what has changed since then; null if all guests must be read. */
+  /**
+   * Returns the last observation if it is enough to read what has changed since then; null if all
+   * guests must be read.
+   */
   private @Nullable EarlierObservation earlier(CachedReading<View> look, View before) {
     Inventory inventory = before.planned().inventory();
     boolean changed = !isCurrent(look, before, USABLE);

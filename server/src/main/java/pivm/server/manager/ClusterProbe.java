@@ -45,7 +45,9 @@ final class ClusterProbe {
    * @param since the time of the first unanswered request
    */
   record Away(Instant since, String why) {
-    /** Returns the exception that operations throw when they need the cluster and it is unreachable. */
+    /**
+     * Returns the exception that operations throw when they need the cluster and it is unreachable.
+     */
     ServiceUnavailable unavailable() {
       return new ServiceUnavailable(
           "The cluster has been unreachable since "

@@ -16,7 +16,10 @@ import pivm.server.service.GuestLine;
 import pivm.server.service.GuestView.Field;
 import pivm.server.service.ReasonsView;
 
-/** Looks up the reasons for a guest's values. The guest's page isn't delayed if searching the history takes a long time. */
+/**
+ * Looks up the reasons for a guest's values. The guest's page isn't delayed if searching the
+ * history takes a long time.
+ */
 final class FieldReasons {
 
   /** The reasons stay valid until a value or the commit changes. */

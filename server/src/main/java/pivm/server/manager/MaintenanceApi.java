@@ -107,7 +107,10 @@ record MaintenanceApi(
         manager -> manager.maintenance().forecast(request));
   }
 
-  /** Returns the start of the next maintenance window; null if a window is open now or none is configured. */
+  /**
+   * Returns the start of the next maintenance window; null if a window is open now or none is
+   * configured.
+   */
   private @Nullable Instant opens() {
     WindowState window = latest.view().planned().request().window();
     return window.open() ? null : window.opens();

@@ -25,9 +25,7 @@ import pivm.server.service.ServiceUnavailable;
 
 /** Starts scheduled maintenances when their window has opened. */
 final class MaintenanceTimer implements AutoCloseable {
-  /**
-   * If a command is waiting to run the same maintenance, it gets a head start of this length.
-   */
+  /** If a command is waiting to run the same maintenance, it gets a head start of this length. */
   private static final Duration TICK = Duration.ofSeconds(30);
 
   private final ClusterCache latest;

@@ -61,7 +61,10 @@ record OutageApi(ClusterCache latest) {
         view.dates().now());
   }
 
-  /** Returns the last forecast, or null if none exists yet, and refreshes the forecast in the background. */
+  /**
+   * Returns the last forecast, or null if none exists yet, and refreshes the forecast in the
+   * background.
+   */
   @Nullable OutageForecast last(ClusterCache.View view, AccessRights rights) {
     OutageForecast forecast =
         latest.shortly(KEY, ClusterCache.SLOWLY, manager -> read(manager, view));

@@ -42,8 +42,8 @@ import pivm.server.service.RunView;
 record OverviewBuilder(
     GuestOverview fleet, RunIndex past, AccessRights rights, @Nullable PastMoment asOf) {
   /**
-   * If there are more nodes or guests than this, they are summarized, because a long list of names is hard to
-   * read.
+   * If there are more nodes or guests than this, they are summarized, because a long list of names
+   * is hard to read.
    */
   private static final int MOST_NODES = 12;
 

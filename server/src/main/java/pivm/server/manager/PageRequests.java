@@ -76,7 +76,8 @@ final class PageRequests {
   }
 
   /**
-   * Returns the backup named in a request; null if the request names no backup. The backup must belong to the guest.
+   * Returns the backup named in a request; null if the request names no backup. The backup must
+   * belong to the guest.
    */
   private static @Nullable String backup(PageRequest request) {
     if (request.verb().detail() != PageRequest.Detail.BACKUP || request.detail().isEmpty()) {

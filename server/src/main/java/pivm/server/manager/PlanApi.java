@@ -216,7 +216,8 @@ final class PlanApi implements PlanService {
     latest.view().next().declines().forEach(one -> said.add(one.question()));
     said.removeIf(one -> !one.key().equals(question) || !sheet.sight().sees(PlanSheet.vmid(one)));
     if (said.isEmpty()) {
-      return new RequestResult(false, "The approval or refusal no longer exists, so there is nothing to withdraw.");
+      return new RequestResult(
+          false, "The approval or refusal no longer exists, so there is nothing to withdraw.");
     }
     String against =
         sheet.judge().against(PermissionCheck.steps(sheet.planned().plan(), said.getFirst()));
@@ -295,7 +296,10 @@ final class PlanApi implements PlanService {
         .orElse("Nothing was approved.");
   }
 
-  /** Checks the user's permissions for all steps, including backups, since each step requires privileges. */
+  /**
+   * Checks the user's permissions for all steps, including backups, since each step requires
+   * privileges.
+   */
   private static String against(PermissionCheck judge, List<Step> steps) {
     String against = judge.against(steps.stream().map(Step::id).toList());
     return against.isEmpty() ? "" : against + " Nothing was done.";

@@ -123,8 +123,8 @@ record PlanSelection(
   }
 
   /**
-   * Returns the answers for a plan that has been reduced to the user's selection. Because the
-   * user selected each guest, the number of simultaneous changes counts as approved too.
+   * Returns the answers for a plan that has been reduced to the user's selection. Because the user
+   * selected each guest, the number of simultaneous changes counts as approved too.
    */
   List<Answer> given(PlanningResult chosen) {
     var given = new ArrayList<Answer>();

@@ -94,7 +94,10 @@ final class PlanSheet {
     return judge;
   }
 
-  /** Checks the permissions with the user's answers taken into account, because a requested backup also requires a privilege. */
+  /**
+   * Checks the permissions with the user's answers taken into account, because a requested backup
+   * also requires a privilege.
+   */
   PermissionCheck judge(PlanningResult answered) {
     return PermissionCheck.of(answered.request(), rights);
   }

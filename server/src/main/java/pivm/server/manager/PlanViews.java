@@ -127,7 +127,9 @@ record PlanViews(
         .map(one ->
             one.rail() == Rail.BLAST_RADIUS
                 ? new RailCheck(
-                    one.rail(), RailCheck.State.PASSED, "only the changes that you select are counted")
+                    one.rail(),
+                    RailCheck.State.PASSED,
+                    "only the changes that you select are counted")
                 : new RailCheck(one.rail(), one.state(), sheet.sight().text(one.text())))
         .sorted(Comparator.comparing(RailCheck::state))
         .toList();

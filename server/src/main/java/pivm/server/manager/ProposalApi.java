@@ -53,7 +53,8 @@ final class ProposalApi implements ProposalService {
   private volatile @Nullable Proposals proposals;
 
   /**
-   * The effect of merging each branch. It is cached here because, without a forge, it can't be stored with the proposal.
+   * The effect of merging each branch. It is cached here because, without a forge, it can't be
+   * stored with the proposal.
    */
   private final Map<String, String> plans = new ConcurrentHashMap<>();
 
@@ -331,7 +332,10 @@ final class ProposalApi implements ProposalService {
     };
   }
 
-  /** Returns the open proposals as last read. If the list is outdated, it is refreshed in the background. */
+  /**
+   * Returns the open proposals as last read. If the list is outdated, it is refreshed in the
+   * background.
+   */
   List<Proposals.Open> open(AccessRights rights) {
     Proposals found = proposals;
     List<Proposals.Open> open =

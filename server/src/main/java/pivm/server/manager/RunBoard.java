@@ -105,7 +105,10 @@ final class RunBoard implements RunEventListener {
     going = true;
   }
 
-  /** Picks the most informative description: one that includes values if possible, otherwise a single word. */
+  /**
+   * Picks the most informative description: one that includes values if possible, otherwise a
+   * single word.
+   */
   private static String aim(PlanGroup.Line line) {
     boolean lost = line.sign() == PlanSign.DESTROYS;
     return lost || line.what().isEmpty() ? line.word() : line.what();
@@ -226,7 +229,8 @@ final class RunBoard implements RunEventListener {
   }
 
   /**
-   * Builds the run's state from its events. Details that are only stored in the run's record are missing.
+   * Builds the run's state from its events. Details that are only stored in the run's record are
+   * missing.
    *
    * @param names the guests' names by VMID
    */

@@ -110,7 +110,10 @@ record WaitingChanges(GuestOverview fleet, AccessRights rights) {
         .toList();
   }
 
-  /** Returns the earliest time at which the page or the agent noticed that one of these changes was pending. */
+  /**
+   * Returns the earliest time at which the page or the agent noticed that one of these changes was
+   * pending.
+   */
   private @Nullable Instant since(List<PlanGroup.Line> lines) {
     AgentState agent = AgentState.of(fleet.view().store());
     Instant told = agent.outcome().since();

@@ -121,7 +121,9 @@ public final class BackupsPage {
           case OVERDUE ->
               List.of("Too old", "Their backup job should have made a newer backup by now.");
           case NO_BACKUP_YET ->
-              List.of("No backup yet", "These guests are in a backup job, but it hasn’t backed them up yet.");
+              List.of(
+                  "No backup yet",
+                  "These guests are in a backup job, but it hasn’t backed them up yet.");
           case UNPROVEN -> List.of("Never proven", "Their backups have never passed a rehearsal.");
         };
     List<Html> rows =

@@ -29,7 +29,10 @@ final class CommitText {
         : Html.of("<a href=\"{}\" rel=\"noopener\">{}</a>", commit.page(), id);
   }
 
-  /** This variant is for a commit whose timestamp shows when it was written rather than when it was merged. */
+  /**
+   * This variant is for a commit whose timestamp shows when it was written rather than when it was
+   * merged.
+   */
   static Html written(CommitLine commit) {
     return Html.of(
         "{} “{}” by {}{}{}",

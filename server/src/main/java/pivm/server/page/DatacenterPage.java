@@ -116,7 +116,9 @@ public final class DatacenterPage {
       common.add(
           field(
               new ObjectField(
-                  "state", "choose absent to remove the object; removal needs approval", List.of("present", "absent")),
+                  "state",
+                  "choose absent to remove the object; removal needs approval",
+                  List.of("present", "absent")),
               object.state() == ObjectState.TO_REMOVE ? "absent" : "present",
               "",
               sent));

@@ -5,7 +5,10 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.report.GuestState;
 
-/** Provides each guest state's heading text, and the name used for the state in URLs and style sheets. */
+/**
+ * Provides each guest state's heading text, and the name used for the state in URLs and style
+ * sheets.
+ */
 public final class GuestStateText {
 
   /** {@code Differs from git}. */

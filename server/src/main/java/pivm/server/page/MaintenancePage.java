@@ -11,9 +11,15 @@ import pivm.server.service.MaintenanceView;
 import pivm.server.service.MaintenanceView.GuestFate;
 import pivm.server.service.Overview;
 
-/** The page on which a user empties a node, checks the emptied node, and brings it back into service. */
+/**
+ * The page on which a user empties a node, checks the emptied node, and brings it back into
+ * service.
+ */
 public final class MaintenancePage {
-  /** The prefix of the form field that holds the choice for a guest. The guest's VMID is appended to the prefix. */
+  /**
+   * The prefix of the form field that holds the choice for a guest. The guest's VMID is appended to
+   * the prefix.
+   */
   public static final String CHOICE = "shutdown-";
 
   public static Html of(MaintenanceView seen, PageFrame frame) {
@@ -261,7 +267,10 @@ public final class MaintenancePage {
             Html.all(lines.stream().map(line -> Html.of("<p>{}</p>", line)).toList())));
   }
 
-  /** Words that contain digits are assumed to be config keys or guest names, so their case isn't changed. */
+  /**
+   * Words that contain digits are assumed to be config keys or guest names, so their case isn't
+   * changed.
+   */
   private static String sentence(String text) {
     return text.matches("(?s)[a-z]+ .*")
         ? Character.toUpperCase(text.charAt(0)) + text.substring(1)

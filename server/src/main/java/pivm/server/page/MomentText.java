@@ -33,7 +33,10 @@ final class MomentText {
         : now().moment(at);
   }
 
-  /** Formats the start time of something that is still in progress: {@code 14:02}, {@code yesterday 22:14}. */
+  /**
+   * Formats the start time of something that is still in progress: {@code 14:02}, {@code yesterday
+   * 22:14}.
+   */
   static String since(Instant at) {
     return now().since(at);
   }

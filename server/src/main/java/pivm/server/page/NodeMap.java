@@ -86,7 +86,9 @@ final class NodeMap {
             legend);
   }
 
-  /** Up to six nodes share one row; if there are more, the nodes are spread evenly over two rows. */
+  /**
+   * Up to six nodes share one row; if there are more, the nodes are spread evenly over two rows.
+   */
   private static int columns(int nodes) {
     return nodes <= MOST_IN_ROW ? nodes : Math.ceilDiv(nodes, 2);
   }
@@ -122,7 +124,9 @@ final class NodeMap {
         .toList();
   }
 
-  /** Allocated memory beyond twice the node's capacity isn't drawn; it is only shown as a number. */
+  /**
+   * Allocated memory beyond twice the node's capacity isn't drawn; it is only shown as a number.
+   */
   private static double drawn(NodeView node) {
     return MemoryText.gib(Math.max(node.total(), Math.min(node.allocated(), 2 * node.total())));
   }

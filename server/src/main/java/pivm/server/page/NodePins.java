@@ -7,7 +7,10 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import pivm.server.page.NodeMap.Pin;
 
-/** Places numbered labels on a node. Each large guest gets its own label, and small guests share one. */
+/**
+ * Places numbered labels on a node. Each large guest gets its own label, and small guests share
+ * one.
+ */
 final class NodePins {
   private static final double LARGE = 40;
   private static final double WIDE = 90;

@@ -44,7 +44,9 @@ final class PlanForm {
         Html.all(rows),
         may.isEmpty() ? Html.NONE : buttons(plan),
         typed(may),
-        plan.request().isAll() ? "Nothing else is changed." : "Only the changes listed here are made.",
+        plan.request().isAll()
+            ? "Nothing else is changed."
+            : "Only the changes listed here are made.",
         Html.when(
             declines,
             Html.of(

@@ -106,7 +106,8 @@ public final class RehearsalPage {
           case IMPOSSIBLE ->
               "It is a folder or device of the node, which Proxmox never backs up with a container. Back it up separately.";
           case EXCLUDED -> "Its backup option is off. " + loss;
-          case INCLUDED -> "Its backup option is now enabled, so it will be included in the next backup.";
+          case INCLUDED ->
+              "Its backup option is now enabled, so it will be included in the next backup.";
           case UNKNOWN -> "The copy ran without this disk’s data.";
         },
         Html.when(

@@ -112,7 +112,8 @@ public final class RunPage {
   }
 
   /**
-   * Returns one line for each skipped guest. If a step was skipped for a reason of its own, that reason is preferred to a dependency on another step.
+   * Returns one line for each skipped guest. If a step was skipped for a reason of its own, that
+   * reason is preferred to a dependency on another step.
    */
   private static List<Html> left(List<StepView> steps) {
     Map<String, StepView> reasons = new LinkedHashMap<>();

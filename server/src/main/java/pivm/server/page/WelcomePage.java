@@ -72,7 +72,8 @@ final class WelcomePage {
                 frame.field(),
                 Html.when(first.proposals() == 0, new Html(" class=\"main\"")),
                 first.guests() == 1 ? "it" : "all " + NumberText.of(first.guests()))
-            : new Html("<p class=\"soft\">The import button appears once a repository is connected.</p>"));
+            : new Html(
+                "<p class=\"soft\">The import button appears once a repository is connected.</p>"));
   }
 
   private static Html declare() {

@@ -117,7 +117,9 @@ public interface ClusterService {
    */
   String metrics(String token);
 
-  /** Signals that the repository may have changed, so that the agent checks it soon. Needs no login. */
+  /**
+   * Signals that the repository may have changed, so that the agent checks it soon. Needs no login.
+   */
   void pushed();
 
   /**

@@ -44,7 +44,8 @@ public record GuestLine(
   }
 
   /**
-   * Returns the URL of the guest's page; a guest that doesn't exist yet only appears on the plan page.
+   * Returns the URL of the guest's page; a guest that doesn't exist yet only appears on the plan
+   * page.
    */
   public String path() {
     return planned ? "/plan" : "/guests/" + vmid;

@@ -7,7 +7,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * A user's choices for the maintenance of a node. In the detail field of a {@link PageRequest}, they are encoded as {@code 102,507;300;new memory}.
+ * A user's choices for the maintenance of a node. In the detail field of a {@link PageRequest},
+ * they are encoded as {@code 102,507;300;new memory}.
  *
  * @param window true to wait for the maintenance window
  */

@@ -23,6 +23,9 @@ public record PageHeader(
     this(cluster, 0, null, null, false);
   }
 
-  /** A node whose new network configuration will be reverted at the given time unless someone confirms it. */
+  /**
+   * A node whose new network configuration will be reverted at the given time unless someone
+   * confirms it.
+   */
   public record Unconfirmed(String node, Instant until) {}
 }

@@ -148,7 +148,10 @@ record FormActions(ClusterService service) {
     }
   }
 
-  /** A request that needs no approval starts immediately; otherwise, the plan is shown with its questions. */
+  /**
+   * A request that needs no approval starts immediately; otherwise, the plan is shown with its
+   * questions.
+   */
   private Next begin(FormData form, LoggedInUser visitor) {
     PageRequest request = PageViews.request(form);
     if (request.detail().equals(PageRequestForm.FOR_GOOD)) {

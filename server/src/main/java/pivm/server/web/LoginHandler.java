@@ -67,7 +67,10 @@ final class LoginHandler {
     }
   }
 
-  /** Returns the user's session, or starts a session if the user is already logged in to Proxmox's own web interface. */
+  /**
+   * Returns the user's session, or starts a session if the user is already logged in to Proxmox's
+   * own web interface.
+   */
   Session session(Request request, Response response) {
     Session session = sender(request);
     if (session != null) {
@@ -87,7 +90,8 @@ final class LoginHandler {
   }
 
   /**
-   * Returns the sender's session on this cluster or on another cluster with the same users; null if the sender has no session.
+   * Returns the sender's session on this cluster or on another cluster with the same users; null if
+   * the sender has no session.
    */
   @Nullable Session sender(Request request) {
     Session session = own(request);

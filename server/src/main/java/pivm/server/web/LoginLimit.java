@@ -33,7 +33,8 @@ final class LoginLimit {
   private final Map<Key, Tries> tries = new Newest<>();
 
   /**
-   * Records which users have logged in from which address. These users aren't throttled when other users fail to log in from the same address.
+   * Records which users have logged in from which address. These users aren't throttled when other
+   * users fail to log in from the same address.
    */
   private final Map<Key, Boolean> welcome = new Newest<>();
 

@@ -22,7 +22,9 @@ record MaintenanceForms(ClusterService service) {
     return PATH.matcher(path).matches();
   }
 
-  /** True if the form starts a run at once. Otherwise, the form's result is shown on the same page. */
+  /**
+   * True if the form starts a run at once. Otherwise, the form's result is shown on the same page.
+   */
   static boolean runs(FormData form) {
     return form.text("do").isEmpty();
   }

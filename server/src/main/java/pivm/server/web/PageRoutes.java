@@ -283,7 +283,8 @@ final class PageRoutes extends Handler.Abstract {
   }
 
   /**
-   * Queries the cluster on behalf of the request's sender; returns empty if the sender isn't logged in to this cluster.
+   * Queries the cluster on behalf of the request's sender; returns empty if the sender isn't logged
+   * in to this cluster.
    */
   <T> Optional<T> ask(Request request, BiFunction<ClusterService, LoggedInUser, T> question) {
     try {

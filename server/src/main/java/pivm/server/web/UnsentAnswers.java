@@ -13,8 +13,9 @@ import org.jspecify.annotations.Nullable;
 import pivm.proxmox.TimeSource;
 
 /**
- * Stores answers that were submitted with an expired session, so that they can be restored after the next login. The answers are only returned to the browser that sent them, so that nobody can prefill a form for someone
- * else.
+ * Stores answers that were submitted with an expired session, so that they can be restored after
+ * the next login. The answers are only returned to the browser that sent them, so that nobody can
+ * prefill a form for someone else.
  */
 final class UnsentAnswers {
   private static final String COOKIE = "pivm-unsent";
@@ -45,7 +46,8 @@ final class UnsentAnswers {
   }
 
   /**
-   * Removes and returns the answers that the browser submitted after its session expired; null if there are none.
+   * Removes and returns the answers that the browser submitted after its session expired; null if
+   * there are none.
    */
   @Nullable FormData take(Request request, Response response) {
     String id =

@@ -107,7 +107,10 @@ public final class BackupJobMembers {
     return with(job, "vmid", listed, seen, facts);
   }
 
-  /** As in Proxmox, a job selects its guests in only one way, so setting one selection method clears the others. */
+  /**
+   * As in Proxmox, a job selects its guests in only one way, so setting one selection method clears
+   * the others.
+   */
   private static DesiredObject exclusive(DesiredObject job) {
     var none = new Setting.Unset();
     if (job.value("pool") != null) {

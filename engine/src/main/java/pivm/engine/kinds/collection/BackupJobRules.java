@@ -19,8 +19,8 @@ import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.RequiredPrivileges;
 
 /**
- * Asks for approval before a guest loses its only backup job, and validates values that Proxmox would accept
- * without checking.
+ * Asks for approval before a guest loses its only backup job, and validates values that Proxmox
+ * would accept without checking.
  */
 final class BackupJobRules implements CollectionRules {
   private static final List<String> FOR_ALL_GUESTS = List.of("all", "exclude");

@@ -17,7 +17,10 @@ final class BackupRetention {
     }
   }
 
-  /** If no retention is set, the storage's or node's setting applies, and that setting could have any value. */
+  /**
+   * If no retention is set, the storage's or node's setting applies, and that setting could have
+   * any value.
+   */
   private static boolean keepsAsMany(@Nullable String before, @Nullable String after) {
     if (after == null) {
       return false;

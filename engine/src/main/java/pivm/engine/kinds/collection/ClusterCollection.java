@@ -21,7 +21,8 @@ import pivm.proxmox.schema.ApiTable;
 /**
  * A row of {@link ClusterCollections}: a collection of objects that Proxmox lists, creates, changes
  * and removes. Its fields and their types are the parameters in {@code api-calls.tsv}; the row adds
- * the facts that the API's schema lacks. The setters for these facts are only called by {@link ClusterCollections}.
+ * the facts that the API's schema lacks. The setters for these facts are only called by {@link
+ * ClusterCollections}.
  */
 public final class ClusterCollection {
 
@@ -109,13 +110,19 @@ public final class ClusterCollection {
     return this;
   }
 
-  /** Sets the pattern for the ids of new objects. Existing ids may not match it, because they can be older than Proxmox's naming rule. */
+  /**
+   * Sets the pattern for the ids of new objects. Existing ids may not match it, because they can be
+   * older than Proxmox's naming rule.
+   */
   ClusterCollection newIds(String pattern) {
     newIds = pattern;
     return this;
   }
 
-  /** Describes a field for users. Fields with a description are listed first, in the order of these calls. */
+  /**
+   * Describes a field for users. Fields with a description are listed first, in the order of these
+   * calls.
+   */
   ClusterCollection field(String name, String description) {
     descriptions.put(name, description);
     return this;
@@ -226,7 +233,10 @@ public final class ClusterCollection {
     return id.matches(newIds);
   }
 
-  /** Returns the pattern that every id must match. The pattern ensures that an id inserted into an API path can't point outside that path. */
+  /**
+   * Returns the pattern that every id must match. The pattern ensures that an id inserted into an
+   * API path can't point outside that path.
+   */
   String ids() {
     return addressing == Addressing.PARAMETER
         ? "[A-Za-z0-9._-]+(/[A-Za-z0-9._-]+){0,2}"

@@ -4,7 +4,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The table of collections that manifests declare. All handling of a collection is derived from its row in this table: see {@code docs/adding-a-kind.md}. Each row comes after the rows it refers to.
+ * The table of collections that manifests declare. All handling of a collection is derived from its
+ * row in this table: see {@code docs/adding-a-kind.md}. Each row comes after the rows it refers to.
  */
 public final class ClusterCollections {
 
@@ -139,7 +140,10 @@ public final class ClusterCollections {
     return found;
   }
 
-  /** Finds a collection by the singular name of its entries, such as {@code backup_job}; null if there is none. */
+  /**
+   * Finds a collection by the singular name of its entries, such as {@code backup_job}; null if
+   * there is none.
+   */
   public static @Nullable ClusterCollection ofEntry(String entry) {
     return ALL.stream().filter(row -> row.kind().entry().equals(entry)).findFirst().orElse(null);
   }

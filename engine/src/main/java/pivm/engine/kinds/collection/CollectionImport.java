@@ -65,7 +65,8 @@ public final class CollectionImport {
   }
 
   /**
-   * Adds the entries that a manifest lacks. If the manifest was empty, it now declares every object, so it is configured to report any undeclared objects that appear later.
+   * Adds the entries that a manifest lacks. If the manifest was empty, it now declares every
+   * object, so it is configured to report any undeclared objects that appear later.
    *
    * @param update true to also update the fields that differ in existing entries
    * @throws IllegalArgumentException if the manifest has an error

@@ -91,8 +91,7 @@ public final class CollectionReader {
           .map(members::get)
           .filter(Objects::nonNull)
           .forEach(own ->
-              found.error(
-                  own.start(), own.name() + " can't have a default; set it in each entry"));
+              found.error(own.start(), own.name() + " can't have a default; set it in each entry"));
       shared.putAll(settings(members));
     } else if (defaults != null) {
       found.error(

@@ -9,8 +9,8 @@ import pivm.engine.model.plan.RequiredPrivileges;
 import pivm.proxmox.ApiCall;
 
 /**
- * Custom logic for a collection, covering anything that can't be expressed as data in the collection's table row. Free of side
- * effects.
+ * Custom logic for a collection, covering anything that can't be expressed as data in the
+ * collection's table row. Free of side effects.
  */
 public interface CollectionRules {
 
@@ -33,7 +33,8 @@ public interface CollectionRules {
   default void dropDerived(String id, SortedMap<String, String> values, DesiredState guests) {}
 
   /**
-   * Checks that the objects will meet the requirements of a guest's entry once the plan is applied, and returns a message for each unmet requirement.
+   * Checks that the objects will meet the requirements of a guest's entry once the plan is applied,
+   * and returns a message for each unmet requirement.
    */
   default List<String> unmet(DesiredState guests, ObjectFacts then) {
     return List.of();
@@ -58,7 +59,10 @@ public interface CollectionRules {
     return List.of();
   }
 
-  /** Returns the inventory as it will be after a change, so that guests that rely on the change can be planned. */
+  /**
+   * Returns the inventory as it will be after a change, so that guests that rely on the change can
+   * be planned.
+   */
   default Inventory provide(ObjectDifference change, Inventory inventory) {
     return inventory;
   }

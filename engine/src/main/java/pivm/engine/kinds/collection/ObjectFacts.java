@@ -29,7 +29,8 @@ public record ObjectFacts(
     List<Step> steps) {
 
   /**
-   * Returns the answer to a call. If the call has no answer, this method blocks the change and returns an empty answer.
+   * Returns the answer to a call. If the call has no answer, this method blocks the change and
+   * returns an empty answer.
    */
   Json answer(ApiCall call, String about, ObjectReview review) {
     Json answer = answers.get(call);

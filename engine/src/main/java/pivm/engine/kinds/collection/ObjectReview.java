@@ -57,7 +57,10 @@ public record ObjectReview(
     risks.add(new ObjectOperation.Risk(effect, affected));
   }
 
-  /** Makes the change wait for the steps that remove an obstacle, or blocks the change if there are no such steps. */
+  /**
+   * Makes the change wait for the steps that remove an obstacle, or blocks the change if there are
+   * no such steps.
+   */
   void blockUnless(List<String> steps, String reason) {
     after.addAll(steps);
     if (steps.isEmpty()) {

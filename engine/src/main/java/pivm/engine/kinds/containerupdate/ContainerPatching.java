@@ -88,8 +88,8 @@ public final class ContainerPatching {
   }
 
   /**
-   * Returns the planned guests that another run has patched since the plan was made. Each run replaces the snapshot
-   * of the previous one.
+   * Returns the planned guests that another run has patched since the plan was made. Each run
+   * replaces the snapshot of the previous one.
    *
    * @param seen the inventory that the plan is based on
    * @param now the inventory with current snapshots

@@ -128,8 +128,8 @@ final class PatchPlan {
   }
 
   /**
-   * Starts long upgrades first, so that the run doesn't end up waiting for one slow upgrade.
-   * The durations of a group's guests are added up, and an unknown duration is assumed to be long.
+   * Starts long upgrades first, so that the run doesn't end up waiting for one slow upgrade. The
+   * durations of a group's guests are added up, and an unknown duration is assumed to be long.
    */
   private void longestFirst() {
     var seconds = new HashMap<Integer, Long>();
@@ -274,7 +274,8 @@ final class PatchPlan {
   }
 
   /**
-   * For a guest that an earlier run has upgraded, plans only a restart, and only if the guest needs one.
+   * For a guest that an earlier run has upgraded, plans only a restart, and only if the guest needs
+   * one.
    *
    * @param reason null if the earlier run is part of the same update, which reports the guest
    */

@@ -37,7 +37,10 @@ public record PatchScope(
     ALONE,
     /** The nodes are updated next, and that update may restart the containers anyway. */
     BEFORE_NODES,
-    /** The update has already moved on to the nodes, so the only work left for guests is restarting them. */
+    /**
+     * The update has already moved on to the nodes, so the only work left for guests is restarting
+     * them.
+     */
     AFTER_NODES
   }
 

@@ -12,7 +12,10 @@ import pivm.proxmox.Upid;
 
 /** Determines the result of an upgrade whose run was interrupted. */
 final class PatchSettlement {
-  /** Once this much time has passed, PIVM no longer rolls back automatically; a user has to request the rollback. */
+  /**
+   * Once this much time has passed, PIVM no longer rolls back automatically; a user has to request
+   * the rollback.
+   */
   private static final Duration LATEST = Duration.ofHours(3);
 
   private final PatchRun run;

@@ -16,7 +16,8 @@ import pivm.engine.run.work.WorkEnd;
 /** Upgrades one guest. */
 final class PatchUpgrade {
   /**
-   * Prefix of the journal entry that records the upgrade's id. The entry is written before the upgrade starts.
+   * Prefix of the journal entry that records the upgrade's id. The entry is written before the
+   * upgrade starts.
    */
   static final String ID = "upgrade ";
 

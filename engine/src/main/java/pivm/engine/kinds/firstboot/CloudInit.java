@@ -19,7 +19,10 @@ import pivm.proxmox.command.NodeShell;
 import pivm.proxmox.config.GuestConfig;
 import pivm.proxmox.config.HotplugFeatures;
 
-/** Runs the setup of a new VM through cloud-init, and handles the work needed before, during and after the VM's first start. */
+/**
+ * Runs the setup of a new VM through cloud-init, and handles the work needed before, during and
+ * after the VM's first start.
+ */
 final class CloudInit {
   /** The guest's operating system may install updates before it installs the guest agent. */
   private static final Duration PATIENCE = Duration.ofMinutes(20);

@@ -33,7 +33,10 @@ public final class SetupWorker implements OperationWorker {
   /** Prefix of the journal entry that records the name of the setup's folder. */
   private static final String MARK = "setup ";
 
-  /** Prefix of the journal entry for a setup that was passed to cloud-init and may not have started yet. */
+  /**
+   * Prefix of the journal entry for a setup that was passed to cloud-init and may not have started
+   * yet.
+   */
   private static final String FIRST = "cloud-init ";
 
   static final Duration LONGEST = Duration.ofHours(1);

@@ -62,7 +62,10 @@ final class Snippets {
     context.proxmox().call(ApiCall.put(config(vmid, node)).with("cicustom", snippet.cicustom()));
   }
 
-  /** Removes the setting first and then the file, because the VM doesn't start if the file is missing. */
+  /**
+   * Removes the setting first and then the file, because the VM doesn't start if the file is
+   * missing.
+   */
   void takeBack(SetupSnippet snippet, int vmid, String node, WorkContext context)
       throws InterruptedException {
     String config = config(vmid, node);

@@ -19,7 +19,8 @@ import pivm.engine.model.manifest.GuestSetup;
 import pivm.proxmox.config.GuestConfig;
 
 /**
- * Errors in manifest entries that can only be found by comparing them with the existing guests. A value that isn't listed in PIVM's tables is accepted if the guest already has it, and is an error
+ * Errors in manifest entries that can only be found by comparing them with the existing guests. A
+ * value that isn't listed in PIVM's tables is accepted if the guest already has it, and is an error
  * otherwise.
  *
  * @param errors values that planning would refuse to write

@@ -90,8 +90,8 @@ public final class GuestPlanner implements KindPlanner {
   }
 
   /**
-   * Reports an unfinished re-creation if the guest's data disks are still attached to a keeper (a temporary guest). If the plan
-   * has steps, a safety rail blocks them for the same reason.
+   * Reports an unfinished re-creation if the guest's data disks are still attached to a keeper (a
+   * temporary guest). If the plan has steps, a safety rail blocks them for the same reason.
    */
   private static GuestPlan checkKeeper(
       DesiredGuest guest, GuestPlan plan, @Nullable ObservedGuest keeper) {
@@ -266,8 +266,10 @@ public final class GuestPlanner implements KindPlanner {
   }
 
   /**
-   * Requests the current power state of every guest that the draft touches. The cluster's resource list can lag by up to two pvestatd update cycles, and a guest that was shut down from inside leaves no task in
-   * the log. If the draft touches no guest, an outdated power state does no harm, and the next plan sees the current state.
+   * Requests the current power state of every guest that the draft touches. The cluster's resource
+   * list can lag by up to two pvestatd update cycles, and a guest that was shut down from inside
+   * leaves no task in the log. If the draft touches no guest, an outdated power state does no harm,
+   * and the next plan sees the current state.
    */
   @Override
   public PlanningNeeds needs(DesiredState desired, Inventory inventory, List<Step> draft) {

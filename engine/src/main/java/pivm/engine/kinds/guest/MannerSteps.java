@@ -60,7 +60,9 @@ public record MannerSteps(RunManner manner, DesiredState declared, Inventory inv
     return changes.equals(plan.changes()) ? plan : Planner.revised(plan, changes, steps);
   }
 
-  /** Each step waits for the one before it, so after a failure the remaining guests are not changed. */
+  /**
+   * Each step waits for the one before it, so after a failure the remaining guests are not changed.
+   */
   private Plan oneByOne(Plan plan) {
     SortedMap<Integer, List<Step>> guests = new TreeMap<>();
     plan.steps().stream()

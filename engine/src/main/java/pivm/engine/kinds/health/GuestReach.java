@@ -53,7 +53,8 @@ interface GuestReach {
   }
 
   /**
-   * Rejects addresses of this machine, since guests report their own addresses and could report a false one.
+   * Rejects addresses of this machine, since guests report their own addresses and could report a
+   * false one.
    */
   private static InetAddress guest(String address) throws IOException {
     InetAddress one = InetAddress.getByName(address);

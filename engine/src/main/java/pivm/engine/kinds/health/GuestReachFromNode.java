@@ -7,14 +7,17 @@ import pivm.engine.observe.preflight.ContainerShell;
 import pivm.proxmox.command.NodeShell;
 
 /**
- * Connects to guests from the node they run on. That node has access to their networks even if other
- * machines don't.
+ * Connects to guests from the node they run on. That node has access to their networks even if
+ * other machines don't.
  */
 record GuestReachFromNode(NodeShell nodes, String node) implements GuestReach {
   private static final Duration LONGEST = Duration.ofSeconds(20);
   private static final String ADDRESS = "[0-9A-Fa-f:.]{2,45}";
 
-  /** Rejects addresses of the node, since guests report their own addresses and could report a false one. */
+  /**
+   * Rejects addresses of the node, since guests report their own addresses and could report a false
+   * one.
+   */
   static final String SCRIPT =
       """
       case $(ip -o route get "$1" 2>/dev/null) in

@@ -25,7 +25,9 @@ public final class ChecksumList {
 
   private static final Pattern ALONE = Pattern.compile("[0-9A-Fa-f]{32,128}");
 
-  /** Matches the suffix of a checksum list that covers a single file and is named after that file. */
+  /**
+   * Matches the suffix of a checksum list that covers a single file and is named after that file.
+   */
   private static final Pattern OWN =
       Pattern.compile("(?i)[._-](?:sha-?(?:256|512)(?:sums?)?|checksums?)(?:\\.txt)?");
 
@@ -49,9 +51,11 @@ public final class ChecksumList {
   private static final int LISTS = 8;
 
   /**
-   * Returns the strongest checksum for a file; null if the list doesn't contain it. If the list is wrapped in a signature, the signature is ignored.
+   * Returns the strongest checksum for a file; null if the list doesn't contain it. If the list is
+   * wrapped in a signature, the signature is ignored.
    *
-   * @param list the name of the list. A list named after the file applies to that file, even if the file is a link to a release and the list uses the release's name
+   * @param list the name of the list. A list named after the file applies to that file, even if the
+   *     file is a link to a release and the list uses the release's name
    */
   public static @Nullable Checksum find(String text, String name, String list) {
     Checksum named = find(text, name);

@@ -110,7 +110,8 @@ final class ImageDraft {
   }
 
   /**
-   * Returns the file in which an offered image is stored. If the file name is invalid, reports an obstacle and returns null.
+   * Returns the file in which an offered image is stored. If the file name is invalid, reports an
+   * obstacle and returns null.
    */
   private @Nullable ImageFile file(DesiredImage image, OfferedFile offer) {
     try {

@@ -56,7 +56,9 @@ public record ImagePlaces(
           + "; use one that can: "
           + names(inventory);
     }
-    return found.enabled() ? null : "storage " + id + " is disabled; enable it or choose another storage";
+    return found.enabled()
+        ? null
+        : "storage " + id + " is disabled; enable it or choose another storage";
   }
 
   private static String names(Inventory inventory) {

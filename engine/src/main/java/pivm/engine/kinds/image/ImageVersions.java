@@ -32,7 +32,8 @@ record ImageVersions(DesiredImage image, @Nullable NamePattern pattern) {
   }
 
   /**
-   * Also tries the name with an extension such as {@code .gz} appended, since the file at the source may be compressed.
+   * Also tries the name with an extension such as {@code .gz} appended, since the file at the
+   * source may be compressed.
    */
   private boolean fits(String name) {
     if (pattern == null) {

@@ -122,7 +122,8 @@ public final class NamePattern {
     @Override
     public char charAt(int index) {
       if (++looks > MOST) {
-        throw new ImageFile.Unfit("the pattern takes too long to match against " + text + "; simplify it");
+        throw new ImageFile.Unfit(
+            "the pattern takes too long to match against " + text + "; simplify it");
       }
       return text.charAt(index);
     }

@@ -12,8 +12,8 @@ import java.util.Map;
  * numbers.
  *
  * <p>Names are split into numbers, words and ends of parts; dashes and underscores separate parts.
- * Pre-release words ({@code rc}) sort before the end of a name, and all other tokens sort after the end of a name. Two
- * different strings never compare as equal, so the order is always the same.
+ * Pre-release words ({@code rc}) sort before the end of a name, and all other tokens sort after the
+ * end of a name. Two different strings never compare as equal, so the order is always the same.
  */
 public final class VersionOrder implements Comparator<String> {
   public static final VersionOrder NEWEST_LAST = new VersionOrder();

@@ -31,7 +31,8 @@ final class InterfacesRewrite {
   }
 
   /**
-   * Returns the interfaces as Proxmox will report them. Calling this method again on its result changes nothing.
+   * Returns the interfaces as Proxmox will report them. Calling this method again on its result
+   * changes nothing.
    */
   static SortedMap<String, NetworkInterface> of(SortedMap<String, NetworkInterface> interfaces) {
     var rewriting = new InterfacesRewrite(interfaces);
@@ -80,7 +81,8 @@ final class InterfacesRewrite {
   }
 
   /**
-   * Assigns ports to the Open vSwitch bridge that lists them. Depending on the node's packages, the ports are started by {@code auto} or {@code allow-BRIDGE}. Proxmox only reports {@code auto} as
+   * Assigns ports to the Open vSwitch bridge that lists them. Depending on the node's packages, the
+   * ports are started by {@code auto} or {@code allow-BRIDGE}. Proxmox only reports {@code auto} as
    * a setting, although both have the same effect.
    */
   private void openVSwitch() {

@@ -10,9 +10,9 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds configurations that Proxmox would reject, and explains the problems more clearly than Proxmox does (pve-common,
- * src/PVE/Network/Interfaces.pm, __write_etc_network_interfaces; pve-manager, PVE/API2/Network.pm).
- * Returns no problems for a valid network.
+ * Finds configurations that Proxmox would reject, and explains the problems more clearly than
+ * Proxmox does (pve-common, src/PVE/Network/Interfaces.pm, __write_etc_network_interfaces;
+ * pve-manager, PVE/API2/Network.pm). Returns no problems for a valid network.
  */
 final class InterfacesStructure {
   private static final int DEFAULT_MTU = 1500;

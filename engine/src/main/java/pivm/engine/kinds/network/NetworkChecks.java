@@ -12,9 +12,7 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import pivm.proxmox.config.Subnet;
 
-/**
- * Checks that a new network configuration leaves the node reachable and its guests connected.
- */
+/** Checks that a new network configuration leaves the node reachable and its guests connected. */
 final class NetworkChecks {
   private final String node;
   private final SortedMap<String, NetworkInterface> before;

@@ -32,7 +32,8 @@ import pivm.engine.model.plan.Step;
 import pivm.proxmox.ApiCall;
 
 /**
- * Plans the network of each node, one node after the other. If the change fails on one node, the remaining nodes are not changed.
+ * Plans the network of each node, one node after the other. If the change fails on one node, the
+ * remaining nodes are not changed.
  */
 public final class NetworkPlanner implements KindPlanner {
   private static final ObjectKind KIND = NetworkOperation.KIND;
@@ -266,7 +267,10 @@ public final class NetworkPlanner implements KindPlanner {
       }
     }
 
-    /** Adds notes about the automatic rollback and the risks. The notes are attached to the node's first interface. */
+    /**
+     * Adds notes about the automatic rollback and the risks. The notes are attached to the node's
+     * first interface.
+     */
     private Change withNotes(Change change, boolean applied, ObservedNetwork network) {
       boolean first =
           changes.stream()

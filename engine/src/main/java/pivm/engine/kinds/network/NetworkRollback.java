@@ -12,7 +12,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reverts a network change on the node itself if it is not confirmed in time. Installs a shell
- * script, a timer and a service. Systemd runs the service when the time limit expires and at boot, so the rollback works without PIVM.
+ * script, a timer and a service. Systemd runs the service when the time limit expires and at boot,
+ * so the rollback works without PIVM.
  */
 public final class NetworkRollback {
   /** Default time limit for the confirmation, in seconds. */

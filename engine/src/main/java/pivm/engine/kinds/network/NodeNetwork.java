@@ -72,7 +72,10 @@ public record NodeNetwork(
     return interfaces;
   }
 
-  /** Returns the name under which an interface is configured, given either that name or one of its alternative kernel names. */
+  /**
+   * Returns the name under which an interface is configured, given either that name or one of its
+   * alternative kernel names.
+   */
   String resolve(String name) {
     if (interfaces.containsKey(name)) {
       return name;

@@ -31,7 +31,10 @@ final class StagingOrder {
     this.now = new TreeMap<>(current);
   }
 
-  /** Returns the calls that write the target configuration as pending changes; null if no valid order exists. */
+  /**
+   * Returns the calls that write the target configuration as pending changes; null if no valid
+   * order exists.
+   */
   static @Nullable List<ApiCall> calls(
       String node,
       SortedMap<String, NetworkInterface> current,
@@ -130,9 +133,8 @@ final class StagingOrder {
   }
 
   /**
-   * Settings omitted from an update are kept, but omitted addresses are removed
-   * (update_network in pve-manager, PVE/API2/Network.pm). A flag can only be cleared by deleting
-   * it.
+   * Settings omitted from an update are kept, but omitted addresses are removed (update_network in
+   * pve-manager, PVE/API2/Network.pm). A flag can only be cleared by deleting it.
    */
   private ApiCall write(@Nullable NetworkInterface from, NetworkInterface to) {
     ApiCall call =

@@ -6,7 +6,10 @@ import pivm.engine.model.manifest.DesiredNetwork;
 /** Finds bridges whose changes affect guests. */
 public final class TouchedBridges {
 
-  /** Returns the bridges that would be removed, or would no longer carry some of their networks, if the declaration were applied. */
+  /**
+   * Returns the bridges that would be removed, or would no longer carry some of their networks, if
+   * the declaration were applied.
+   */
   public static SortedSet<String> of(
       String node, DesiredNetwork.OfNode desired, NodeNetwork network) {
     var observed = new ObservedNetwork(network, null, null, null, null, NodeFacts.none());

@@ -19,7 +19,8 @@ record CephNode(NodeUpdate node) {
   private static final Duration STARTING = Duration.ofMinutes(5);
 
   /**
-   * Waits until Ceph can tolerate losing the node. Gives up if Ceph's recovery stops making progress.
+   * Waits until Ceph can tolerate losing the node. Gives up if Ceph's recovery stops making
+   * progress.
    *
    * @param minutes time limit without progress
    * @return why the node must stay up; null if it may stop

@@ -48,7 +48,8 @@ final class FreeMemory {
       @Nullable String node, String reason, @Nullable ObservedGuest guest, Inventory seen) {}
 
   /**
-   * Assigns nodes to all guests at once, so that no guest takes memory that another guest will need when it moves later.
+   * Assigns nodes to all guests at once, so that no guest takes memory that another guest will need
+   * when it moves later.
    *
    * @param vmids the guests, with those that are hardest to place first
    * @param planned nodes to keep if they still have room, by VMID
@@ -152,7 +153,8 @@ final class FreeMemory {
   }
 
   /**
-   * True if bringing back all recorded guests leaves the node no fuller than it was before. In that case the guests are moved back even if the node was above the memory rail's limit.
+   * True if bringing back all recorded guests leaves the node no fuller than it was before. In that
+   * case the guests are moved back even if the node was above the memory rail's limit.
    */
   boolean fitsAsBefore(String node, Json.Obj record, WorkContext context) {
     SortedSet<Integer> vmids = DrainRecord.away(record);

@@ -53,7 +53,10 @@ final class GuestMoves {
     return context.now().isBefore(deadline);
   }
 
-  /** Checks the guest before a migration, and removes PIVM's own snapshots if they would prevent the migration. */
+  /**
+   * Checks the guest before a migration, and removes PIVM's own snapshots if they would prevent the
+   * migration.
+   */
   @Nullable String prepare(Guest guest, GuestMovability judged) {
     if (!judged.hindrances().isEmpty()) {
       return guest.subject() + " can't be moved: " + String.join(". Also, ", judged.hindrances());
@@ -189,7 +192,8 @@ final class GuestMoves {
   }
 
   /**
-   * Waits until the cluster's resource list shows the guests as running, because only then does the list count their memory.
+   * Waits until the cluster's resource list shows the guests as running, because only then does the
+   * list count their memory.
    */
   void awaitListed(Collection<Integer> vmids) {
     Instant until = context.now().plus(DELAYED);
@@ -218,7 +222,8 @@ final class GuestMoves {
   }
 
   /**
-   * Returns a warning if stopping the guest would apply pending changes that remove devices; otherwise null.
+   * Returns a warning if stopping the guest would apply pending changes that remove devices;
+   * otherwise null.
    */
   private @Nullable String loss(Guest guest) {
     GuestConfig config =
@@ -229,7 +234,9 @@ final class GuestMoves {
     return warning.isEmpty() ? null : guest.subject() + " is not stopped: " + warning;
   }
 
-  /** Sends a call and follows its task. If Proxmox refuses the call, this counts as a failed task. */
+  /**
+   * Sends a call and follows its task. If Proxmox refuses the call, this counts as a failed task.
+   */
   TaskEnd tried(ApiCall call) {
     return tried(() -> node.task(call));
   }

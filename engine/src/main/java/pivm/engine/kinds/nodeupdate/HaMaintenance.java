@@ -13,15 +13,19 @@ import pivm.proxmox.ApiCall;
 import pivm.proxmox.json.Json;
 
 /**
- * Turns HA maintenance mode on or off for a node. In this mode, HA moves the HA-managed guests off the node, and
- * neither recovery nor balancing places any guests on the node; when the mode is turned off, HA moves the guests back
- * (pve-ha-manager, src/PVE/HA/Manager.pm {@code select_service_node}).
+ * Turns HA maintenance mode on or off for a node. In this mode, HA moves the HA-managed guests off
+ * the node, and neither recovery nor balancing places any guests on the node; when the mode is
+ * turned off, HA moves the guests back (pve-ha-manager, src/PVE/HA/Manager.pm {@code
+ * select_service_node}).
  */
 record HaMaintenance(NodeUpdate node, DrainRecord record) {
   private static final String MODE = "maintenance";
   private static final Duration PAUSE = Duration.ofSeconds(5);
 
-  /** HA makes its decisions every ten seconds. If it hasn't moved any guest for this long, PIVM assumes that it won't move any. */
+  /**
+   * HA makes its decisions every ten seconds. If it hasn't moved any guest for this long, PIVM
+   * assumes that it won't move any.
+   */
   private static final Duration STUCK = Duration.ofMinutes(5);
 
   /** If no migration starts for this long, HA has finished moving guests back. */

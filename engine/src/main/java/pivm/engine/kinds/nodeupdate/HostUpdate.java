@@ -67,7 +67,8 @@ public final class HostUpdate {
   }
 
   /**
-   * Adds the guests' manifest entries and the user's choices. Together they determine what happens to guests that can't move.
+   * Adds the guests' manifest entries and the user's choices. Together they determine what happens
+   * to guests that can't move.
    */
   public HostUpdate with(Supplier<GuestRelations> entries, StayingGuests choices) {
     return new HostUpdate(shell, records, local, entries, choices);
@@ -211,7 +212,9 @@ public final class HostUpdate {
   }
 
   /**
-   * Reads the complete configuration of running guests if a node is to be restarted. The plan can then show whether the guests can be migrated, and which pending changes would be applied if they were stopped.
+   * Reads the complete configuration of running guests if a node is to be restarted. The plan can
+   * then show whether the guests can be migrated, and which pending changes would be applied if
+   * they were stopped.
    */
   private static Inventory inventory(Observer observer, HostUpdates manifest) {
     Inventory seen = observer.observe(ObservationRequest.of(new TreeSet<>()));

@@ -38,7 +38,10 @@ public record MaintenanceForecast(
     remarks = List.copyOf(remarks);
   }
 
-  /** The obstacles that would remain even if the user decided what to do with every guest that can't be migrated. */
+  /**
+   * The obstacles that would remain even if the user decided what to do with every guest that can't
+   * be migrated.
+   */
   public List<String> obstaclesBeyondChoices() {
     List<String> open =
         new ArrayList<>(new Evacuation(guests.node(), guests.of(Way.UNDECIDED)).obstacles());
@@ -108,8 +111,9 @@ public record MaintenanceForecast(
   }
 
   /**
-   * Returns the headline, each guest's destination, the guests that can't move, and the risks, as sentences without a final full stop. These sentences depend on the load of the cluster, so they are not
-   * part of the plan that a user approves.
+   * Returns the headline, each guest's destination, the guests that can't move, and the risks, as
+   * sentences without a final full stop. These sentences depend on the load of the cluster, so they
+   * are not part of the plan that a user approves.
    */
   public List<String> sentences() {
     List<String> lines = new ArrayList<>();

@@ -14,8 +14,9 @@ import pivm.proxmox.json.Json;
 import pivm.proxmox.json.JsonText;
 
 /**
- * Keeps a record for each node that is out of service. The record is stored in the comment of a resource pool. The pool
- * is stored in the cluster, so any PIVM instance can end the maintenance, even one that only has an API token.
+ * Keeps a record for each node that is out of service. The record is stored in the comment of a
+ * resource pool. The pool is stored in the cluster, so any PIVM instance can end the maintenance,
+ * even one that only has an API token.
  */
 record MaintenancePools(Proxmox proxmox) {
   static final String SINCE = "since";
@@ -85,7 +86,9 @@ record MaintenancePools(Proxmox proxmox) {
   }
 
   /**
-   * When guests return to their node, removes them from the records of nodes that went out of service later. Those nodes only hosted the guests temporarily, so ending their maintenance must not move or start the guests.
+   * When guests return to their node, removes them from the records of nodes that went out of
+   * service later. Those nodes only hosted the guests temporarily, so ending their maintenance must
+   * not move or start the guests.
    */
   void reclaim(String node, Collection<Integer> guests) {
     SortedMap<String, Json.Obj> all = all();

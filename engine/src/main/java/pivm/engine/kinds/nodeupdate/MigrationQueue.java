@@ -19,7 +19,10 @@ import pivm.engine.run.work.WorkContext;
 final class MigrationQueue {
   private static final Duration PAUSE = Duration.ofSeconds(2);
 
-  /** The time it takes for a migration to be reflected in the statistics of all nodes, which is two update cycles. */
+  /**
+   * The time it takes for a migration to be reflected in the statistics of all nodes, which is two
+   * update cycles.
+   */
   private static final Duration SETTLING = Duration.ofSeconds(20);
 
   private final WorkContext context;

@@ -75,7 +75,10 @@ public record NodeMaintenance(
     return new MaintenanceWorker(shell, policy, declared, actor);
   }
 
-  /** The nodes that are out of service. An API call is only made if at least one node is out of service. */
+  /**
+   * The nodes that are out of service. An API call is only made if at least one node is out of
+   * service.
+   */
   public List<OutOfService> outOfService(Inventory inventory) {
     List<String> nodes = inventory.cluster().outOfService();
     Map<String, Json.Obj> records;
@@ -241,7 +244,10 @@ public record NodeMaintenance(
     }
   }
 
-  /** The reasons not to switch the node off. Other nodes that are out of service are treated as powered off. */
+  /**
+   * The reasons not to switch the node off. Other nodes that are out of service are treated as
+   * powered off.
+   */
   private List<String> risks(Evacuation guests, Inventory inventory, Instant now)
       throws InterruptedException {
     String node = guests.node();

@@ -17,7 +17,8 @@ import pivm.proxmox.ApiCall;
 import pivm.proxmox.json.Json;
 
 /**
- * Reverts the changes that {@link NodeDrain} has recorded. Each guest is removed from the record once it is back on the node.
+ * Reverts the changes that {@link NodeDrain} has recorded. Each guest is removed from the record
+ * once it is back on the node.
  */
 final class NodeReturn {
   private final NodeUpdate node;
@@ -110,7 +111,8 @@ final class NodeReturn {
     }
     if (!guest.vm() && !restarts.test(guest.vmid()) && node.runs(guest)) {
       problems.add(
-          guest.subject() + " has been started since the plan was made, and moving it would restart it");
+          guest.subject()
+              + " has been started since the plan was made, and moving it would restart it");
       return null;
     }
     return room.home(guest.vmid(), node.name(), checked, node.context());

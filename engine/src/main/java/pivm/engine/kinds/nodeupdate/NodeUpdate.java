@@ -93,7 +93,10 @@ final class NodeUpdate {
     }
   }
 
-  /** Follows an upgrade; if the deadline passes first, returns a state that shows the upgrade as still running. */
+  /**
+   * Follows an upgrade; if the deadline passes first, returns a state that shows the upgrade as
+   * still running.
+   */
   ScriptAnswer follow(String id, Instant deadline) throws IOException, InterruptedException {
     int seen = 0;
     while (true) {

@@ -14,8 +14,9 @@ import pivm.proxmox.Upid;
 import pivm.proxmox.json.Json;
 
 /**
- * A migration in progress. The API returns a task immediately, but a command run on a node only returns when the migration has finished, and may not report a task. The call is therefore sent from a
- * separate thread.
+ * A migration in progress. The API returns a task immediately, but a command run on a node only
+ * returns when the migration has finished, and may not report a task. The call is therefore sent
+ * from a separate thread.
  */
 record SentMigration(Guest guest, String target, ApiCall call, FutureTask<Json> answer) {
   private static final int ANSWER_SECONDS = 3;

@@ -25,7 +25,8 @@ final class StoppedGuests {
   }
 
   /**
-   * Guests that would lose a device because of pending changes. The plan doesn't ask for approval for individual guests, so these guests block it until the user has restarted them.
+   * Guests that would lose a device because of pending changes. The plan doesn't ask for approval
+   * for individual guests, so these guests block it until the user has restarted them.
    */
   List<String> losses() {
     List<String> losses = new ArrayList<>();

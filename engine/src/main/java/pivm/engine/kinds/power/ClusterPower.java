@@ -100,12 +100,18 @@ public record ClusterPower(
         : "the cluster shutdown left " + record.words() + "; run pivm cluster start";
   }
 
-  /** Returns the guests that a cluster shutdown is stopping or has stopped. They are returned until the cluster is started again. */
+  /**
+   * Returns the guests that a cluster shutdown is stopping or has stopped. They are returned until
+   * the cluster is started again.
+   */
   public Set<Integer> stopped() {
     return ShutdownRecord.read(store).guests();
   }
 
-  /** Returns the condition that a cluster start should wait for; null if the cluster is ready, or wasn't shut down. */
+  /**
+   * Returns the condition that a cluster start should wait for; null if the cluster is ready, or
+   * wasn't shut down.
+   */
   public @Nullable String awaited() {
     ShutdownRecord record = ShutdownRecord.read(store);
     if (record.isEmpty()) {

@@ -131,7 +131,8 @@ final class PowerPlan {
     List<ObservedGuest> onHold =
         running.stream().filter(guest -> held.contains(guest.vmid())).toList();
     if (!onHold.isEmpty()) {
-      notes.add("these guests are on hold, but will also be shut down: " + PowerWaves.names(onHold));
+      notes.add(
+          "these guests are on hold, but will also be shut down: " + PowerWaves.names(onHold));
     }
     warnOfAutostart(running);
     running.forEach(this::warnOfPending);
@@ -245,7 +246,10 @@ final class PowerPlan {
     }
   }
 
-  /** Of the guests that were shut down, returns those that can be started now or have already been started. */
+  /**
+   * Of the guests that were shut down, returns those that can be started now or have already been
+   * started.
+   */
   static List<ObservedGuest> recorded(ShutdownRecord record, Inventory inventory) {
     return inventory.guests().values().stream()
         .filter(guest -> record.guests().contains(guest.vmid()) && !guest.template())

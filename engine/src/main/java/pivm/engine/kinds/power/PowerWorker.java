@@ -328,6 +328,7 @@ final class PowerWorker implements OperationWorker {
   public CallSettlement settle(CutOff cutOff, WorkContext context) {
     return cutOff.marks().contains(TOLD)
         ? new CallSettlement.Unclear("it is unknown which nodes were told to power off")
-        : new CallSettlement.NotDone("the next cluster shutdown or start will do the remaining steps");
+        : new CallSettlement.NotDone(
+            "the next cluster shutdown or start will do the remaining steps");
   }
 }

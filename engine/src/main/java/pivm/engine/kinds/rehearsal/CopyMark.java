@@ -12,8 +12,8 @@ import pivm.engine.model.manifest.Setting;
 import pivm.proxmox.config.GuestConfig;
 
 /**
- * The marks that identify a copy, even to a PIVM instance that has no record of the copy. They are passed as
- * parameters of the restore, so every fully restored copy has them.
+ * The marks that identify a copy, even to a PIVM instance that has no record of the copy. They are
+ * passed as parameters of the restore, so every fully restored copy has them.
  */
 final class CopyMark {
 

@@ -12,8 +12,8 @@ import pivm.proxmox.command.NodeShell;
 import pivm.proxmox.config.PropertyString;
 
 /**
- * The network of one rehearsal. For each bridge and VLAN that the original guests use, it has a bridge without ports.
- * The copies keep their addresses, and can reach each other but nothing else.
+ * The network of one rehearsal. For each bridge and VLAN that the original guests use, it has a
+ * bridge without ports. The copies keep their addresses, and can reach each other but nothing else.
  */
 final class CopyNetwork {
 
@@ -33,14 +33,17 @@ final class CopyNetwork {
   }
 
   /**
-   * A bridge name contains a VMID and a letter. Even with the longest VMID, it fits in the 15 characters that Linux
-   * allows.
+   * A bridge name contains a VMID and a letter. Even with the longest VMID, it fits in the 15
+   * characters that Linux allows.
    */
   static CopyNetwork of(NodeShell shell, String node, RehearsalOperation.Rehearse rehearsal) {
     return new CopyNetwork(shell, node, "pivmr" + rehearsal.members().getFirst().copy());
   }
 
-  /** Moves a network card to the rehearsal bridge that stands in for its original network. There is no DHCP server to wait for. */
+  /**
+   * Moves a network card to the rehearsal bridge that stands in for its original network. There is
+   * no DHCP server to wait for.
+   */
   PropertyString isolated(PropertyString card) {
     String segment = card.get("bridge") + "." + card.get("tag");
     bridges.putIfAbsent(segment, prefix + (char) ('a' + bridges.size() % LETTERS));

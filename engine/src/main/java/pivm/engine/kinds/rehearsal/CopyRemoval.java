@@ -102,7 +102,10 @@ record CopyRemoval(WorkContext context, GuestUnlocker unlocker) {
         .objects();
   }
 
-  /** Waits until no task is working on the guest, then reads it. A restore continues even if PIVM is killed. */
+  /**
+   * Waits until no task is working on the guest, then reads it. A restore continues even if PIVM is
+   * killed.
+   */
   private @Nullable ObservedGuest idle(GuestLocation copy) {
     Instant until = context.now().plus(LOCK_WAIT);
     while (true) {

@@ -35,7 +35,10 @@ public record CopyRoom(RailPolicy policy, int storagePercent) {
         : Math.max(0, available - total / 100 * (100 - storagePercent));
   }
 
-  /** Returns the amount of memory that copies may use on a node, calculated in the same way as for the memory rail. */
+  /**
+   * Returns the amount of memory that copies may use on a node, calculated in the same way as for
+   * the memory rail.
+   */
   long memory(Inventory seen, String node) {
     NodeMemory.Known known = NodeMemory.of(seen, node).known();
     return known == null

@@ -22,7 +22,10 @@ import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.command.NodeShell;
 import pivm.proxmox.config.GuestConfig;
 
-/** Runs a copy's health check inside the copy itself, because the copy can't be reached over a network. */
+/**
+ * Runs a copy's health check inside the copy itself, because the copy can't be reached over a
+ * network.
+ */
 record InsideCheck(NodeShell shell, WorkContext context, GuestLocation copy, GuestConfig config) {
 
   private static final String SCRIPT = script("inside.sh");

@@ -18,8 +18,8 @@ import pivm.engine.model.manifest.StartOrder;
 import pivm.engine.model.plan.RehearsalOperation;
 
 /**
- * Guests that are rehearsed on one node. The copies of their dependencies keep running while the other guests are
- * rehearsed in turn.
+ * Guests that are rehearsed on one node. The copies of their dependencies keep running while the
+ * other guests are rehearsed in turn.
  *
  * @param needed the dependencies, in the order in which they start
  * @param trial changes to try on its only guest; null for none
@@ -78,7 +78,8 @@ record RehearsalGroup(
   }
 
   /**
-   * Assumes that the backup has the guest's current configuration; the run checks again with the configuration that is actually in the backup.
+   * Assumes that the backup has the guest's current configuration; the run checks again with the
+   * configuration that is actually in the backup.
    */
   GuestCopy copy(ObservedGuest guest) {
     return new GuestCopy(Objects.requireNonNull(guest.config()), storage);

@@ -34,7 +34,10 @@ import pivm.proxmox.GuestType;
 import pivm.proxmox.config.BooleanText;
 import pivm.proxmox.config.GuestConfig;
 
-/** Plans rehearsals. The plan first removes any copies that earlier rehearsals left behind. Free of side effects. */
+/**
+ * Plans rehearsals. The plan first removes any copies that earlier rehearsals left behind. Free of
+ * side effects.
+ */
 public final class RehearsalPlanner {
 
   private record Placed(RehearsalGroup group, String node) {}
@@ -348,7 +351,10 @@ public final class RehearsalPlanner {
     return guest.name().isEmpty() || shared ? Integer.toString(guest.vmid()) : guest.name();
   }
 
-  /** Limits the number of parallel groups so that there is enough room even if the largest groups run at the same time. */
+  /**
+   * Limits the number of parallel groups so that there is enough room even if the largest groups
+   * run at the same time.
+   */
   private SortedSet<String> lanes(Placed one) {
     String node = one.node();
     var lanes = new TreeSet<String>();

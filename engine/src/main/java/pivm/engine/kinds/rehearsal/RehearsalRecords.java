@@ -22,7 +22,8 @@ import pivm.proxmox.Proxmox;
 import pivm.proxmox.json.Json;
 
 /**
- * Stores the last rehearsal of each guest. If PIVM runs on a cluster's nodes, all the nodes share this record.
+ * Stores the last rehearsal of each guest. If PIVM runs on a cluster's nodes, all the nodes share
+ * this record.
  */
 public record RehearsalRecords(Store store, String document) {
 
@@ -30,7 +31,10 @@ public record RehearsalRecords(Store store, String document) {
     this(store, "rehearsals");
   }
 
-  /** Returns the results of changes that were tried on copies. These results are only stored on this machine. */
+  /**
+   * Returns the results of changes that were tried on copies. These results are only stored on this
+   * machine.
+   */
   public RehearsalRecords trials() {
     return new RehearsalRecords(store, "trials");
   }

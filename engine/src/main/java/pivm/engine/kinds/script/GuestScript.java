@@ -185,7 +185,10 @@ public final class GuestScript {
     return result.output();
   }
 
-  /** Parses the guest agent's response. If the response has no exit code, the command is still running. */
+  /**
+   * Parses the guest agent's response. If the response has no exit code, the command is still
+   * running.
+   */
   private static NodeShell.Result inside(String answer) throws IOException {
     try {
       Json.Obj said = JsonText.read(answer).asObject();

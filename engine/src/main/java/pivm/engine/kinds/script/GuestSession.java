@@ -18,7 +18,8 @@ import pivm.proxmox.json.Json;
 /** Runs a script in one guest and controls that guest's power state. */
 public final class GuestSession {
   /**
-   * Maximum time without a response from a guest or its node. If this time is exceeded, it is left to a later run to determine the result.
+   * Maximum time without a response from a guest or its node. If this time is exceeded, it is left
+   * to a later run to determine the result.
    */
   private static final Duration SILENCE = Duration.ofMinutes(2);
 

@@ -84,7 +84,9 @@ public final class AnswerStore {
     return CODEC.read(Question.class, entry.form());
   }
 
-  /** Finds a question by its id without using the id up; returns null if there is no such question. */
+  /**
+   * Finds a question by its id without using the id up; returns null if there is no such question.
+   */
   public @Nullable Question find(String id) {
     for (Entry entry : read()) {
       if (entry.kind().equals(CONFIRMATION) && id.equals(entry.form().text("id"))) {
@@ -117,8 +119,8 @@ public final class AnswerStore {
   }
 
   /**
-   * Stores approvals and declines, including standing ones. Each answer replaces earlier answers to the
-   * same question; expired approvals are deleted.
+   * Stores approvals and declines, including standing ones. Each answer replaces earlier answers to
+   * the same question; expired approvals are deleted.
    */
   public void answer(Collection<Answer> answers, Instant now) {
     change(entries -> {

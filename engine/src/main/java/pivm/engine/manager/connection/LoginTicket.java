@@ -14,8 +14,8 @@ import pivm.proxmox.json.JsonText;
  */
 public record LoginTicket(String text, boolean needsCode) {
   /**
-   * Marks a ticket that still needs a second factor; the marker is followed by JSON that lists the user's types of second factor (proxmox-tfa,
-   * src/api/mod.rs).
+   * Marks a ticket that still needs a second factor; the marker is followed by JSON that lists the
+   * user's types of second factor (proxmox-tfa, src/api/mod.rs).
    */
   private static final String ASKED = "!tfa!";
 

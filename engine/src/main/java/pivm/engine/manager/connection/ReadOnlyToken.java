@@ -57,8 +57,8 @@ final class ReadOnlyToken implements Proxmox {
   }
 
   /**
-   * Reads the permissions of the token that can make changes. Proxmox omits objects that a token may not see, so a
-   * guest that only the other token can see would seem to be missing.
+   * Reads the permissions of the token that can make changes. Proxmox omits objects that a token
+   * may not see, so a guest that only the other token can see would seem to be missing.
    */
   private Answer permissions(ApiCall call) {
     Answer answer;

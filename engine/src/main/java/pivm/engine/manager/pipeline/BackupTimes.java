@@ -22,8 +22,8 @@ final class BackupTimes {
   private static final int MOST = 500;
 
   /**
-   * Returns, for each VMID, the duration of the last backup that contained only that guest. Guests without
-   * such a backup are omitted.
+   * Returns, for each VMID, the duration of the last backup that contained only that guest. Guests
+   * without such a backup are omitted.
    */
   static SortedMap<Integer, Duration> of(Plan plan, Proxmox proxmox) {
     var guests = new TreeSet<Integer>();

@@ -10,7 +10,8 @@ public interface KindObserver {
   ObjectKind kind();
 
   /**
-   * Reads the current state. Reading must take no more than a few seconds. Anything that can't be read is reported as unknown in the plan.
+   * Reads the current state. Reading must take no more than a few seconds. Anything that can't be
+   * read is reported as unknown in the plan.
    *
    * @throws pivm.proxmox.ProxmoxException if the cluster can't be reached or refuses the login
    * @throws InterruptedException if the thread is interrupted

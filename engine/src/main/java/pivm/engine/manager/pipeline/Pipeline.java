@@ -216,7 +216,10 @@ public final class Pipeline {
     return planned.judged(request, Rails.review(request));
   }
 
-  /** Creates the planner that handles all kinds of resources. The state of resources other than guests is read in parallel. */
+  /**
+   * Creates the planner that handles all kinds of resources. The state of resources other than
+   * guests is read in parallel.
+   */
   private Planner planner(Scope scope, Inventory inventory) throws InterruptedException {
     if (scope.withGuests() && scope.kinds().isEmpty()) {
       return guests;
@@ -260,7 +263,10 @@ public final class Pipeline {
     }
   }
 
-  /** Returns the nodes on which the plan needs a root shell, leaving out those where no shell is available. */
+  /**
+   * Returns the nodes on which the plan needs a root shell, leaving out those where no shell is
+   * available.
+   */
   private SortedSet<String> shells(Plan plan) {
     var shells = new TreeSet<String>();
     for (Step step : plan.steps()) {
@@ -315,7 +321,8 @@ public final class Pipeline {
   }
 
   /**
-   * A token has at most the permissions of its user, so missing permissions may have to be granted to both the token and the user.
+   * A token has at most the permissions of its user, so missing permissions may have to be granted
+   * to both the token and the user.
    */
   private @Nullable AccessRights owner() {
     String user = around.user();

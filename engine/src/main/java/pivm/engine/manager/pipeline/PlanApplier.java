@@ -49,15 +49,16 @@ public final class PlanApplier implements AutoCloseable {
   }
 
   /**
-   * Determines the results of calls that an interrupted run left in progress. Call this before planning, so that the plan only contains the remaining work.
+   * Determines the results of calls that an interrupted run left in progress. Call this before
+   * planning, so that the plan only contains the remaining work.
    */
   public List<RunResumer.Report> settle(StopSignal stop) throws InterruptedException {
     return settle(stop, RunEventListener.none());
   }
 
   /**
-   * Completes an interrupted run. If the interrupted run was started on another node, this method waits until that
-   * node's manager has released the cluster's lock.
+   * Completes an interrupted run. If the interrupted run was started on another node, this method
+   * waits until that node's manager has released the cluster's lock.
    *
    * @param listener is informed about the manager that holds the lock
    * @throws ClusterLock.Busy if another manager is changing the cluster
@@ -118,7 +119,9 @@ public final class PlanApplier implements AutoCloseable {
     }
   }
 
-  /** Tells the user once which manager holds the lock, and stops waiting if the user stops the run. */
+  /**
+   * Tells the user once which manager holds the lock, and stops waiting if the user stops the run.
+   */
   private ClusterLock.Waiting waiting(StopSignal stop, RunEventListener listener) {
     var told = new AtomicBoolean();
     return reason -> {
@@ -164,7 +167,8 @@ public final class PlanApplier implements AutoCloseable {
   }
 
   /**
-   * Records the declarations of guests, so that a part that is later removed from an entry can also be removed from the guest.
+   * Records the declarations of guests, so that a part that is later removed from an entry can also
+   * be removed from the guest.
    *
    * @param applied the applied plan
    * @param now a plan of the same entries after the run

@@ -16,7 +16,9 @@ public interface PlanRenewal {
    */
   PlanningResult renew(PlanningResult agreed) throws InterruptedException;
 
-  /** Leaves the plan unchanged. This is suitable for steps that check the current state themselves. */
+  /**
+   * Leaves the plan unchanged. This is suitable for steps that check the current state themselves.
+   */
   static PlanRenewal none() {
     return agreed -> agreed;
   }

@@ -79,7 +79,10 @@ public record PlanningResult(
     return reviewed.openConfirmations().isEmpty() && asksAboutAll();
   }
 
-  /** True if every step that may run is covered by a question, whether or not that question has been answered. */
+  /**
+   * True if every step that may run is covered by a question, whether or not that question has been
+   * answered.
+   */
   public boolean asksAboutAll() {
     return Rails.review(request.withGiven(List.of()).withApprovals(List.of())).asksAboutAll();
   }

@@ -26,8 +26,9 @@ import pivm.engine.run.StepGuard;
 
 /**
  * Checks the rails again before each step of a run. The cluster as a whole is read at most once
- * every few seconds, and steps that start in the meantime reuse the result. The step's own guest is always
- * read again. If there isn't enough memory, the guard doesn't refuse the step immediately: for a while, it polls the guests that this run has stopped or moved.
+ * every few seconds, and steps that start in the meantime reuse the result. The step's own guest is
+ * always read again. If there isn't enough memory, the guard doesn't refuse the step immediately:
+ * for a while, it polls the guests that this run has stopped or moved.
  */
 final class RailGuard implements StepGuard {
   private static final Duration MAX_AGE = Duration.ofSeconds(3);
@@ -128,7 +129,8 @@ final class RailGuard implements StepGuard {
 
   /**
    * Returns the holds that were known at the review, plus any that were added later. A guest that
-   * this run has shut down can be started again, but not destroyed. A rollback isn't blocked by the hold that was placed on the guest for that rollback.
+   * this run has shut down can be started again, but not destroyed. A rollback isn't blocked by the
+   * hold that was placed on the guest for that rollback.
    */
   private SortedMap<Integer, Hold> holds(Step step) {
     var all = new TreeMap<>(consents.holds());
@@ -167,7 +169,9 @@ final class RailGuard implements StepGuard {
         : present;
   }
 
-  /** Returns the observed state of the cluster, updated with the latest data about the step's guest. */
+  /**
+   * Returns the observed state of the cluster, updated with the latest data about the step's guest.
+   */
   private Inventory with(
       Step step,
       String node,

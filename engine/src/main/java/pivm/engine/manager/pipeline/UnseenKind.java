@@ -14,7 +14,8 @@ import pivm.engine.model.plan.PlanningNeeds;
 import pivm.engine.model.plan.Step;
 
 /**
- * Reports that the resources of one kind could not be read, and plans no changes for them. Other kinds are not affected.
+ * Reports that the resources of one kind could not be read, and plans no changes for them. Other
+ * kinds are not affected.
  */
 public record UnseenKind(ObjectKind kind, String reason) implements KindPlanner {
 

@@ -59,7 +59,8 @@ public record RehearsalResult(
   }
 
   /**
-   * Returns the part of the result that belongs to this guest, rather than to an earlier guest with the same VMID.
+   * Returns the part of the result that belongs to this guest, rather than to an earlier guest with
+   * the same VMID.
    *
    * @param made when the guest was created; null if unknown
    * @return null if none of the result belongs to this guest
@@ -84,7 +85,9 @@ public record RehearsalResult(
     return restoring.plus(starting);
   }
 
-  /** Keeps the time of the last successful rehearsal if this rehearsal failed to prove the backup. */
+  /**
+   * Keeps the time of the last successful rehearsal if this rehearsal failed to prove the backup.
+   */
   public RehearsalResult after(@Nullable RehearsalResult earlier) {
     Instant last =
         cameBack() ? at : earlier == null || !isOfSameGuest(earlier) ? null : earlier.proven();

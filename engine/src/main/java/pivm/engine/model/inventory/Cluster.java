@@ -34,7 +34,8 @@ public record Cluster(
     List<BackupSelection> backupJobs,
     Set<Integer> withHaOrReplication) {
   /**
-   * The name prefix of the resource pool that marks a node as out of service. PIVM reads the pools whenever it observes the cluster, so every manager of the cluster sees the mark.
+   * The name prefix of the resource pool that marks a node as out of service. PIVM reads the pools
+   * whenever it observes the cluster, so every manager of the cluster sees the mark.
    */
   public static final String MAINTENANCE_POOL = "pivm-maintenance-";
 

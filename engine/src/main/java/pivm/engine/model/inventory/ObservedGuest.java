@@ -104,8 +104,9 @@ public record ObservedGuest(
   /**
    * Returns true if the creation of the guest has not finished or was interrupted. Missing settings
    * are then not differences, and the guest must not be changed. The lock normally shows this
-   * state. If a container was unlocked so that it could be deleted, PIVM recognizes this state by the missing root disk, which Proxmox writes last (pve-container, src/PVE/API2/LXC.pm {@code create_vm}, {@code
-   * clone_vm}).
+   * state. If a container was unlocked so that it could be deleted, PIVM recognizes this state by
+   * the missing root disk, which Proxmox writes last (pve-container, src/PVE/API2/LXC.pm {@code
+   * create_vm}, {@code clone_vm}).
    */
   public boolean unfinished() {
     return beingMade()

@@ -6,7 +6,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The file that tells cloud-init to set up a VM at its first start. The VM's {@code cicustom}
- * refers to the file from just before that start until just after it. The reference is only left behind if the run is interrupted during that time.
+ * refers to the file from just before that start until just after it. The reference is only left
+ * behind if the run is interrupted during that time.
  *
  * @param id identifies the set-up inside the VM: {@code 310-1790000000}
  */
@@ -48,8 +49,8 @@ public record SetupSnippet(String storage, String id) {
 
   /**
    * Returns the temporary value of the VM's {@code cicustom}. Vendor data is added to Proxmox's own
-   * cloud-init data and doesn't affect the instance ID, so removing the vendor data later doesn't run cloud-init
-   * again (qemu-server, src/PVE/QemuServer/Cloudinit.pm {@code generate_nocloud}).
+   * cloud-init data and doesn't affect the instance ID, so removing the vendor data later doesn't
+   * run cloud-init again (qemu-server, src/PVE/QemuServer/Cloudinit.pm {@code generate_nocloud}).
    */
   public String cicustom() {
     return VENDOR + volume();

@@ -9,8 +9,8 @@ import pivm.proxmox.config.GuestConfig;
 
 /**
  * A guest's position in its node's boot order. Proxmox starts guests in this order, followed by
- * guests that have no order; ties are broken by VMID. Guests that are HA resources are started by HA instead (pve-manager,
- * PVE/API2/Nodes.pm {@code startall}).
+ * guests that have no order; ties are broken by VMID. Guests that are HA resources are started by
+ * HA instead (pve-manager, PVE/API2/Nodes.pm {@code startall}).
  *
  * @param order {@link #LAST} if the guest has none
  * @param pause seconds before the next guest starts
@@ -31,8 +31,8 @@ public record StartupSetting(boolean onBoot, int order, int pause, int timeout) 
   private static final Pattern TIMEOUT = Pattern.compile("(?:^|,)down=(\\d{1,9})(?:,|$)");
 
   /**
-   * Reads a guest's configuration; without a configuration, the guest has no start order and doesn't start
-   * at boot.
+   * Reads a guest's configuration; without a configuration, the guest has no start order and
+   * doesn't start at boot.
    */
   public static StartupSetting of(ObservedGuest guest) {
     GuestConfig config = guest.config();

@@ -49,7 +49,8 @@ public record VolumeUses(List<Use> uses, List<UnreadPart> unread) {
     }
 
     /**
-     * Returns true if both volumes refer to the same file or device, even if one of them reaches it through another storage or a path.
+     * Returns true if both volumes refer to the same file or device, even if one of them reaches it
+     * through another storage or a path.
      */
     public boolean names(String other) {
       return volume.equals(other) || lastPart(volume).equals(lastPart(other));

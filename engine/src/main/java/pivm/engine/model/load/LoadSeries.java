@@ -17,7 +17,8 @@ import org.jspecify.annotations.Nullable;
 public record LoadSeries(List<Point> points) {
 
   /**
-   * The period, in seconds, over which the current value is averaged. This period is also the longest interruption after which a shortage still counts as continuous.
+   * The period, in seconds, over which the current value is averaged. This period is also the
+   * longest interruption after which a shortage still counts as continuous.
    */
   private static final long SPAN = 300;
 

@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
  * @param parallel the number of containers updated at the same time on one node
  * @param parallelPerStorage the number of containers updated at the same time on one storage
  * @param reboot true to restart a container if its upgrade requires it
- * @param healthCheck a command in the container; null to compare its services before and after the update instead
+ * @param healthCheck a command in the container; null to compare its services before and after the
+ *     update instead
  * @param rollback true to roll a failed container back to the snapshot of this run
  * @param unprotectedAccepted true to update containers that can't have a snapshot or backup
  * @param lockWait seconds to wait for a locked package manager

@@ -19,7 +19,8 @@ import pivm.proxmox.GuestType;
  *     tags}, …): everything that is compared, and secrets, which are only written. Disks are in the
  *     manifest's form, {@code STORAGE:SIZE[,options]}, which {@link DiskSetting} reads. The host
  *     name is not included
- * @param shortDisk true if the root disk is declared as {@code STORAGE:SIZE} only, which leaves its options unmanaged
+ * @param shortDisk true if the root disk is declared as {@code STORAGE:SIZE} only, which leaves its
+ *     options unmanaged
  * @param doubts by config key, the reason why Proxmox might refuse a setting: such a setting is
  *     only valid if the guest already has it, and is never written
  * @param creation by Proxmox parameter ({@code password}, {@code ssh-public-keys}): sent at
@@ -108,7 +109,10 @@ public record DesiredGuest(
   /** The changes that need a backup if no snapshot is possible. */
   public enum BackedUp implements RecordText.Added {
     ALL,
-    /** Only changes to disks. Only changes to disks or secrets need a backup; other changes can be reverted without one. */
+    /**
+     * Only changes to disks. Only changes to disks or secrets need a backup; other changes can be
+     * reverted without one.
+     */
     DISKS;
 
     @Override
@@ -148,7 +152,9 @@ public record DesiredGuest(
     return nodePolicy == NodePolicy.PIN;
   }
 
-  /** True if another entry declares the same values. The entries' positions in the file are ignored. */
+  /**
+   * True if another entry declares the same values. The entries' positions in the file are ignored.
+   */
   public boolean declaresAs(DesiredGuest other) {
     return at(other.place, other.doubts).equals(other);
   }

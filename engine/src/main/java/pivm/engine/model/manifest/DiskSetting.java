@@ -48,8 +48,8 @@ public sealed interface DiskSetting {
   }
 
   /**
-   * Returns the disk's value without its size and options: a volume id, a path, the volume to create, or the
-   * medium of a CD-ROM drive.
+   * Returns the disk's value without its size and options: a volume id, a path, the volume to
+   * create, or the medium of a CD-ROM drive.
    */
   default String volume() {
     return switch (this) {

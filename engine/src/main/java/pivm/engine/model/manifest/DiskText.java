@@ -183,8 +183,8 @@ public final class DiskText {
   }
 
   /**
-   * This method avoids a regular expression, because it is called several times for every disk of every
-   * guest.
+   * This method avoids a regular expression, because it is called several times for every disk of
+   * every guest.
    */
   private static boolean isStorageId(String text) {
     int last = text.length() - 1;

@@ -10,8 +10,9 @@ import pivm.proxmox.json.Json;
 import pivm.proxmox.json.JsonText;
 
 /**
- * Converts a record to text with all its components, so that two texts are equal only if the records are equal. Components that were added later can be omitted as long as their value matches the
- * earlier behavior; see {@link Added}.
+ * Converts a record to text with all its components, so that two texts are equal only if the
+ * records are equal. Components that were added later can be omitted as long as their value matches
+ * the earlier behavior; see {@link Added}.
  */
 final class RecordText {
 

@@ -13,8 +13,9 @@ public interface SecretReader {
   String read(SecretReference reference);
 
   /**
-   * Reads a secret for a guest's setting. An encrypted secret names its guest and key, and can't be used for any other guest or key. Otherwise, a user who can write manifests could reveal the secret through
-   * another guest.
+   * Reads a secret for a guest's setting. An encrypted secret names its guest and key, and can't be
+   * used for any other guest or key. Otherwise, a user who can write manifests could reveal the
+   * secret through another guest.
    *
    * @param key the config key, such as {@code cipassword}
    */

@@ -46,7 +46,10 @@ public record SecretReference(Source source, String locator) {
     return null;
   }
 
-  /** Returns the text for users. Ciphertext is long and means nothing to a reader, so it isn't shown. */
+  /**
+   * Returns the text for users. Ciphertext is long and means nothing to a reader, so it isn't
+   * shown.
+   */
   public String shown() {
     return source == Source.AGE ? "encrypted" : toString();
   }

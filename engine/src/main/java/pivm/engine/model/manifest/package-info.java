@@ -1,4 +1,7 @@
-/** The declared resources, as read from manifests. This package converts text to records and findings without side effects. */
+/**
+ * The declared resources, as read from manifests. This package converts text to records and
+ * findings without side effects.
+ */
 @NullMarked
 package pivm.engine.model.manifest;
 

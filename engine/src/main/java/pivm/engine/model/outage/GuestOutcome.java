@@ -23,7 +23,8 @@ public record GuestOutcome(
   public enum Fate {
     STAYS_DOWN,
     /**
-     * The guest is started on a node with too little memory, because Proxmox doesn't check the memory first.
+     * The guest is started on a node with too little memory, because Proxmox doesn't check the
+     * memory first.
      */
     NO_ROOM,
     UNKNOWN,

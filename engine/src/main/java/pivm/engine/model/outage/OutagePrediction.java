@@ -40,7 +40,9 @@ final class OutagePrediction {
           "suspending",
           "suspended");
 
-  /** Proxmox removes the first of these locks at boot, and the other locks don't prevent a start. */
+  /**
+   * Proxmox removes the first of these locks at boot, and the other locks don't prevent a start.
+   */
   private static final Set<String> BOOT_LOCKS = Set.of("backup", "mounted", "suspended");
 
   /** Failures after which HA can try another node. Migrations fail too if a volume is missing. */

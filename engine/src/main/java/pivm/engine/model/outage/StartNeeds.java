@@ -16,7 +16,8 @@ import pivm.proxmox.schema.GuestKey;
 import pivm.proxmox.schema.GuestKeys;
 
 /**
- * The resources that a node must provide for a guest to start, with the guest's pending changes applied.
+ * The resources that a node must provide for a guest to start, with the guest's pending changes
+ * applied.
  *
  * @param cpus the virtual CPUs of a VM; 0 for a container, which starts with fewer CPUs if
  *     necessary

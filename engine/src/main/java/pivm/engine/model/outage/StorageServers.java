@@ -12,7 +12,8 @@ import pivm.engine.model.outage.StartNeeds.Sort;
 import pivm.proxmox.config.GuestConfig;
 
 /**
- * Propagates the outcome of a guest that acts as a storage server to the guests that have disks on its storage.
+ * Propagates the outcome of a guest that acts as a storage server to the guests that have disks on
+ * its storage.
  */
 final class StorageServers {
   private final Map<String, Integer> servers;

@@ -19,8 +19,8 @@ import pivm.proxmox.config.GuestConfig;
  */
 public final class CallFields {
   /**
-   * The placeholder for values that must not appear in a journal. {@code ShownValue} also uses it for parts of
-   * values.
+   * The placeholder for values that must not appear in a journal. {@code ShownValue} also uses it
+   * for parts of values.
    */
   public static final String HIDDEN = "(hidden)";
 

@@ -118,7 +118,10 @@ public record Change(
     return fields.stream().filter(FieldChange::isLeft).map(FieldChange::path).toList();
   }
 
-  /** True if a value is pending until the guest's next start, and the plan doesn't restart the guest. */
+  /**
+   * True if a value is pending until the guest's next start, and the plan doesn't restart the
+   * guest.
+   */
   public boolean waits() {
     return fields.stream().anyMatch(field -> field.effect() == ChangeEffect.PENDING);
   }

@@ -8,8 +8,8 @@ import java.util.TreeMap;
 import pivm.engine.model.inventory.UnreadPart;
 
 /**
- * The proportion of declared objects that were compared with the cluster. Without a complete comparison, nothing may
- * be reported as in sync.
+ * The proportion of declared objects that were compared with the cluster. Without a complete
+ * comparison, nothing may be reported as in sync.
  *
  * @param compares false for the plan of a command, which compares nothing
  * @param byKind number of declared objects of each compared kind

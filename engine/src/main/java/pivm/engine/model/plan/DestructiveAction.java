@@ -73,7 +73,8 @@ public record DestructiveAction(Kind kind, String words, boolean obvious) {
   }
 
   /**
-   * Returns the action to use when an assistant requests something that only a manifest has approved.
+   * Returns the action to use when an assistant requests something that only a manifest has
+   * approved.
    */
   public static DestructiveAction agreedByManifest(String words) {
     return new DestructiveAction(Kind.AGREED_BY_MANIFEST, words);

@@ -82,7 +82,8 @@ public sealed interface ImageOperation extends Work {
 
   /**
    * From pve-storage (src/PVE/API2/Storage/Status.pm, src/PVE/API2/Storage/Content.pm). The
-   * privilege for internet access is only checked if PIVM can't download the file itself; for other downloads, the planner has already checked the privilege.
+   * privilege for internet access is only checked if PIVM can't download the file itself; for other
+   * downloads, the planner has already checked the privilege.
    */
   @Override
   default List<RequiredPrivileges> privileges(String node, boolean byCommit) {

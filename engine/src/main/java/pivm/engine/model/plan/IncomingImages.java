@@ -44,7 +44,10 @@ public record IncomingImages(List<File> files, SortedMap<String, String> awaited
     return new IncomingImages(all, reasons);
   }
 
-  /** Finds the images that a config value refers to, and returns the steps that download them to a node. */
+  /**
+   * Finds the images that a config value refers to, and returns the steps that download them to a
+   * node.
+   */
   public SortedSet<String> steps(String text, String node) {
     var steps = new TreeSet<String>();
     for (File file : files) {

@@ -114,7 +114,10 @@ public sealed interface MaintenanceOperation extends Work {
       stay = List.copyOf(stay);
     }
 
-    /** The target nodes vary with the free memory, so an approval doesn't depend on which nodes are chosen. */
+    /**
+     * The target nodes vary with the free memory, so an approval doesn't depend on which nodes are
+     * chosen.
+     */
     @Override
     public String approved() {
       return List.of("empty", node, targets.keySet(), restarts, shutDown, stay, windowed)

@@ -101,7 +101,8 @@ public sealed interface NetworkOperation extends Work {
   }
 
   /**
-   * Writes pending changes that restore the interfaces to their state before the last confirmed change.
+   * Writes pending changes that restore the interfaces to their state before the last confirmed
+   * change.
    *
    * @param basis fingerprint of the interfaces when the plan was made
    */
@@ -127,7 +128,8 @@ public sealed interface NetworkOperation extends Work {
    */
   record Apply(String node, int seconds, boolean keep) implements NetworkOperation {
     /**
-     * The time limit and the type of confirmation are chosen when the user approves the change, so they aren't part of the text that the approval is bound to.
+     * The time limit and the type of confirmation are chosen when the user approves the change, so
+     * they aren't part of the text that the approval is bound to.
      */
     @Override
     public String approved() {

@@ -30,7 +30,10 @@ public sealed interface Operation permits Operation.Call, Work {
     return this instanceof Create || this instanceof Clone;
   }
 
-  /** True if the operation destroys an existing guest and its disks, even if a restored guest takes its place. */
+  /**
+   * True if the operation destroys an existing guest and its disks, even if a restored guest takes
+   * its place.
+   */
   default boolean destroysGuest() {
     return this instanceof Destroy || (this instanceof Create create && create.overwrites());
   }
@@ -255,7 +258,8 @@ public sealed interface Operation permits Operation.Call, Work {
   /**
    * Deletes a backup.
    *
-   * @param release true to only remove the backup's protection, which is required before it can be deleted
+   * @param release true to only remove the backup's protection, which is required before it can be
+   *     deleted
    */
   record RemoveBackup(GuestType type, int vmid, String volume, boolean release) implements Call {
     @Override

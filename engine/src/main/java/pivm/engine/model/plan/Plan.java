@@ -14,8 +14,9 @@ import java.util.function.Predicate;
 import pivm.engine.model.inventory.UnreadPart;
 
 /**
- * The differences between the manifests and the cluster, and the steps that resolve them. The safety rails have not reviewed this plan yet.
- * Their review produces a {@code ReviewedPlan}, which is the only kind of plan that can be applied.
+ * The differences between the manifests and the cluster, and the steps that resolve them. The
+ * safety rails have not reviewed this plan yet. Their review produces a {@code ReviewedPlan}, which
+ * is the only kind of plan that can be applied.
  *
  * @param id hash of the declared entries, the steps and their basis
  * @param steps ordered so that each step comes after its dependencies

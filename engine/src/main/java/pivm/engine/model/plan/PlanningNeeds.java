@@ -14,7 +14,8 @@ import pivm.engine.model.inventory.ObservedGuest;
  * Facts that are needed to plan and review a change, and that the first inventory doesn't contain.
  *
  * @param snapshots guests whose snapshots are needed
- * @param fresh guests whose current power state is needed, because the cluster's resource list lags by a few seconds
+ * @param fresh guests whose current power state is needed, because the cluster's resource list lags
+ *     by a few seconds
  * @param volumes storages whose content is needed, by node; if no storages are listed for a node,
  *     only their free space is needed
  * @param nodes nodes whose bridges and memory details are needed
@@ -76,7 +77,8 @@ public record PlanningNeeds(
   }
 
   /**
-   * The facts needed before any guest is changed: the guests, their nodes, and the contents of the storages on those nodes, which may hold linked clones and backups.
+   * The facts needed before any guest is changed: the guests, their nodes, and the contents of the
+   * storages on those nodes, which may hold linked clones and backups.
    */
   public static PlanningNeeds toJudge(SortedSet<Integer> guests, Inventory inventory) {
     var volumes = new TreeMap<String, SortedSet<String>>();

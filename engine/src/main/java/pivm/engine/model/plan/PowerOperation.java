@@ -176,8 +176,8 @@ public sealed interface PowerOperation extends Work {
       implements PowerOperation {}
 
   /**
-   * Sets Ceph's flag and powers off the nodes. Both happen in a single step, because there would be no
-   * quorum left to start a second step.
+   * Sets Ceph's flag and powers off the nodes. Both happen in a single step, because there would be
+   * no quorum left to start a second step.
    *
    * @param first nodes that are sent the shutdown command at the same time
    * @param last nodes that PIVM depends on, in their order

@@ -82,7 +82,9 @@ public sealed interface RehearsalOperation extends Work {
       delete = Collections.unmodifiableSortedSet(new TreeSet<>(delete));
     }
 
-    /** Returns a description of the changes being tried: {@code memory}, {@code package upgrades}. */
+    /**
+     * Returns a description of the changes being tried: {@code memory}, {@code package upgrades}.
+     */
     public List<String> parts() {
       return Stream.of(
               set.keySet(), delete, upgrade ? List.of("package upgrades") : List.<String>of())

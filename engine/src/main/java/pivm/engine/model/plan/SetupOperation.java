@@ -9,7 +9,8 @@ import pivm.engine.model.manifest.GuestSetup;
 import pivm.proxmox.GuestType;
 
 /**
- * Runs the setup in a guest's entry: installs packages and runs a script. In a VM whose setup was passed to cloud-init ({@link SetupHandOver}), the operation only waits for the result.
+ * Runs the setup in a guest's entry: installs packages and runs a script. In a VM whose setup was
+ * passed to cloud-init ({@link SetupHandOver}), the operation only waits for the result.
  *
  * @param script its path in the manifest folder; null for none
  * @param digest of the planned script's text; no other script is run
@@ -27,7 +28,8 @@ public record SetupOperation(
       new ObjectKind("setup", "setup", "guest", ObjectKind.Made.CREATED, false);
 
   /**
-   * The names in journals. The first of these names dates from when only containers were supported, but is used for both guest types.
+   * The names in journals. The first of these names dates from when only containers were supported,
+   * but is used for both guest types.
    */
   public static final Map<String, Class<? extends Record>> JOURNAL_WORDS =
       Map.of(

@@ -51,9 +51,9 @@ public record Step(
   }
 
   /**
-   * Returns a copy of the step that runs in a later stage of its plan; all steps begin in stage 0. A step doesn't start
-   * while a step of an earlier stage is running or ready to start. Unlike with {@link #after}, it
-   * doesn't matter whether the earlier steps succeed.
+   * Returns a copy of the step that runs in a later stage of its plan; all steps begin in stage 0.
+   * A step doesn't start while a step of an earlier stage is running or ready to start. Unlike with
+   * {@link #after}, it doesn't matter whether the earlier steps succeed.
    */
   public Step inStage(int stage) {
     var marked = new TreeSet<>(lanes);

@@ -6,15 +6,15 @@ import pivm.engine.model.manifest.SecretReference;
 import pivm.proxmox.command.NodeCommand;
 
 /**
- * Converts a step to the equivalent shell commands, which are only used for display. They contain no
- * secrets.
+ * Converts a step to the equivalent shell commands, which are only used for display. They contain
+ * no secrets.
  */
 public final class StepCommand {
   private static final Pattern NO_NAME = Pattern.compile("[^A-Za-z0-9_]");
 
   /**
-   * This character marks a secret's name until the command has been shell-quoted. Proxmox's values never contain this
-   * character.
+   * This character marks a secret's name until the command has been shell-quoted. Proxmox's values
+   * never contain this character.
    */
   private static final String MARK = "\u0001";
 

@@ -57,8 +57,8 @@ public sealed interface Work extends Operation
   String subject();
 
   /**
-   * Returns a phrase that describes the manifest's permission: {@code its manifest says
-   * obsolete: delete}; null if a user has to approve it.
+   * Returns a phrase that describes the manifest's permission: {@code its manifest says obsolete:
+   * delete}; null if a user has to approve it.
    */
   @Nullable String consent();
 

@@ -11,7 +11,11 @@ public final class RehearsalKeys {
           "the lowest VMID for copies");
   public static final SettingKey STORAGE =
       new SettingKey(
-          "rehearsal", "storage", new SettingType.Text(), null, "storage for the disks of rehearsal copies");
+          "rehearsal",
+          "storage",
+          new SettingType.Text(),
+          null,
+          "storage for the disks of rehearsal copies");
   public static final SettingKey SCHEDULE =
       new SettingKey(
           "rehearsal",

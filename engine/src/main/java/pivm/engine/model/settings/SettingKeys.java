@@ -350,7 +350,8 @@ public final class SettingKeys {
           .toList();
 
   /**
-   * The sections of {@code variables.json}. A section for which no settings are defined is accepted as long as it is empty.
+   * The sections of {@code variables.json}. A section for which no settings are defined is accepted
+   * as long as it is empty.
    */
   public static final List<String> SECTIONS =
       List.of(

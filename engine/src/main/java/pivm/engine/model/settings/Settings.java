@@ -50,7 +50,8 @@ public final class Settings {
   }
 
   /**
-   * Combines the sources. The order of precedence is command line options, the environment, the file, and finally the defaults.
+   * Combines the sources. The order of precedence is command line options, the environment, the
+   * file, and finally the defaults.
    *
    * @param options name and value of the given options, by setting
    */

@@ -137,8 +137,8 @@ final class DestructionAftermath {
   }
 
   /**
-   * Returns the other objects that are removed when the guest is destroyed with the purge option; empty if no volume is at
-   * risk.
+   * Returns the other objects that are removed when the guest is destroyed with the purge option;
+   * empty if no volume is at risk.
    */
   Reading<List<String>> goesToo(Inventory inventory) {
     if (inventory.uses() == null) {

@@ -103,8 +103,8 @@ public final class PreflightReader {
   record Answer(Json data, @Nullable String refusal) {}
 
   /**
-   * Sends an API call; if Proxmox refuses the call, returns the reason. Throws an exception only if the
-   * connection fails.
+   * Sends an API call; if Proxmox refuses the call, returns the reason. Throws an exception only if
+   * the connection fails.
    */
   private Answer ask(ApiCall call) {
     try {

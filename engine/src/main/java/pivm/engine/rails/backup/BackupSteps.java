@@ -119,10 +119,10 @@ final class BackupSteps {
   }
 
   /**
-   * Removes older backups, so that only one backup is kept. The older backups are deleted after the new backup is complete
-   * and the change is made. They are deleted by name, because Proxmox's retention settings would
-   * also delete backups made by users. The deletion runs on the node that the guest was on before
-   * the run, as the guest may be migrated.
+   * Removes older backups, so that only one backup is kept. The older backups are deleted after the
+   * new backup is complete and the change is made. They are deleted by name, because Proxmox's
+   * retention settings would also delete backups made by users. The deletion runs on the node that
+   * the guest was on before the run, as the guest may be migrated.
    */
   private void removeOlder(List<String> older, SortedSet<String> after, Step first) {
     int number = 1;

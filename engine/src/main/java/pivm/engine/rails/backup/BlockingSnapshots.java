@@ -12,9 +12,9 @@ import pivm.engine.rails.GuestDisk;
 import pivm.engine.rails.OwnSnapshot;
 
 /**
- * Finds snapshots created by PIVM that prevent a rollback to an older snapshot. Some storages can only roll back
- * to the latest snapshot (pve-storage, {@code volume_rollback_is_possible} of ZFSPoolPlugin.pm and
- * LVMPlugin.pm).
+ * Finds snapshots created by PIVM that prevent a rollback to an older snapshot. Some storages can
+ * only roll back to the latest snapshot (pve-storage, {@code volume_rollback_is_possible} of
+ * ZFSPoolPlugin.pm and LVMPlugin.pm).
  */
 public final class BlockingSnapshots {
   private static final Set<String> ONLY_LATEST = Set.of("zfspool", "zfs", "lvm");

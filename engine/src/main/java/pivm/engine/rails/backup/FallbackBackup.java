@@ -217,7 +217,8 @@ sealed interface FallbackBackup {
   }
 
   /**
-   * VMs are backed up while they run. Containers also keep running if all their volumes support snapshots; otherwise vzdump suspends the container.
+   * VMs are backed up while they run. Containers also keep running if all their volumes support
+   * snapshots; otherwise vzdump suspends the container.
    */
   private static String mode(ObservedGuest guest, List<GuestDisk> disks, Inventory inventory) {
     if (!guest.running()) {

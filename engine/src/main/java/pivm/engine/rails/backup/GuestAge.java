@@ -13,7 +13,10 @@ import pivm.proxmox.config.PropertyString;
 import pivm.proxmox.schema.GuestKey;
 import pivm.proxmox.schema.GuestKeys;
 
-/** The age of a guest. Backups that have the guest's VMID but predate the guest belong to a previous guest. */
+/**
+ * The age of a guest. Backups that have the guest's VMID but predate the guest belong to a previous
+ * guest.
+ */
 public final class GuestAge {
   private GuestAge() {}
 

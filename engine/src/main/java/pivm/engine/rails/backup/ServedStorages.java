@@ -15,7 +15,8 @@ import pivm.proxmox.config.GuestConfig;
 
 /**
  * Finds storages that are served by a guest of the same cluster, such as a Proxmox Backup Server or
- * a file server in a VM. A backup of that guest on the storage that it serves would be destroyed together with the guest.
+ * a file server in a VM. A backup of that guest on the storage that it serves would be destroyed
+ * together with the guest.
  *
  * @param addresses the guest's current addresses, as far as known, and known host names
  */

@@ -47,9 +47,9 @@ final class SnapshotSteps {
   }
 
   /**
-   * Takes a snapshot before changes. An older snapshot is only removed after the same state has been
-   * saved under a temporary name, so that a rollback is possible at any time. An incomplete older
-   * snapshot is removed first.
+   * Takes a snapshot before changes. An older snapshot is only removed after the same state has
+   * been saved under a temporary name, so that a rollback is possible at any time. An incomplete
+   * older snapshot is removed first.
    */
   void take(List<Step> changes) {
     Step first = changes.getFirst();

@@ -44,7 +44,9 @@ public record Evacuation(String node, List<Fate> fates) {
       return way == Way.MOVES || way == Way.BY_HA;
     }
 
-    /** True if the guest is a container that is moved while running or in the middle of a restart. */
+    /**
+     * True if the guest is a container that is moved while running or in the middle of a restart.
+     */
     public boolean restarts() {
       return moves()
           && guest.type() == GuestType.LXC

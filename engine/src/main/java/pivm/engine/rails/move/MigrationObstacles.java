@@ -29,8 +29,8 @@ import pivm.proxmox.config.GuestConfig;
  *
  * <p>Containers: based on pve-container, src/PVE/LXC/Migrate.pm {@code prepare} and {@code phase1}.
  * The rules for volumes are the same; bind and device mount points must be marked {@code shared}.
- * Running containers require {@code restart}. If a container's volumes can't be copied, Proxmox only
- * notices after it has shut the container down.
+ * Running containers require {@code restart}. If a container's volumes can't be copied, Proxmox
+ * only notices after it has shut the container down.
  *
  * <p>{@link MovedDevices} checks devices and {@link SnapshotRail} checks snapshots. Resource
  * mappings and replication are known only to the nodes, so Proxmox checks them itself.

@@ -168,7 +168,8 @@ public final class MoveTargets {
   }
 
   /**
-   * HA refuses a node that a strict rule or a negative affinity rule excludes. Outside of its maintenance mode, HA also returns a guest to a node of higher priority (pve-ha-manager,
+   * HA refuses a node that a strict rule or a negative affinity rule excludes. Outside of its
+   * maintenance mode, HA also returns a guest to a node of higher priority (pve-ha-manager,
    * src/PVE/HA/Manager.pm {@code select_service_node}).
    */
   private @Nullable String ruleAgainst(ObservedGuest guest, String target) {

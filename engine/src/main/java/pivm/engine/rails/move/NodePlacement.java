@@ -128,7 +128,8 @@ public final class NodePlacement {
   }
 
   /**
-   * An overloaded node is only chosen if it is needed to keep guests apart, or if no other node fits.
+   * An overloaded node is only chosen if it is needed to keep guests apart, or if no other node
+   * fits.
    */
   private static Choice best(List<Candidate> candidates) {
     List<Candidate> calm = candidates.stream().filter(one -> !one.struggles()).toList();

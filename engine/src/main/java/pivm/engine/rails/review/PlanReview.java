@@ -121,7 +121,10 @@ final class PlanReview {
             + " is read-only; to apply this, set PIVM_TOKEN to the read-write token");
   }
 
-  /** Checks all steps in order. Blocked steps don't affect the predicted state that later steps are checked against. */
+  /**
+   * Checks all steps in order. Blocked steps don't affect the predicted state that later steps are
+   * checked against.
+   */
   private void pass() {
     plan = guarded.plan();
     verdicts = new ArrayList<>(guarded.verdicts());

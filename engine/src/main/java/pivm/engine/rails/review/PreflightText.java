@@ -119,7 +119,8 @@ public final class PreflightText {
   }
 
   /**
-   * Returns the check as JSON. Unreadable facts are written as objects with the reason in {@code unreadable}.
+   * Returns the check as JSON. Unreadable facts are written as objects with the reason in {@code
+   * unreadable}.
    */
   public static Json.Obj json(Preflight check) {
     var json =

@@ -36,8 +36,8 @@ import pivm.engine.rails.rule.SharedVolumes;
 import pivm.engine.rails.rule.WindowRail;
 
 /**
- * The safety rails. The rails apply to users, timers and AI assistants alike, and can't be turned off.
- * They are pure functions: the same request always has the same result.
+ * The safety rails. The rails apply to users, timers and AI assistants alike, and can't be turned
+ * off. They are pure functions: the same request always has the same result.
  */
 public final class Rails {
 
@@ -95,7 +95,8 @@ public final class Rails {
   }
 
   /**
-   * True if the plan removes, renames or rolls back volumes. The inventory must then contain all guests that use those volumes ({@link pivm.engine.model.inventory.VolumeUses}).
+   * True if the plan removes, renames or rolls back volumes. The inventory must then contain all
+   * guests that use those volumes ({@link pivm.engine.model.inventory.VolumeUses}).
    */
   public static boolean needUses(List<Step> steps) {
     return steps.stream().anyMatch(step -> SharedVolumes.concern(step.operation()));

@@ -89,7 +89,10 @@ public final class ReviewedPlan {
     return blockedSteps;
   }
 
-  /** Returns the unanswered questions. Steps that these questions don't cover can run without an answer. */
+  /**
+   * Returns the unanswered questions. Steps that these questions don't cover can run without an
+   * answer.
+   */
   public List<Question> openConfirmations() {
     return open.stream().filter(one -> !blockedSteps.containsAll(one.steps())).toList();
   }
@@ -176,7 +179,8 @@ public final class ReviewedPlan {
   }
 
   /**
-   * Returns a command that grants all missing privileges; empty if a single verdict already contains that command.
+   * Returns a command that grants all missing privileges; empty if a single verdict already
+   * contains that command.
    */
   public String grant() {
     return grant;

@@ -82,7 +82,10 @@ final class StepRecheck {
     return List.copyOf(worse);
   }
 
-  /** Work on nodes takes a long time, so the maintenance window may have closed since the run started. */
+  /**
+   * Work on nodes takes a long time, so the maintenance window may have closed since the run
+   * started.
+   */
   private void windowed(List<Verdict> worse) {
     if (step.operation() instanceof Work work && work.windowed() && !facts.window().open()) {
       worse.add(
@@ -96,7 +99,8 @@ final class StepRecheck {
   }
 
   /**
-   * A destructive step only reaches this check if it was approved. The guest's state is checked separately.
+   * A destructive step only reaches this check if it was approved. The guest's state is checked
+   * separately.
    */
   private boolean agreedTo(Verdict verdict) {
     return verdict.rail() == Rail.DESTRUCTIVE

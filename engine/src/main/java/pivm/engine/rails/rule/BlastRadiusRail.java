@@ -17,7 +17,8 @@ import pivm.engine.rails.SpelledNumbers;
 import pivm.engine.rails.Verdict;
 
 /**
- * Asks for approval of runs that change an unusually large number of guests, no matter who started the run.
+ * Asks for approval of runs that change an unusually large number of guests, no matter who started
+ * the run.
  */
 public final class BlastRadiusRail implements RailRule {
 

@@ -31,7 +31,10 @@ import pivm.engine.rails.backup.KnownBackups;
 import pivm.engine.rails.move.DependentGuests;
 import pivm.engine.rails.review.Rails;
 
-/** Rail 3: destructive steps need approval. {@link Rails} asks for any approvals that are still missing. */
+/**
+ * Rail 3: destructive steps need approval. {@link Rails} asks for any approvals that are still
+ * missing.
+ */
 public final class DestructiveRail implements RailRule {
 
   @Override
@@ -162,7 +165,8 @@ public final class DestructiveRail implements RailRule {
   }
 
   /**
-   * True if everything that must be shown to the user could be read. For a new guest, nothing has to be shown.
+   * True if everything that must be shown to the user could be read. For a new guest, nothing has
+   * to be shown.
    */
   private static boolean known(int vmid, ProjectedCluster before) {
     if (before.inventory().guest(vmid) == null) {

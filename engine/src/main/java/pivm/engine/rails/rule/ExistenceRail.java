@@ -26,7 +26,9 @@ import pivm.engine.rails.VerdictDetail;
 import pivm.engine.rails.backup.BackupName;
 import pivm.proxmox.GuestType;
 
-/** Rail 1: a step can't create a guest that already exists, or change a guest that doesn't exist. */
+/**
+ * Rail 1: a step can't create a guest that already exists, or change a guest that doesn't exist.
+ */
 public final class ExistenceRail implements RailRule {
 
   /**
@@ -131,7 +133,10 @@ public final class ExistenceRail implements RailRule {
     return storages(step, node, before);
   }
 
-  /** A guest that is restored from its own backup is still the same guest, so jobs and HA may refer to its VMID. */
+  /**
+   * A guest that is restored from its own backup is still the same guest, so jobs and HA may refer
+   * to its VMID.
+   */
   private static boolean returnsToItsJobs(Step step) {
     if (!(step.operation() instanceof Operation.Create create) || !create.restores()) {
       return false;

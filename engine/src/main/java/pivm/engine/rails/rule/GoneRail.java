@@ -21,7 +21,8 @@ import pivm.proxmox.GuestType;
 
 /**
  * Blocks the re-creation of a declared guest that no longer exists. The new guest would be empty,
- * and its backups would soon replace those of the old one. Commands that explicitly name the guest may still re-create it.
+ * and its backups would soon replace those of the old one. Commands that explicitly name the guest
+ * may still re-create it.
  */
 public final class GoneRail implements RailRule {
 

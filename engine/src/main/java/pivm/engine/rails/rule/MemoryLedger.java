@@ -12,8 +12,8 @@ import pivm.engine.rails.NodeMemory;
 
 /**
  * Reserves memory for running steps until that memory shows up in the node's statistics. The
- * statistics lag by up to ten seconds, so without reservations, parallel steps would all count on the same
- * free memory.
+ * statistics lag by up to ten seconds, so without reservations, parallel steps would all count on
+ * the same free memory.
  *
  * <p>Thread-safe; each reservation is atomic.
  */

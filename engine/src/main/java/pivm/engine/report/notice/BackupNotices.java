@@ -8,13 +8,14 @@ import pivm.engine.model.backup.GuestBackup;
 import pivm.engine.report.BackupText;
 
 /**
- * Creates the notifications about gaps in backups. They contain no timestamps, so that an unchanged gap produces the same notification and is only reported once.
+ * Creates the notifications about gaps in backups. They contain no timestamps, so that an unchanged
+ * gap produces the same notification and is only reported once.
  */
 public final class BackupNotices {
 
   /**
-   * New guests aren't reported until their backup job has run for the first time, and a failed rehearsal is reported by
-   * the run that performed it.
+   * New guests aren't reported until their backup job has run for the first time, and a failed
+   * rehearsal is reported by the run that performed it.
    */
   public static List<Notice> of(BackupStatus status) {
     List<Notice> notices = new ArrayList<>();

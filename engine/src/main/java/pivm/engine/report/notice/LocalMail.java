@@ -6,7 +6,8 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Sends mail through the local mail system, which every Proxmox node has. The mail system queues messages while the receiving server is unavailable.
+ * Sends mail through the local mail system, which every Proxmox node has. The mail system queues
+ * messages while the receiving server is unavailable.
  *
  * @param program {@code sendmail} or a compatible program
  */

@@ -45,7 +45,8 @@ public final class NoticeSender {
   private static final Duration PAUSE_OF_REFUSED = Duration.ofHours(1);
 
   /**
-   * This is longer than any channel needs to send a notification. If a notification is still being sent after this time, PIVM assumes that the sending process was killed.
+   * This is longer than any channel needs to send a notification. If a notification is still being
+   * sent after this time, PIVM assumes that the sending process was killed.
    */
   private static final Duration LONGEST = Duration.ofMinutes(2);
 
@@ -56,7 +57,8 @@ public final class NoticeSender {
       RecordCodec.COMMON.withNames(Map.of("Refusal.at", "refused"));
 
   /**
-   * A stored entry directly contains the JSON members of its notification and, if it was refused, those of the refusal.
+   * A stored entry directly contains the JSON members of its notification and, if it was refused,
+   * those of the refusal.
    */
   private static final RecordCodec CODEC =
       MEMBERS

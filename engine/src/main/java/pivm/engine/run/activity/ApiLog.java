@@ -12,7 +12,9 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads a node's API access log. This log shows changes that create neither a task nor a cluster log entry, such as edits to containers, storages, users, pools and firewalls. It doesn't show the new values (pve-http-server, src/PVE/APIServer/AnyEvent.pm {@code log_request}).
+ * Reads a node's API access log. This log shows changes that create neither a task nor a cluster
+ * log entry, such as edits to containers, storages, users, pools and firewalls. It doesn't show the
+ * new values (pve-http-server, src/PVE/APIServer/AnyEvent.pm {@code log_request}).
  */
 final class ApiLog {
   /**
@@ -73,7 +75,9 @@ final class ApiLog {
   }
 
   /**
-   * Removes the log entries about the resource pools that make up a cluster lock. Only the entry for the lock's removal contains its name; the entries for creating and renewing the lock come earlier in the log.
+   * Removes the log entries about the resource pools that make up a cluster lock. Only the entry
+   * for the lock's removal contains its name; the entries for creating and renewing the lock come
+   * earlier in the log.
    */
   private static void forgetPool(List<ActivityEntry> deeds, String by) {
     for (int i = deeds.size() - 1; i >= 0; i--) {

@@ -43,7 +43,8 @@ public final class TaskFollower {
   }
 
   /**
-   * Waits for a task to end. If the task's node doesn't respond, this method keeps trying for a few minutes.
+   * Waits for a task to end. If the task's node doesn't respond, this method keeps trying for a few
+   * minutes.
    *
    * @param log receives the lines of the task's log
    * @throws ProxmoxException if the node stays unreachable, or doesn't know the task
@@ -88,7 +89,8 @@ public final class TaskFollower {
   }
 
   /**
-   * Returns a node's tasks for an object, oldest first. Only tasks that started after the given time are included, whether or not they have finished.
+   * Returns a node's tasks for an object, oldest first. Only tasks that started after the given
+   * time are included, whether or not they have finished.
    *
    * @param types the task types to include
    */
@@ -233,8 +235,9 @@ public final class TaskFollower {
   }
 
   /**
-   * Returns true if this task creates the backup with the given notes. The check is needed because a
-   * scheduled job may be backing up the same guest. The command appears in the task's log once no other backup is running on the node (pve-manager, PVE/VZDump.pm {@code exec_backup}).
+   * Returns true if this task creates the backup with the given notes. The check is needed because
+   * a scheduled job may be backing up the same guest. The command appears in the task's log once no
+   * other backup is running on the node (pve-manager, PVE/VZDump.pm {@code exec_backup}).
    */
   public boolean isBackupWith(Upid upid, String notes) {
     while (true) {

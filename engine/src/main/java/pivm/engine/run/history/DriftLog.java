@@ -206,7 +206,10 @@ public final class DriftLog {
     return changed;
   }
 
-  /** Returns the fields that differ from git and for which PIVM hasn't yet looked up who changed them. */
+  /**
+   * Returns the fields that differ from git and for which PIVM hasn't yet looked up who changed
+   * them.
+   */
   public SortedSet<Field> unasked() {
     var unasked = new TreeSet<Field>();
     read(store.read(DOCUMENT))

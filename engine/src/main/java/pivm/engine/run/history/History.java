@@ -38,7 +38,8 @@ public final class History {
   }
 
   /**
-   * Returns the name for a new run. The name must have a unique suffix, because users refer to a run by the last characters of its name, and the same plan may be run twice.
+   * Returns the name for a new run. The name must have a unique suffix, because users refer to a
+   * run by the last characters of its name, and the same plan may be run twice.
    *
    * @param plan the id of the plan
    */
@@ -73,7 +74,8 @@ public final class History {
   }
 
   /**
-   * Returns the runs with steps on a guest, newest first. Each run's journal is only read when it is needed.
+   * Returns the runs with steps on a guest, newest first. Each run's journal is only read when it
+   * is needed.
    */
   public Iterable<Run> runsAbout(int vmid) {
     return () ->
@@ -121,8 +123,8 @@ public final class History {
   }
 
   /**
-   * A run's name contains its start time, accurate to one second. For runs that started in the same second, the
-   * journals determine the order.
+   * A run's name contains its start time, accurate to one second. For runs that started in the same
+   * second, the journals determine the order.
    */
   private List<String> newestFirst() {
     return store.journals().stream()

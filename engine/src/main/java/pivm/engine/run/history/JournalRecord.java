@@ -126,8 +126,9 @@ public sealed interface JournalRecord {
   record Remark(Instant at, @Nullable String step, String text) implements JournalRecord {}
 
   /**
-   * An incomplete guest that this run created is about to be removed. Its lock is removed first, so if the
-   * run is killed before the guest is removed, only this record distinguishes it from other guests.
+   * An incomplete guest that this run created is about to be removed. Its lock is removed first, so
+   * if the run is killed before the guest is removed, only this record distinguishes it from other
+   * guests.
    *
    * @param fingerprint of its config, from {@link pivm.engine.model.inventory.ConfigFingerprint}
    */

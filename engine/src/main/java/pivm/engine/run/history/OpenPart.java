@@ -16,12 +16,14 @@ import pivm.engine.store.Store;
  */
 public final class OpenPart {
   /**
-   * The number of recent tasks to keep, which is more than can start at the same time. The kept tasks show whether a task that is found later belongs to another call.
+   * The number of recent tasks to keep, which is more than can start at the same time. The kept
+   * tasks show whether a task that is found later belongs to another call.
    */
   private static final int LAST_TASKS = 40;
 
   /**
-   * Creates the store for a manager on a node. A manager on another node can use this store to take over a run.
+   * Creates the store for a manager on a node. A manager on another node can use this store to take
+   * over a run.
    *
    * @param pmxcfs the cluster file system
    */

@@ -15,7 +15,8 @@ import pivm.engine.store.RecordVariants;
 import pivm.proxmox.json.Json;
 
 /**
- * The JSON format of journal records. New versions only add JSON members, and unknown members are ignored.
+ * The JSON format of journal records. New versions only add JSON members, and unknown members are
+ * ignored.
  */
 final class RecordForm {
   private static final RecordCodec CODEC =

@@ -84,7 +84,8 @@ public interface ClusterLock {
 
   /**
    * Acquires the lock immediately, even if another manager holds it; that manager then stops
-   * writing. If that fails, for example because there is no quorum, the caller continues without the lock.
+   * writing. If that fails, for example because there is no quorum, the caller continues without
+   * the lock.
    *
    * @param storeLocked false if another run with the same store may be alive
    * @return a lock that is never lost

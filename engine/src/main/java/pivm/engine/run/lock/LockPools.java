@@ -13,8 +13,8 @@ import pivm.proxmox.ProxmoxException;
 
 /**
  * The resource pools that implement {@link PoolLock}. Proxmox creates and removes pools one at a
- * time under its own lock. It refuses to create a pool whose name is taken or whose parent doesn't exist, and to remove a pool that contains another pool (pve-manager, {@code
- * PVE/API2/Pool.pm}).
+ * time under its own lock. It refuses to create a pool whose name is taken or whose parent doesn't
+ * exist, and to remove a pool that contains another pool (pve-manager, {@code PVE/API2/Pool.pm}).
  */
 final class LockPools {
   private static final String PREFIX = Cluster.LOCK_POOLS;
@@ -103,8 +103,8 @@ final class LockPools {
   }
 
   /**
-   * Returns true if the user isn't allowed to see the pool, in which case the pool is missing from the
-   * list.
+   * Returns true if the user isn't allowed to see the pool, in which case the pool is missing from
+   * the list.
    */
   boolean isHidden(String pool) {
     try {

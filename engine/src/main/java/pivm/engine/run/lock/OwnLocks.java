@@ -8,9 +8,9 @@ import pivm.engine.store.Store;
 import pivm.proxmox.json.Json;
 
 /**
- * Remembers the cluster locks that were acquired, but never released, by runs that used this store. The caller must
- * hold the store's own lock. This guarantees that none of those runs is still alive, so there is no
- * need to wait for their locks to expire.
+ * Remembers the cluster locks that were acquired, but never released, by runs that used this store.
+ * The caller must hold the store's own lock. This guarantees that none of those runs is still
+ * alive, so there is no need to wait for their locks to expire.
  */
 final class OwnLocks {
   private static final String DOCUMENT = "cluster-locks";

@@ -298,7 +298,8 @@ public final class PoolLock implements ClusterLock {
     }
 
     /**
-     * Reads the pool list repeatedly until this pool appears, because other nodes may show it after a short delay; returns null if it never appears.
+     * Reads the pool list repeatedly until this pool appears, because other nodes may show it after
+     * a short delay; returns null if it never appears.
      */
     private LockPools.@Nullable View untilSeen(String pool) throws InterruptedException {
       for (int tries = 0; tries < TRIES_TO_SEE; tries++) {

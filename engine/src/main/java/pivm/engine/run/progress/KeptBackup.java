@@ -10,8 +10,8 @@ import pivm.engine.rails.backup.RequestedBackup;
 /** Reads the log of a step's task to find the backup that the step created. */
 public final class KeptBackup {
   /**
-   * Matches the line in vzdump's log that names the archive: a file path in any folder of the storage, or the
-   * full name on a Proxmox Backup Server.
+   * Matches the line in vzdump's log that names the archive: a file path in any folder of the
+   * storage, or the full name on a Proxmox Backup Server.
    */
   private static final Pattern ARCHIVE =
       Pattern.compile(

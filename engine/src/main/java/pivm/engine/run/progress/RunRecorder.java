@@ -52,7 +52,10 @@ public final class RunRecorder {
     tell(new RunEvent.StepStarted(now(), step.id(), node, command));
   }
 
-  /** Records the fields that a call will change. This must be done before the call's intent is recorded. */
+  /**
+   * Records the fields that a call will change. This must be done before the call's intent is
+   * recorded.
+   */
   public void changing(Step step, List<FieldChange> fields) {
     if (!fields.isEmpty()) {
       write(new JournalRecord.Changing(now(), step.id(), fields));

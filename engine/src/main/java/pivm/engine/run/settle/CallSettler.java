@@ -22,8 +22,9 @@ import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.Upid;
 
 /**
- * Determines the result of a call whose answer was lost. It checks the call's task if that task is known, then the node's task list, and finally the guest's state. An existing guest counts as created by
- * this run only if one of the run's tasks created it.
+ * Determines the result of a call whose answer was lost. It checks the call's task if that task is
+ * known, then the node's task list, and finally the guest's state. An existing guest counts as
+ * created by this run only if one of the run's tasks created it.
  */
 public final class CallSettler {
 
@@ -122,7 +123,8 @@ public final class CallSettler {
           new CallSettlement.Failed(
               gone + ", and the guest is unchanged", "the task had no effect", List.of());
       case UNCLEAR ->
-          new CallSettlement.Unclear(gone + ", and the guest's state doesn't show whether the step succeeded");
+          new CallSettlement.Unclear(
+              gone + ", and the guest's state doesn't show whether the step succeeded");
     };
   }
 

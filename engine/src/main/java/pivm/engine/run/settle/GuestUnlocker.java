@@ -13,8 +13,9 @@ public interface GuestUnlocker {
   boolean unlock(String node, GuestType type, int vmid);
 
   /**
-   * Destroys a VM despite its lock ({@code qm destroy --skiplock}). Removing the lock first could leave an incomplete VM unlocked, and other users might mistake it for a usable VM.
-   * Proxmox offers this for VMs only (pve-container, src/PVE/API2/LXC.pm {@code destroy_vm}).
+   * Destroys a VM despite its lock ({@code qm destroy --skiplock}). Removing the lock first could
+   * leave an incomplete VM unlocked, and other users might mistake it for a usable VM. Proxmox
+   * offers this for VMs only (pve-container, src/PVE/API2/LXC.pm {@code destroy_vm}).
    *
    * @return true if the VM is gone
    */

@@ -10,7 +10,8 @@ import pivm.engine.run.progress.CallSettlement;
 public interface OperationWorker {
 
   /**
-   * Executes the work. The start of the work has already been recorded, and the safety rails have allowed the work.
+   * Executes the work. The start of the work has already been recorded, and the safety rails have
+   * allowed the work.
    *
    * @throws pivm.proxmox.ProxmoxException if Proxmox refuses a call (the step then fails) or is
    *     unreachable (the result must then be determined later)

@@ -19,7 +19,8 @@ import pivm.proxmox.TimeSource;
 import pivm.proxmox.Upid;
 
 /**
- * The services that a worker uses to wait, log and record its progress. Each step has its own context.
+ * The services that a worker uses to wait, log and record its progress. Each step has its own
+ * context.
  */
 public final class WorkContext {
   private static final int LOG_KEPT = 50;

@@ -21,7 +21,9 @@ import org.jspecify.annotations.Nullable;
  * by their owners. Group write permission is accepted if the group is the {@linkplain OwnGroups
  * user's private group}.
  *
- * <p>Java can't read access control lists. If a file has an access control list, its group permissions include the permissions of every user on that list. This is accepted, because only this user or root can have created the list.
+ * <p>Java can't read access control lists. If a file has an access control list, its group
+ * permissions include the permissions of every user on that list. This is accepted, because only
+ * this user or root can have created the list.
  */
 public final class FileTrust {
   /**

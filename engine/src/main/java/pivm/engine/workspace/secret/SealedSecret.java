@@ -51,7 +51,8 @@ public record SealedSecret(SortedSet<Integer> vmids, String key, String value) {
     try {
       form = JsonText.read(new String(content, StandardCharsets.UTF_8)).asObject();
     } catch (JsonText.Malformed other) {
-      throw new IllegalArgumentException("it doesn't specify the guests and the field that it was encrypted for");
+      throw new IllegalArgumentException(
+          "it doesn't specify the guests and the field that it was encrypted for");
     }
     var vmids = new TreeSet<Integer>();
     for (Json vmid : form.get("vmids").elements()) {

@@ -45,7 +45,8 @@ public final class SecretSource implements SecretReader {
   }
 
   /**
-   * Returns a copy that allows only the listed secret references; it is used for manifests from a repository.
+   * Returns a copy that allows only the listed secret references; it is used for manifests from a
+   * repository.
    *
    * @param references allowed references such as {@code env:WEB_PASSWORD}
    */
@@ -122,7 +123,9 @@ public final class SecretSource implements SecretReader {
     ClusterKey known = key.get();
     if (known == null) {
       throw new SecretUnavailable(
-          reference, "this machine has no key for decrypting secrets", "create one: pivm secret init");
+          reference,
+          "this machine has no key for decrypting secrets",
+          "create one: pivm secret init");
     }
     return known.key();
   }

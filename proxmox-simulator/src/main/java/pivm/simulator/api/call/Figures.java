@@ -159,7 +159,10 @@ public final class Figures {
     return report == null ? doc.put("status", "unknown") : told(doc, report, guest, cluster);
   }
 
-  /** Adds the values that come from the latest statistics. All other values reflect the current state. */
+  /**
+   * Adds the values that come from the latest statistics. All other values reflect the current
+   * state.
+   */
   private static Doc told(Doc doc, Statistics.Report report, Guest guest, Cluster cluster) {
     long memory = memory(guest.vmid(), report);
     doc.put("name", report.name()).put("status", report.status());

@@ -10,8 +10,8 @@ import pivm.simulator.state.Strain;
 import pivm.simulator.state.Strain.Resource;
 
 /**
- * Pressure stall information and throughput at a given point in time. The values depend only on the guest and the
- * time, so that the statistics of different time frames agree.
+ * Pressure stall information and throughput at a given point in time. The values depend only on the
+ * guest and the time, so that the statistics of different time frames agree.
  */
 final class Pressure {
   private static final long DAY = 86_400;

@@ -8,7 +8,10 @@ import pivm.simulator.config.GuestConfig;
 import pivm.simulator.config.Kind;
 import pivm.simulator.json.Doc;
 
-/** Converts configuration values to the API's format, in which numeric values are JSON numbers and secrets are masked. */
+/**
+ * Converts configuration values to the API's format, in which numeric values are JSON numbers and
+ * secrets are masked.
+ */
 public final class Values {
   private static final Set<String> QEMU_NUMBERS =
       Set.of(
@@ -82,7 +85,10 @@ public final class Values {
     return raw.isEmpty() ? doc : doc.put("lxc", raw);
   }
 
-  /** Returns the configuration with pending changes merged in, or the current configuration without them. */
+  /**
+   * Returns the configuration with pending changes merged in, or the current configuration without
+   * them.
+   */
   public static Doc config(GuestConfig config, boolean current) {
     var doc = section(config.kind(), config.values());
     if (!current) {

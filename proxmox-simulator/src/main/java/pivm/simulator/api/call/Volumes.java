@@ -30,7 +30,8 @@ public final class Volumes {
   }
 
   /**
-   * Keeps the volume of a removed drive as {@code unusedN}, but destroys a cloud-init drive. If the volume belongs to another guest, a VM drops the reference, while a container keeps it ({@code
+   * Keeps the volume of a removed drive as {@code unusedN}, but destroys a cloud-init drive. If the
+   * volume belongs to another guest, a VM drops the reference, while a container keeps it ({@code
    * vmconfig_register_unused_drive} in QemuServer.pm, {@code vmconfig_apply_pending} in
    * LXC/Config.pm).
    */

@@ -28,7 +28,10 @@ final class BackupApi {
     router.delete("/cluster/backup/{id}", BackupApi::delete);
   }
 
-  /** Returns a job as Proxmox parses it: property strings become objects, and numeric values become JSON numbers. */
+  /**
+   * Returns a job as Proxmox parses it: property strings become objects, and numeric values become
+   * JSON numbers.
+   */
   private static Doc shown(String id, Map<String, String> job) {
     var doc = new Doc().put("id", id).put("type", "vzdump");
     job.forEach((name, value) -> doc.put(name, shownValue(name, value)));
@@ -71,7 +74,10 @@ final class BackupApi {
     return job;
   }
 
-  /** Returns the guests that a job backs up, along with their volumes (pve-manager, PVE/API2/Backup.pm). */
+  /**
+   * Returns the guests that a job backs up, along with their volumes (pve-manager,
+   * PVE/API2/Backup.pm).
+   */
   private static Doc included(Call call) {
     var job = existing(call);
     List<Doc> guests = new ArrayList<>();

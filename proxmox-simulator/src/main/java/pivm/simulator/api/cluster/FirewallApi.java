@@ -17,7 +17,8 @@ import pivm.simulator.state.ApiError;
 
 /**
  * Firewall rules, which are identified by position (pve-firewall, src/PVE/API2/Firewall/Rules.pm).
- * Aliases, IP sets and options are implemented as tables. A guest's rules are stored by VMID, so a request for a nonexistent guest returns an empty list instead of an error.
+ * Aliases, IP sets and options are implemented as tables. A guest's rules are stored by VMID, so a
+ * request for a nonexistent guest returns an empty list instead of an error.
  */
 public final class FirewallApi {
   private static final String GROUPS = "/cluster/firewall/groups";

@@ -16,8 +16,8 @@ import pivm.simulator.state.ApiError;
 import pivm.simulator.state.Settings;
 
 /**
- * {@code /cluster/sdn}: the parts of software-defined networking that can't be simulated just by storing table rows
- * (pve-network, src/PVE/API2/Network/SDN.pm).
+ * {@code /cluster/sdn}: the parts of software-defined networking that can't be simulated just by
+ * storing table rows (pve-network, src/PVE/API2/Network/SDN.pm).
  */
 public final class SdnApi {
   private static final String SDN = "/cluster/sdn";

@@ -14,7 +14,8 @@ import pivm.simulator.settings.Table;
 import pivm.simulator.settings.Tables;
 
 /**
- * Handles calls that only store settings or always return the same answer. If another class implements the same call, that implementation takes precedence.
+ * Handles calls that only store settings or always return the same answer. If another class
+ * implements the same call, that implementation takes precedence.
  */
 public final class SettingsApi {
   private SettingsApi() {}

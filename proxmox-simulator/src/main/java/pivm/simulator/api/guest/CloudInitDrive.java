@@ -16,7 +16,9 @@ import pivm.simulator.state.Cluster;
 import pivm.simulator.state.Guest;
 
 /**
- * The content of a VM's cloud-init drive. The drive is written at each start and on request. If hotplug is enabled for cloud-init, it is also written after each change (qemu-server, src/PVE/QemuServer/Cloudinit.pm).
+ * The content of a VM's cloud-init drive. The drive is written at each start and on request. If
+ * hotplug is enabled for cloud-init, it is also written after each change (qemu-server,
+ * src/PVE/QemuServer/Cloudinit.pm).
  */
 public final class CloudInitDrive {
   private static final long LARGEST = 1 << 20;

@@ -186,8 +186,9 @@ public final class HaApi {
   }
 
   /**
-   * @param timeout time limit for a shutdown; when it expires, a VM is killed, but a container keeps running
-   *     (pve-ha-manager, src/PVE/HA/Resources/PVEVM.pm and PVECT.pm, {@code shutdown})
+   * @param timeout time limit for a shutdown; when it expires, a VM is killed, but a container
+   *     keeps running (pve-ha-manager, src/PVE/HA/Resources/PVEVM.pm and PVECT.pm, {@code
+   *     shutdown})
    */
   static void act(Cluster cluster, HaResource resource, Duration delay, Duration timeout) {
     resource.crmState("queued");
@@ -264,7 +265,8 @@ public final class HaApi {
   }
 
   /**
-   * Returns the number of HA services on a node. The default scheduler chooses nodes based on this number.
+   * Returns the number of HA services on a node. The default scheduler chooses nodes based on this
+   * number.
    */
   private static long load(Cluster cluster, String node, List<String> placed) {
     return Collections.frequency(placed, node)

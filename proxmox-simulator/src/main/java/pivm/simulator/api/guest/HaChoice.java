@@ -15,7 +15,8 @@ import pivm.simulator.state.HaResource;
 import pivm.simulator.state.Node;
 
 /**
- * Chooses the node for an HA resource, based first on the HA rules and then on the number of guests running on each node.
+ * Chooses the node for an HA resource, based first on the HA rules and then on the number of guests
+ * running on each node.
  *
  * @param moved resources that count towards their node's load even if they are to be stopped
  */

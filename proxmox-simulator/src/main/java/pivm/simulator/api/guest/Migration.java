@@ -228,8 +228,8 @@ final class Migration {
   }
 
   /**
-   * If the migration of a running container fails, the container is started again on the original node
-   * (pve-container, src/PVE/LXC/Migrate.pm, final_cleanup).
+   * If the migration of a running container fails, the container is started again on the original
+   * node (pve-container, src/PVE/LXC/Migrate.pm, final_cleanup).
    */
   private void goOn() {
     if (guest.node().equals(from) && !guest.isRunning()) {

@@ -22,7 +22,10 @@ public final class PowerLoss {
 
   private PowerLoss() {}
 
-  /** Takes a node and its guests down. If the cluster keeps its quorum, HA recovers the node's resources. */
+  /**
+   * Takes a node and its guests down. If the cluster keeps its quorum, HA recovers the node's
+   * resources.
+   */
   public static void crash(Cluster cluster, Node node) {
     off(cluster, node);
     cluster.time().after(WATCHDOG, () -> fenceWithoutQuorum(cluster));

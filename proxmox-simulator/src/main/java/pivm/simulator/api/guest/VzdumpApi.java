@@ -121,7 +121,8 @@ public final class VzdumpApi {
 
   /**
    * Rejects a backup if the retention limit has been reached and older backups may not be removed.
-   * Protected backups are exempt from this limit (pve-manager, PVE/VZDump.pm {@code exec_backup_task}).
+   * Protected backups are exempt from this limit (pve-manager, PVE/VZDump.pm {@code
+   * exec_backup_task}).
    */
   private static void checkRetention(Call call, Guest guest, Storage storage) {
     String keep = call.get("prune-backups", storage.options().getOrDefault("prune-backups", ""));

@@ -18,7 +18,8 @@ import pivm.simulator.state.Task;
 
 /**
  * {@code /nodes/{node}/certificates}: the default or custom certificate of a node's web interface
- * (pve-manager, PVE/API2/Certificates.pm and ACME.pm). The simulated ACME authority accepts every domain.
+ * (pve-manager, PVE/API2/Certificates.pm and ACME.pm). The simulated ACME authority accepts every
+ * domain.
  */
 final class CertificateApi {
   private static final String CERTIFICATES = "/nodes/{node}/certificates";

@@ -107,7 +107,8 @@ final class AgentApi {
   }
 
   /**
-   * Returns the root file system, plus a mounted image that is always full, as the images of snap packages are.
+   * Returns the root file system, plus a mounted image that is always full, as the images of snap
+   * packages are.
    */
   private static List<Doc> fileSystems(Guest guest) {
     long total = (guest.bootDiskSize() - guest.unusedDisk()) * 95 / 100;

@@ -169,7 +169,8 @@ public final class QemuConfig {
   }
 
   /**
-   * Sorts tags and removes duplicates. Passwords are left unchanged, because they are only hashed when a configuration is updated.
+   * Sorts tags and removes duplicates. Passwords are left unchanged, because they are only hashed
+   * when a configuration is updated.
    */
   static void normalize(GuestConfig config) {
     var tags = config.get("tags");

@@ -131,7 +131,8 @@ final class QemuRights {
   }
 
   /**
-   * Allows only root to use physical devices, and checks other permissions that depend on the value.
+   * Allows only root to use physical devices, and checks other permissions that depend on the
+   * value.
    */
   void checkDevice(String key, String value) {
     if (call.isRoot()) {

@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
 import pivm.simulator.state.ApiError;
 
 /**
- * Simulates wget on the nodes, including its messages. Files that are served from this machine are actually downloaded;
- * any other file is assumed to exist.
+ * Simulates wget on the nodes, including its messages. Files that are served from this machine are
+ * actually downloaded; any other file is assumed to exist.
  */
 final class Wget {
   private static final Pattern OWN = Pattern.compile("http://(127\\.0\\.0\\.1(:\\d+)?)/.*");

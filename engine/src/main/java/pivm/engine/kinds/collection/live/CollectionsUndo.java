@@ -83,7 +83,8 @@ public record CollectionsUndo(
   }
 
   /**
-   * Merges the plans. Each collection is listed after the collections it refers to, because a referenced object can only be removed after the steps for the referring objects.
+   * Merges the plans. Each collection is listed after the collections it refers to, because a
+   * referenced object can only be removed after the steps for the referring objects.
    */
   private static Plan together(Plan guests, List<CollectionPlanner> planners, Inventory then) {
     List<Change> changes = new ArrayList<>(guests.changes());

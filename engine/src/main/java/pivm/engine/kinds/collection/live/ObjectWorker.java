@@ -28,8 +28,8 @@ import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.json.Json;
 
 /**
- * Creates, changes or removes an object of a collection. Most objects have no digest, so the worker reads the object and
- * reviews the change again right before the call.
+ * Creates, changes or removes an object of a collection. Most objects have no digest, so the worker
+ * reads the object and reviews the change again right before the call.
  */
 public record ObjectWorker(ClusterCollection row, SecretReader secrets) implements OperationWorker {
 

@@ -31,7 +31,8 @@ public final class EntryUpdate {
 
   /**
    * A value may also come from a default in the manifest, in which case removing it from the entry
-   * is not enough. The update therefore runs in rounds: each round checks the result and writes the fields that still differ.
+   * is not enough. The update therefore runs in rounds: each round checks the result and writes the
+   * fields that still differ.
    */
   private static final int ROUNDS = 3;
 
@@ -59,7 +60,10 @@ public final class EntryUpdate {
     this.present = GuestImport.entry(guest, inventory.cluster(), GuestImport.Form.COMPLETE).json();
   }
 
-  /** An entry declares the values that are pending in Proxmox, so the comparison treats pending values as already applied. */
+  /**
+   * An entry declares the values that are pending in Proxmox, so the comparison treats pending
+   * values as already applied.
+   */
   private static Inventory afterRestart(ObservedGuest guest, Inventory inventory) {
     GuestConfig config = guest.config();
     if (config == null || config.pending().isEmpty()) {

@@ -24,7 +24,10 @@ import pivm.engine.model.plan.Planner;
 import pivm.proxmox.config.GuestConfig;
 import pivm.proxmox.json.Json;
 
-/** Adopts existing guests into a manifest, so that the manifest declares their current configuration. */
+/**
+ * Adopts existing guests into a manifest, so that the manifest declares their current
+ * configuration.
+ */
 public final class GuestAdoption {
   private final List<ObservedGuest> guests;
   private final Inventory inventory;

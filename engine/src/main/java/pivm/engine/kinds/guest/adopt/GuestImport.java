@@ -299,8 +299,8 @@ public final class GuestImport {
   }
 
   /**
-   * Declares settings as unset if the guest lacks them but Proxmox or PIVM adds them to new guests by default.
-   * Otherwise, re-creating the guest from this entry would add them.
+   * Declares settings as unset if the guest lacks them but Proxmox or PIVM adds them to new guests
+   * by default. Otherwise, re-creating the guest from this entry would add them.
    */
   private void disableDefaults(Json.Builder options) {
     if (type == GuestType.LXC) {

@@ -102,7 +102,8 @@ final class ConfigSteps {
   }
 
   /**
-   * If a disk's options change as well, the disk is grown first, because the config value that sets the options also includes the disk's size.
+   * If a disk's options change as well, the disk is grown first, because the config value that sets
+   * the options also includes the disk's size.
    */
   private void grow(List<KeyDifference> differences, boolean withOptions) {
     for (KeyDifference difference : differences) {
@@ -172,8 +173,8 @@ final class ConfigSteps {
   }
 
   /**
-   * For each container key that is to be deleted, cancels any pending new value. Deleting a key doesn't
-   * remove its pending value (pve-container, src/PVE/LXC/Config.pm, update_pct_config and
+   * For each container key that is to be deleted, cancels any pending new value. Deleting a key
+   * doesn't remove its pending value (pve-container, src/PVE/LXC/Config.pm, update_pct_config and
    * vmconfig_apply_pending).
    */
   private void revert(SortedSet<String> delete) {

@@ -297,7 +297,10 @@ public final class GuestChangePlanner {
         unseen);
   }
 
-  /** Mentions the automatic rollback in the plan, since approving the change also approves the rollback. */
+  /**
+   * Mentions the automatic rollback in the plan, since approving the change also approves the
+   * rollback.
+   */
   private void announceRollback() {
     GuestHealth health = desired.health();
     if (health != null && observed.running() && desired.power() != Power.STOPPED) {

@@ -20,7 +20,8 @@ import pivm.engine.rails.move.MigrationObstacles.Hindrance;
 import pivm.proxmox.config.GuestConfig;
 
 /**
- * Checks if a guest can be migrated to the node that its manifest pins it to, and determines which settings must change first.
+ * Checks if a guest can be migrated to the node that its manifest pins it to, and determines which
+ * settings must change first.
  */
 final class PinnedNode {
   private final DesiredGuest desired;

@@ -46,7 +46,10 @@ public final class PlacementPlanner {
     this.obstacles = obstacles;
   }
 
-  /** Creates a planner for a guest that doesn't exist yet. The guest's pool is set when the guest is created. */
+  /**
+   * Creates a planner for a guest that doesn't exist yet. The guest's pool is set when the guest is
+   * created.
+   */
   public PlacementPlanner(
       DesiredGuest desired,
       StepChain chain,

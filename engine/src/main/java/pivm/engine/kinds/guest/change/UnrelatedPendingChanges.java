@@ -14,7 +14,8 @@ import pivm.proxmox.GuestType;
 import pivm.proxmox.config.GuestConfig;
 
 /**
- * Reports pending changes in Proxmox that are unrelated to the guest's entry. They matter because the next restart applies them too.
+ * Reports pending changes in Proxmox that are unrelated to the guest's entry. They matter because
+ * the next restart applies them too.
  */
 final class UnrelatedPendingChanges {
   private final DesiredGuest desired;

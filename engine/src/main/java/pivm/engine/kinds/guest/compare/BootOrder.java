@@ -47,7 +47,8 @@ public final class BootOrder {
   }
 
   /**
-   * Adds the changes to the steps. The boot order is set in a separate call if Proxmox would also change the order automatically.
+   * Adds the changes to the steps. The boot order is set in a separate call if Proxmox would also
+   * change the order automatically.
    */
   public void configure(
       Map<String, Setting> set,

@@ -94,7 +94,8 @@ public final class GuestDiff {
   }
 
   /**
-   * The guest's name. The config takes precedence over the cluster's resource list, which is updated with a delay.
+   * The guest's name. The config takes precedence over the cluster's resource list, which is
+   * updated with a delay.
    */
   public static String nameOf(ObservedGuest guest) {
     GuestConfig config = guest.config();
@@ -127,7 +128,8 @@ public final class GuestDiff {
   }
 
   /**
-   * Reports the parts of a config value that the guest's entry doesn't declare and that must not be removed without approval.
+   * Reports the parts of a config value that the guest's entry doesn't declare and that must not be
+   * removed without approval.
    */
   private void reportOmittedParts(
       GuestKey key, String name, String declared, List<KeyDifference> found) {
@@ -150,7 +152,8 @@ public final class GuestDiff {
   }
 
   /**
-   * True if the config has exactly the declared text. This is the common case, and checking for it first avoids parsing the value.
+   * True if the config has exactly the declared text. This is the common case, and checking for it
+   * first avoids parsing the value.
    */
   private boolean isIdentical(String name, Setting declared) {
     return declared instanceof Setting.Value(String text)

@@ -9,7 +9,10 @@ import pivm.proxmox.config.GuestConfig;
 import pivm.proxmox.config.ProxmoxWrittenParts;
 import pivm.proxmox.schema.GuestKey;
 
-/** Decides what to do with the parts of a config value that the guest's entry leaves out when it declares the key. */
+/**
+ * Decides what to do with the parts of a config value that the guest's entry leaves out when it
+ * declares the key.
+ */
 public final class OmittedParts {
 
   /** The action for an undeclared part. */

@@ -23,7 +23,8 @@ import pivm.proxmox.schema.GuestKey;
 import pivm.proxmox.schema.GuestKeys;
 
 /**
- * Finds config keys that a guest has but its entry doesn't declare. Keys that Proxmox or PIVM set when the guest was created are ignored; only keys that were added later count.
+ * Finds config keys that a guest has but its entry doesn't declare. Keys that Proxmox or PIVM set
+ * when the guest was created are ignored; only keys that were added later count.
  */
 final class UndeclaredKeys {
 
@@ -94,7 +95,8 @@ final class UndeclaredKeys {
   }
 
   /**
-   * Returns the undeclared keys in order. Each key maps to true if it is to be removed, or to false if it is only reported.
+   * Returns the undeclared keys in order. Each key maps to true if it is to be removed, or to false
+   * if it is only reported.
    */
   SortedMap<String, Boolean> found() {
     var found = new TreeMap<String, Boolean>();
@@ -127,7 +129,8 @@ final class UndeclaredKeys {
   }
 
   /**
-   * True for a disk that a manifest can't express. Such a disk was already reported when the guest was imported.
+   * True for a disk that a manifest can't express. Such a disk was already reported when the guest
+   * was imported.
    */
   private boolean isUnreadable(GuestKey key, String name, String value) {
     return key.holdsVolume()

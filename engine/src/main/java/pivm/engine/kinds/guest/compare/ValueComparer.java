@@ -62,7 +62,8 @@ final class ValueComparer {
   }
 
   /**
-   * A property string that contains only default values doesn't require a change, unless it adds a device.
+   * A property string that contains only default values doesn't require a change, unless it adds a
+   * device.
    */
   private boolean defaultsOnly(String declared) {
     return !key.numbered() && ValueComparison.normalParts(key, declared).isEmpty();

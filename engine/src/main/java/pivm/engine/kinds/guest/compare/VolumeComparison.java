@@ -97,7 +97,9 @@ record VolumeComparison(GuestType type, DiskFormats formats, boolean running) {
             List.of(new FieldChange(name + ".storage", from, to, effect, why))));
   }
 
-  /** A TPM state volume uses the raw format unless another format was chosen when it was created. */
+  /**
+   * A TPM state volume uses the raw format unless another format was chosen when it was created.
+   */
   private @Nullable String format(String name, DiskSetting declared) {
     return name.equals("tpmstate0")
         ? null

@@ -21,8 +21,8 @@ final class CreationParameters {
   private static final long DEFAULT_BYTES = 8L << 30;
 
   /**
-   * Proxmox ignores the requested size for EFI and TPM disks and uses this fixed size instead (qemu-server,
-   * QemuServer/OVMF.pm).
+   * Proxmox ignores the requested size for EFI and TPM disks and uses this fixed size instead
+   * (qemu-server, QemuServer/OVMF.pm).
    */
   private static final long FIRMWARE_BYTES = 1L << 30;
 

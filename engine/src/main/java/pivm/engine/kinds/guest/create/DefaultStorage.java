@@ -10,15 +10,17 @@ import pivm.engine.model.manifest.DesiredGuest;
 import pivm.proxmox.GuestType;
 
 /**
- * Finds storages that suit the disks of all new guests: such a storage is thin-provisioned, can hold both VMs and containers, and supports snapshots of both (pve-storage, {@code volume_has_feature} of each
- * plugin; containers on a directory storage have no snapshots).
+ * Finds storages that suit the disks of all new guests: such a storage is thin-provisioned, can
+ * hold both VMs and containers, and supports snapshots of both (pve-storage, {@code
+ * volume_has_feature} of each plugin; containers on a directory storage have no snapshots).
  */
 public final class DefaultStorage {
   private static final Set<String> SUITABLE = Set.of("lvmthin", "zfspool", "rbd", "btrfs");
   private static final Set<String> DISKS = Set.of("images", "rootdir");
 
   /**
-   * Returns the suitable storages, best first. They are ranked by the number of nodes they are available on, then by whether they are shared, then by free space.
+   * Returns the suitable storages, best first. They are ranked by the number of nodes they are
+   * available on, then by whether they are shared, then by free space.
    */
   public static List<String> suggestions(Inventory inventory) {
     return inventory.storages().values().stream()

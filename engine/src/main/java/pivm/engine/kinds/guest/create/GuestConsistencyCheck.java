@@ -17,7 +17,8 @@ import pivm.proxmox.GuestType;
 import pivm.proxmox.config.GuestConfig;
 
 /**
- * Rejects plans that would leave a guest with incompatible settings, including undeclared ones. Also rejects plans that would start a VM with more processors than its node has.
+ * Rejects plans that would leave a guest with incompatible settings, including undeclared ones.
+ * Also rejects plans that would start a VM with more processors than its node has.
  */
 final class GuestConsistencyCheck {
   private GuestConsistencyCheck() {}

@@ -23,7 +23,8 @@ final class MemoryHotplug {
   private MemoryHotplug() {}
 
   /**
-   * Returns the plan, or an obstacle if the VM's config is invalid and the plan would start the VM or change its memory.
+   * Returns the plan, or an obstacle if the VM's config is invalid and the plan would start the VM
+   * or change its memory.
    *
    * @param after the guest after the plan; null if not known
    */

@@ -112,7 +112,10 @@ final class PredictedGuest {
     };
   }
 
-  /** Returns the declared disk in config format. If no size is declared, the disk keeps its current size. */
+  /**
+   * Returns the declared disk in config format. If no size is declared, the disk keeps its current
+   * size.
+   */
   private static String disk(
       DesiredGuest guest, String key, String text, @Nullable String present) {
     DiskSetting disk = DiskSetting.parse(guest.type(), key, text);

@@ -172,7 +172,8 @@ final class FormerConfig {
   }
 
   /**
-   * Restores a removed key. A detached disk's volume still exists as an unused disk, unless the volume was also deleted.
+   * Restores a removed key. A detached disk's volume still exists as an unused disk, unless the
+   * volume was also deleted.
    */
   private void removed(@Nullable GuestKey key, String name, String before) {
     if (key == null || !key.holdsVolume()) {

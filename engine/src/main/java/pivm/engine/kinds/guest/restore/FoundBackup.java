@@ -69,7 +69,10 @@ public record FoundBackup(Storage.Volume volume, String node, boolean shared) {
     return volume.id().substring(0, volume.id().indexOf(':'));
   }
 
-  /** Returns this backup as seen from the given node, or returns it unchanged if that node can't read it. */
+  /**
+   * Returns this backup as seen from the given node, or returns it unchanged if that node can't
+   * read it.
+   */
   public FoundBackup preferring(String other, Inventory inventory) {
     Storage holder = inventory.storage(storage());
     return shared && holder != null && holder.onNode(other) && inventory.online(other)

@@ -59,9 +59,11 @@ public record GuestCopy(GuestConfig saved, @Nullable String storage) {
   }
 
   /**
-   * Returns the parameters of the restore. Every network card is specified in full. The option {@code unique} is not used, because it would give a container the cards from its backup, regardless of
-   * the parameters (pve-container, src/PVE/LXC/Create.pm {@code sanitize_and_merge_config}). If a
-   * container's disks are specified explicitly, Proxmox doesn't restore its bind mounts.
+   * Returns the parameters of the restore. Every network card is specified in full. The option
+   * {@code unique} is not used, because it would give a container the cards from its backup,
+   * regardless of the parameters (pve-container, src/PVE/LXC/Create.pm {@code
+   * sanitize_and_merge_config}). If a container's disks are specified explicitly, Proxmox doesn't
+   * restore its bind mounts.
    *
    * @param card changes each network card
    */
@@ -183,7 +185,10 @@ public record GuestCopy(GuestConfig saved, @Nullable String storage) {
     return null;
   }
 
-  /** A container gets an empty volume for a mount point that the backup lacks; a VM gets no volume for a missing disk. */
+  /**
+   * A container gets an empty volume for a mount point that the backup lacks; a VM gets no volume
+   * for a missing disk.
+   */
   private List<GuestDisk> disks() {
     return GuestDisk.of(saved).stream()
         .filter(disk -> disk.setting() != null)

@@ -40,7 +40,9 @@ import pivm.proxmox.GuestType;
 
 /**
  * Plans the re-creation of a guest from its manifest, at a user's request. An existing guest is
- * backed up and destroyed first. Proxmox destroys all volumes together with their guest, so the data disks are first moved to a keeper (an empty guest created for this purpose). They are moved back afterwards.
+ * backed up and destroyed first. Proxmox destroys all volumes together with their guest, so the
+ * data disks are first moved to a keeper (an empty guest created for this purpose). They are moved
+ * back afterwards.
  */
 public final class RecreationPlanner {
   private final int vmid;

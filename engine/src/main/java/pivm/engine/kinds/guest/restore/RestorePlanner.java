@@ -36,8 +36,9 @@ import pivm.proxmox.config.GuestConfig;
 
 /**
  * Plans the restore of a guest from a backup, at a user's request. An existing guest is backed up
- * first, and then destroyed. If it uses HA or replication, it is overwritten instead of being destroyed. Unless the restore is live,
- * the guest is left stopped, and the memory check happens when it is started.
+ * first, and then destroyed. If it uses HA or replication, it is overwritten instead of being
+ * destroyed. Unless the restore is live, the guest is left stopped, and the memory check happens
+ * when it is started.
  */
 public record RestorePlanner(int vmid, RestoreOptions choices) {
 

@@ -18,8 +18,8 @@ import pivm.proxmox.json.Json;
 
 /**
  * Finds the files that the guests of a cluster use: in their current configuration, in pending
- * changes and in snapshots. If the same file is visible on several storages, it counts as used on each of
- * them.
+ * changes and in snapshots. If the same file is visible on several storages, it counts as used on
+ * each of them.
  */
 final class GuestUses {
   private static final List<String> PLACE =

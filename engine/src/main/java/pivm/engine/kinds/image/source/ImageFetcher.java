@@ -25,7 +25,10 @@ import pivm.proxmox.TimeSource;
 public final class ImageFetcher {
   private static final int TRIES_WITHOUT_PROGRESS = 4;
 
-  /** The amount of disk space that is always kept free, so that the state folder can still be written. */
+  /**
+   * The amount of disk space that is always kept free, so that the state folder can still be
+   * written.
+   */
   private static final long SPARE = 64L << 20;
 
   /** Maximum size of a file if the server doesn't report its length. */
@@ -278,7 +281,8 @@ public final class ImageFetcher {
 
   private void checkRemainingSpace(String shown) throws IOException {
     if (cache.free() < SPARE) {
-      throw new IOException(shown + ": No space left on device, apart from the space that PIVM keeps in reserve");
+      throw new IOException(
+          shown + ": No space left on device, apart from the space that PIVM keeps in reserve");
     }
   }
 

@@ -30,7 +30,8 @@ import pivm.engine.observe.Observer;
 import pivm.proxmox.Proxmox;
 
 /**
- * Reads the current state for comparison with the declared images. This covers the storages, the sources, and any guests that use files that are to be deleted.
+ * Reads the current state for comparison with the declared images. This covers the storages, the
+ * sources, and any guests that use files that are to be deleted.
  */
 public final class ImageKind implements KindObserver {
   private final DesiredImages declared;

@@ -9,8 +9,9 @@ import pivm.engine.run.work.WorkContext;
 import pivm.engine.run.work.WorkEnd;
 
 /**
- * Uploads and deletes images. Never writes to a file name that is already in use: Proxmox overwrites files without
- * warning, and would compare a decompressed file with the checksum of its archive.
+ * Uploads and deletes images. Never writes to a file name that is already in use: Proxmox
+ * overwrites files without warning, and would compare a decompressed file with the checksum of its
+ * archive.
  */
 public final class ImageWorker implements OperationWorker {
   private final ImageDeletion deletions;

@@ -11,7 +11,8 @@ import pivm.engine.store.Store;
 import pivm.proxmox.json.Json;
 
 /**
- * The result of the last check of the image sources. It is stored so that the images' state can be shown without checking again.
+ * The result of the last check of the image sources. It is stored so that the images' state can be
+ * shown without checking again.
  *
  * @param there number of files that are as declared
  * @param missing number of files to download or update

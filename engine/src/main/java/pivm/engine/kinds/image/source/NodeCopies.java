@@ -10,8 +10,8 @@ import pivm.proxmox.command.NodeShell;
 
 /**
  * Copies files with shell commands on the node if the connection to Proxmox doesn't support
- * uploads. The file is written under a hidden name, verified by checksum and then renamed, so that the
- * final name always refers to a complete file.
+ * uploads. The file is written under a hidden name, verified by checksum and then renamed, so that
+ * the final name always refers to a complete file.
  */
 final class NodeCopies {
   private static final Duration LONGEST = Duration.ofHours(2);

@@ -8,8 +8,8 @@ import pivm.proxmox.ApiCall;
 import pivm.proxmox.ProxmoxException;
 
 /**
- * Lets nodes download files from the web. If a node can't download a file, PIVM downloads and uploads the file
- * itself.
+ * Lets nodes download files from the web. If a node can't download a file, PIVM downloads and
+ * uploads the file itself.
  */
 final class NodeDownloads {
   private final NodeFetcher nodes;
@@ -46,8 +46,9 @@ final class NodeDownloads {
   }
 
   /**
-   * Checks the URL from the node first, since a download that fails is retried and takes a long time. If this check
-   * fails for any reason, PIVM transfers the file itself. That transfer also shows whether the node is reachable.
+   * Checks the URL from the node first, since a download that fails is retried and takes a long
+   * time. If this check fails for any reason, PIVM transfers the file itself. That transfer also
+   * shows whether the node is reachable.
    */
   private static UrlCheck checkUrl(
       ImageOperation.Download download, String node, WorkContext context) {

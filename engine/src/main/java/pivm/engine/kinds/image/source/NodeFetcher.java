@@ -75,7 +75,10 @@ final class NodeFetcher {
       this.context = context;
     }
 
-    /** Reports the progress found in an output line; returns true if the line contained progress information. */
+    /**
+     * Reports the progress found in an output line; returns true if the line contained progress
+     * information.
+     */
     boolean point(String line) {
       WgetProgress.@Nullable Point point = progress.read(line);
       if (point != null && point.done() > most) {

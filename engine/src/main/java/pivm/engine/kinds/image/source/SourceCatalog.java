@@ -28,7 +28,9 @@ final class SourceCatalog {
   private final @Nullable String node;
   private final Map<String, List<Json.Obj>> lists = new ConcurrentHashMap<>();
 
-  /** Provides information about stored files, which can make it unnecessary to query their source. */
+  /**
+   * Provides information about stored files, which can make it unnecessary to query their source.
+   */
   interface Known {
     /**
      * True if the file is stored everywhere it is declared and the source doesn't have to be asked.

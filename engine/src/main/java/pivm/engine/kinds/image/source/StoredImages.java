@@ -120,8 +120,8 @@ final class StoredImages {
   }
 
   /**
-   * Waits until the file stops growing. Another PIVM instance may be writing the same file, which Proxmox
-   * doesn't prevent.
+   * Waits until the file stops growing. Another PIVM instance may be writing the same file, which
+   * Proxmox doesn't prevent.
    */
   private @Nullable Long written(String volume, String node, long from, WorkContext context) {
     long size = from;

@@ -12,7 +12,8 @@ import java.util.concurrent.LinkedBlockingDeque;
 import pivm.engine.model.manifest.Checksum;
 
 /**
- * Computes a checksum in a separate thread, in parallel with reading and writing. Only one thread may borrow buffers with {@link #buffer}. Each buffer is reused once its content has been hashed.
+ * Computes a checksum in a separate thread, in parallel with reading and writing. Only one thread
+ * may borrow buffers with {@link #buffer}. Each buffer is reused once its content has been hashed.
  */
 final class StreamHasher implements AutoCloseable {
   static final int BUFFER = 1 << 18;

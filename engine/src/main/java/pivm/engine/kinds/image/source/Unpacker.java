@@ -11,8 +11,8 @@ import pivm.engine.kinds.image.Compression;
 import pivm.engine.model.manifest.Checksum;
 
 /**
- * Decompresses files. Gzip is handled in Java. Other formats are handled by Debian's command-line tools, which are
- * faster than any Java library and always support the current format.
+ * Decompresses files. Gzip is handled in Java. Other formats are handled by Debian's command-line
+ * tools, which are faster than any Java library and always support the current format.
  */
 final class Unpacker {
 

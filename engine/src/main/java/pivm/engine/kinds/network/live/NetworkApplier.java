@@ -18,7 +18,8 @@ import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.Upid;
 
 /**
- * Applies pending changes: arms the automatic rollback, reloads the network, opens a new connection and confirms the change. If PIVM fails at any point, the node reverts the change on its own.
+ * Applies pending changes: arms the automatic rollback, reloads the network, opens a new connection
+ * and confirms the change. If PIVM fails at any point, the node reverts the change on its own.
  */
 final class NetworkApplier {
   private static final Duration PAUSE = Duration.ofSeconds(1);

@@ -79,8 +79,8 @@ final class NetworkStaging {
   }
 
   /**
-   * Returns the network configuration as it is without pending changes. Reverts any pending changes that PIVM made
-   * earlier.
+   * Returns the network configuration as it is without pending changes. Reverts any pending changes
+   * that PIVM made earlier.
    */
   private NodeNetwork withoutOwnChanges(NetworkOperation.Stage stage)
       throws Wrong, InterruptedException {
@@ -165,8 +165,8 @@ final class NetworkStaging {
   }
 
   /**
-   * Reverts a partial write unless someone else has also made changes; returns null if nothing is left
-   * pending.
+   * Reverts a partial write unless someone else has also made changes; returns null if nothing is
+   * left pending.
    */
   private @Nullable String takeBack(NetworkOperation.Stage stage, NodeNetwork before, int done)
       throws InterruptedException {

@@ -55,8 +55,8 @@ public record EntryEdit(int vmid, List<String> path, @Nullable Json value) {
   }
 
   /**
-   * Applies the edits to the entries of declared guests. If all guests of a range get the same value, the value
-   * is written only once.
+   * Applies the edits to the entries of declared guests. If all guests of a range get the same
+   * value, the value is written only once.
    *
    * @throws IllegalArgumentException if the text isn't a manifest
    */

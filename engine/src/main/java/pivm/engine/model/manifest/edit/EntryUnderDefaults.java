@@ -114,7 +114,10 @@ public final class EntryUnderDefaults {
     return fitted.object();
   }
 
-  /** These fields create a cloud-init drive, and so does the {@code cloud_init} group itself unless it is disabled. */
+  /**
+   * These fields create a cloud-init drive, and so does the {@code cloud_init} group itself unless
+   * it is disabled.
+   */
   private static void impliedDrive(Map<String, JsonTree.Member> fields) {
     JsonTree.Member group = fields.get("cloud_init");
     boolean implied =

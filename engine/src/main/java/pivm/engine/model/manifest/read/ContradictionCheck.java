@@ -16,7 +16,8 @@ import pivm.proxmox.schema.GuestKey;
 import pivm.proxmox.schema.GuestKeys;
 
 /**
- * Finds settings of a guest that are valid individually but not in combination: Proxmox would reject them, the guest wouldn't start, or data would be lost.
+ * Finds settings of a guest that are valid individually but not in combination: Proxmox would
+ * reject them, the guest wouldn't start, or data would be lost.
  *
  * @param keys the conflicting config keys, the most important one first
  * @param message the problem and its solution, starting with that key
@@ -57,8 +58,8 @@ public record ContradictionCheck(List<String> keys, String message) {
   }
 
   /**
-   * Proxmox rejects this combination in an update, and a VM created with this combination can't be changed later
-   * (API2/Qemu.pm).
+   * Proxmox rejects this combination in an update, and a VM created with this combination can't be
+   * changed later (API2/Qemu.pm).
    */
   private static void balloon(Map<String, String> settings, List<ContradictionCheck> found) {
     Long balloon = number(settings.get("balloon"));

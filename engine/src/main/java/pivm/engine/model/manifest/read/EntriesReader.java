@@ -17,7 +17,10 @@ import pivm.proxmox.GuestType;
 
 /** Reads the guests from all files, and finds conflicts between them. */
 final class EntriesReader {
-  /** This placeholder is used for an entry without a VMID, so that the rest of the entry can be checked. */
+  /**
+   * This placeholder is used for an entry without a VMID, so that the rest of the entry can be
+   * checked.
+   */
   private static final int SOME_VMID = 999_999_999;
 
   private final KnownKeys keys;

@@ -73,7 +73,8 @@ public record EntryLayers(JsonTree.Obj entry, List<EntryLayer> all) {
   }
 
   /**
-   * True if the field doesn't accept null as a value, so that null merely resets a lower layer's value.
+   * True if the field doesn't accept null as a value, so that null merely resets a lower layer's
+   * value.
    */
   private static boolean onlyTakesBack(@Nullable SchemaField field, JsonTree.Member member) {
     return field != null && !field.nullable() && member.value() instanceof JsonTree.Nothing;

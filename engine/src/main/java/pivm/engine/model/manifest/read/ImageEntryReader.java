@@ -16,7 +16,9 @@ import pivm.engine.text.JsonTree;
 final class ImageEntryReader {
   static final String VERSION = "${version}";
 
-  /** Unencrypted HTTP over a network. Downloads from this machine can't be tampered with in transit. */
+  /**
+   * Unencrypted HTTP over a network. Downloads from this machine can't be tampered with in transit.
+   */
   private static final Pattern PLAIN_HTTP =
       Pattern.compile("^http://(?!(?:localhost|127\\.[0-9.]+|\\[::1\\])(?:[:/]|$))");
 
@@ -130,7 +132,8 @@ final class ImageEntryReader {
       if (other != null) {
         found.error(
             other.start(),
-            other.name() + " is only used to find the newest version; remove either this field or url");
+            other.name()
+                + " is only used to find the newest version; remove either this field or url");
       }
       return pinned(url, version);
     }
@@ -196,7 +199,8 @@ final class ImageEntryReader {
   }
 
   /**
-   * Returns the regular expression with the pinned version filled in, or with a regex group in place of the version.
+   * Returns the regular expression with the pinned version filled in, or with a regex group in
+   * place of the version.
    */
   private @Nullable String pattern(JsonTree.Member member, @Nullable String version) {
     String text = reader.text(member);

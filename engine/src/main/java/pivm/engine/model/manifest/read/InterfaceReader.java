@@ -136,7 +136,10 @@ final class InterfaceReader {
     return member;
   }
 
-  /** Accepts an address with a netmask if together they match the {@code cidr} field. Proxmox prints both. */
+  /**
+   * Accepts an address with a netmask if together they match the {@code cidr} field. Proxmox prints
+   * both.
+   */
   private void address(String suffix, String cidr) {
     JsonTree.Member member = members.get("address" + suffix);
     String address = member == null ? null : member.value().scalar();
@@ -342,7 +345,10 @@ final class InterfaceReader {
     gateway("cidr6", "gateway6");
   }
 
-  /** Proxmox lists this setting if the file contains it, but drops the setting when rewriting the file. */
+  /**
+   * Proxmox lists this setting if the file contains it, but drops the setting when rewriting the
+   * file.
+   */
   private void idle(String name, String modes) {
     if (set.remove(name) != null) {
       findings.warning(at(name), name + " only applies to " + modes + " and has no effect here");

@@ -16,7 +16,8 @@ import pivm.engine.model.manifest.schema.NearestName;
 /** Checks the {@code needs} of all entries together, since they may be in different files. */
 public final class NeedsCheck {
   /**
-   * Adds the findings only if the manifest has no other errors, because an entry with errors is left out and would appear to be undeclared.
+   * Adds the findings only if the manifest has no other errors, because an entry with errors is
+   * left out and would appear to be undeclared.
    */
   public static ReadManifest<DesiredState> add(ReadManifest<DesiredState> read) {
     if (read.hasErrors()) {
@@ -71,7 +72,9 @@ public final class NeedsCheck {
               "needs refers to "
                   + name
                   + ", which is not declared"
-                  + (hint.isEmpty() ? "; declare it (pivm import), or remove it from needs" : hint)));
+                  + (hint.isEmpty()
+                      ? "; declare it (pivm import), or remove it from needs"
+                      : hint)));
     } else if (vmids.stream()
         .allMatch(vmid -> entry(desired, vmid).power() == DesiredGuest.Power.ABSENT)) {
       findings.add(

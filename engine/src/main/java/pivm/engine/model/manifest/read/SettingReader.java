@@ -98,7 +98,10 @@ public final class SettingReader {
     return MemoryKeys.inMib(key.pattern(), text);
   }
 
-  /** Any value is accepted for an existing guest, except that a leading sign always means a relative amount. */
+  /**
+   * Any value is accepted for an existing guest, except that a leading sign always means a relative
+   * amount.
+   */
   private @Nullable Setting amountAsFound(String key, String problem, JsonTree value, String text) {
     if (text.startsWith("+")) {
       findings.error(value.start(), problem);

@@ -118,7 +118,8 @@ public final class GuestSchema {
   }
 
   /**
-   * Returns the restrictions for one guest type: only that type's options are allowed, and the other type's fields are rejected.
+   * Returns the restrictions for one guest type: only that type's options are allowed, and the
+   * other type's fields are rejected.
    */
   private static Json.Obj only(GuestType type) {
     var properties = Json.object();

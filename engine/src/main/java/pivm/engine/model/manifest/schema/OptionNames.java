@@ -38,7 +38,8 @@ public final class OptionNames {
   }
 
   /**
-   * Returns the reason why a key does not belong in options, even if Proxmox knows it; null if the key belongs there.
+   * Returns the reason why a key does not belong in options, even if Proxmox knows it; null if the
+   * key belongs there.
    */
   public @Nullable String misplaced(String name) {
     String refused = REFUSED.get(name);
