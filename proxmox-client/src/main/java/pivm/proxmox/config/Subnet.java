@@ -77,4 +77,20 @@ public record Subnet(String address, int prefix) {
   public String toString() {
     return address + "/" + prefix;
   }
+
+  /** Replaces the netmask in a text such as 10.0.0.2/255.255.255.0 with its prefix length. */
+  public static String withPrefixLength(String text) {
+    int slash = text.indexOf('/');
+    String mask = slash < 0 ? null : address(text.substring(slash + 1));
+    if (mask == null || mask.indexOf(':') >= 0) {
+      return text;
+    }
+    long bits = 0;
+    for (String part : mask.split("\\.")) {
+      bits = bits << 8 | Integer.parseInt(part);
+    }
+    int prefix = Long.bitCount(bits);
+    boolean whole = bits == (0xFFFF_FFFFL << (32 - prefix) & 0xFFFF_FFFFL);
+    return whole ? text.substring(0, slash + 1) + prefix : text;
+  }
 }

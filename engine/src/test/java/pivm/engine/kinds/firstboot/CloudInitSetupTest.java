@@ -100,7 +100,7 @@ class CloudInitSetupTest {
   @Test
   void withoutAGuestAgentItIsToldThatNobodyKnows() throws InterruptedException {
     world.manifest(WEB.replace("\"agent\": 1", "\"onboot\": 1"));
-    assertThat(world.plan().plan().changes().toString()).contains("its result can't be checked");
+    assertThat(world.plan().plan().changes().toString()).contains("the result can't be checked");
     RunResult result = world.apply();
     assertThat(result.succeeded()).isTrue();
     assertThat(result.steps().getLast().message()).contains("its result is unknown");

@@ -254,7 +254,9 @@ final class InterfaceReader {
   private @Nullable String text(JsonTree.Member member) {
     String written = member.value().scalar();
     boolean dotted =
-        written != null && member.name().startsWith("cidr") && !written.equals(plain(written));
+        written != null
+            && member.name().startsWith("cidr")
+            && !written.equals(Subnet.withPrefixLength(written));
     String text = dotted ? written : reader.text(member);
     if (text == null) {
       return null;
@@ -276,7 +278,7 @@ final class InterfaceReader {
   }
 
   private @Nullable String subnet(JsonTree.Member member, String text, boolean six) {
-    Subnet subnet = Subnet.parse(plain(text));
+    Subnet subnet = Subnet.parse(Subnet.withPrefixLength(text));
     if (subnet == null || subnet.isV6() != six) {
       findings.error(
           member.value().start(),
@@ -289,22 +291,6 @@ final class InterfaceReader {
       return null;
     }
     return subnet.toString();
-  }
-
-  /** Converts a netmask such as 255.255.255.0 to a prefix length. */
-  private static String plain(String text) {
-    int slash = text.indexOf('/');
-    String mask = slash < 0 ? null : Subnet.address(text.substring(slash + 1));
-    if (mask == null || mask.indexOf(':') >= 0) {
-      return text;
-    }
-    long bits = 0;
-    for (String part : mask.split("\\.")) {
-      bits = bits << 8 | Integer.parseInt(part);
-    }
-    int prefix = Long.bitCount(bits);
-    boolean whole = bits == (0xFFFF_FFFFL << (32 - prefix) & 0xFFFF_FFFFL);
-    return whole ? text.substring(0, slash + 1) + prefix : text;
   }
 
   private static String family(boolean six) {

@@ -50,7 +50,7 @@ class RecreationPlannerTest {
     assertThat(refusal(recreate(world(), vm("").replace("local-lvm", "nowhere"))))
         .contains("storage 'nowhere' doesn't exist");
     assertThat(refusal(recreate(world().stoppedContainer(310, ROOT), vm(""))))
-        .startsWith("it is not the vm 310 db of the manifest");
+        .startsWith("it is not the vm 310 db that the manifest declares");
   }
 
   @Test
