@@ -75,7 +75,7 @@ class TranscriptTest {
     Matcher id = PLAN.matcher(answer);
     assertThat(id.find()).as(answer).isTrue();
     person.approve(id.group(1));
-    said.append("\nThe user looks at it and types `yes`: `pivm approve ")
+    said.append("\nThe user reviews the plan and types `yes` after running `pivm approve ")
         .append(shown(id.group(1)))
         .append("`\n");
     assertThat(call(client, "apply_plan", "{'plan': '" + id.group(1) + "'}")).contains(": done");

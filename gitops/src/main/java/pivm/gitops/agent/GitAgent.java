@@ -222,7 +222,7 @@ public final class GitAgent {
     }
   }
 
-  /** Returns the difference between the newest and the applied commit. */
+  /** Returns the differences between the latest commit and the one last applied. */
   private CommitDifference delta(
       CommitTree next, DesiredState now, CommitTree before, DesiredState was, AgentState state)
       throws CommitRefusal, IOException {

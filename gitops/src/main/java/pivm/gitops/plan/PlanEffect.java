@@ -70,7 +70,7 @@ final class PlanEffect {
           .forEach(one -> causes.add(one.getKey() + " (" + what(one.getValue()) + ")"));
     }
     return causes.isEmpty()
-        ? "The cluster or a manifest has changed since it was planned; look for manual changes and commits."
+        ? "The cluster or a manifest has changed since the plan was made; check for manual changes and commits."
         : "Since it was planned, other runs have changed "
             + NameList.some(causes.stream().distinct().toList(), MOST_NAMED)
             + ".";

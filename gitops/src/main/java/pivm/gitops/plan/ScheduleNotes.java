@@ -54,7 +54,7 @@ public record ScheduleNotes(Workspace site) {
     }
     return (manifest.rebootSaid()
             ? "Scheduled updates reboot nodes without asking."
-            : "As long as reboot is not set, a node only reboots after a person has approved it.")
+            : "Unless the reboot option is set, each node reboot needs approval.")
         + " For updates without reboots: reboot=never.";
   }
 

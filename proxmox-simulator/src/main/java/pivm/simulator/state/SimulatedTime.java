@@ -75,9 +75,10 @@ public final class SimulatedTime {
   }
 
   /**
-   * Runs an action at every full multiple of the period. The action doesn't count as a scheduled
-   * event; otherwise, waiting for the next event could go on forever. If several periods pass
-   * without an event, the action runs only once, because each run would have the same result.
+   * Runs an action whenever the clock reaches a multiple of the period. The action doesn't count as
+   * a scheduled event; otherwise, waiting for the next event could go on forever. If several
+   * periods pass without an event, the action runs only once, because each run would have the same
+   * result.
    */
   void every(Duration period, Runnable action) {
     roundMillis = period.toMillis();

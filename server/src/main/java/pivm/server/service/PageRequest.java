@@ -14,7 +14,7 @@ public record PageRequest(Verb verb, String object, String detail) {
   /** Tries the changes of all guests on copies. */
   public static final PageRequest TRY_ALL = new PageRequest(Verb.TRY, "", "");
 
-  /** The meaning of a request's detail. */
+  /** The content of a request's {@code detail} field. */
   public enum Detail {
     NONE,
     /** How long the guest keeps this power state if git declares a different one. */

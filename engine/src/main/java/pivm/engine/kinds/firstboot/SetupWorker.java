@@ -69,7 +69,7 @@ public final class SetupWorker implements OperationWorker {
         case SetupHandOver setup -> handOver(setup, step.node(), context);
         case SetupTakeBack back -> {
           cloudInit.takeBack(back.vmid(), step.node(), context);
-          yield WorkEnd.done("its setup has been removed from its configuration");
+          yield WorkEnd.done("the setup script has been removed from its configuration");
         }
         case SetupOperation setup -> setUp(setup, step.node(), context);
         default -> WorkEnd.failed("not a guest setup");
@@ -200,7 +200,7 @@ public final class SetupWorker implements OperationWorker {
         case SetupTakeBack back -> {
           cloudInit.takeBack(back.vmid(), cutOff.node(), context);
           yield new CallSettlement.Done(
-              "its setup has been removed from its configuration", List.of());
+              "the setup script has been removed from its configuration", List.of());
         }
         case SetupOperation setup -> settle(setup, cutOff, context);
         default -> new CallSettlement.Unclear("not a guest setup");

@@ -278,7 +278,7 @@ public final class RailChecks {
                     + " not readable"));
   }
 
-  /** Adds the free memory of each node on which guests need more memory. */
+  /** Reports the memory that remains free on each node where guests grow. */
   private void memory() {
     List<String> free = new ArrayList<>();
     boolean hidden = false;

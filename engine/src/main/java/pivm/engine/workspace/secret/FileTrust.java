@@ -56,7 +56,7 @@ public final class FileTrust {
     this.groups = groups;
   }
 
-  /** Returns the trusted paths in the environment. */
+  /** Returns the trusted paths that the environment variable lists. */
   public static List<Path> allowed(Map<String, String> environment, Path folder) {
     return List.of(environment.getOrDefault(VARIABLE, "").split(":")).stream()
         .filter(path -> !path.isEmpty())
