@@ -187,7 +187,8 @@ class EverydayGuestsTest {
     assertThat(value(100, "net0")).contains("tag=30", "ip=10.0.20.7/24", "BC:24:11:00:64:01");
     assertThat(pivm.run("guest", "set", "100", "net0.vlan=30").err())
         .contains("not a part of net0");
-    assertThat(pivm.run("guest", "set", "100", "net1.tag=30").err()).contains("declares no net1");
+    assertThat(pivm.run("guest", "set", "100", "net1.tag=30").err())
+        .contains("doesn't declare net1");
   }
 
   @Test

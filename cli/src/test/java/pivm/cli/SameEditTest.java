@@ -159,8 +159,8 @@ class SameEditTest extends GitScene {
   @Test
   void isRefusedInTheSameWords() throws Exception {
     assertThat(edited(100, "cores=").values())
-        .allSatisfy(
-            said -> assertThat(said).contains("guest 100 has cores from", "Nothing was changed."));
+        .allSatisfy(said ->
+            assertThat(said).contains("guest 100 inherits cores from", "Nothing was changed."));
     assertThat(edited(100, "memory=lots").values())
         .allSatisfy(
             said -> assertThat(said).contains("lxc 100 ct100: memory", "Nothing was changed."));

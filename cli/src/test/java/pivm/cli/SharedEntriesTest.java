@@ -60,7 +60,7 @@ final class SharedEntriesTest {
   void whatAGuestHasFromElsewhereIsNotTakenOutInSilence() throws IOException {
     InProcess.Result refused = run("guest", "set", "403", "memory=");
     assertThat(refused.exit()).isNotEqualTo(ExitCode.DONE);
-    assertThat(refused.err()).contains("guest 403 has memory from profile web (line 3)");
+    assertThat(refused.err()).contains("guest 403 inherits memory from profile web (line 3)");
     assertThat(Files.readString(file)).isEqualTo(MANIFEST);
   }
 

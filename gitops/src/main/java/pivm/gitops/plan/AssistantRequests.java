@@ -31,7 +31,7 @@ final class AssistantRequests {
   private static final String CONTAINERS = "all_containers";
   private static final String VMS = "all_vms";
   private static final String APART =
-      "Update containers, VMs and nodes in separate calls, or all together with the single target all. That includes the VMs that vms in container_updates selects (vms=* for all).";
+      "Update containers, VMs and nodes in separate calls, or all together with the single target all. It includes the VMs selected by the vms field of container_updates (vms=* selects every VM).";
   private static final String NODES = "all_nodes";
   private static final String IMAGES = "all_images";
 
