@@ -103,7 +103,7 @@ class CloudInitSetupTest {
     assertThat(world.plan().plan().changes().toString()).contains("the result can't be checked");
     RunResult result = world.apply();
     assertThat(result.succeeded()).isTrue();
-    assertThat(result.steps().getLast().message()).contains("its result is unknown");
+    assertThat(result.steps().getLast().message()).contains("the result is unknown");
     assertNothingIsLeft();
     assertThat(world.steps()).isEmpty();
   }

@@ -251,7 +251,7 @@ class GoneGuestTest {
 
     assertThat(next.plan().coverage().complete()).isFalse();
     assertThat(next.plan().unknown())
-        .anyMatch(one -> one.reason().endsWith("finish it: pivm guest recreate 210"));
+        .anyMatch(one -> one.reason().endsWith("the re-creation: pivm guest recreate 210"));
     assertThat(next.plan().foreign()).isEmpty();
 
     RunResult result = manager.run(recreate(manifest));
