@@ -61,7 +61,7 @@ class GuestsInGitTest extends GitScene {
   void whatIsSetIsProposedAndCountsOnceItIsMerged() throws Exception {
     run(ExitCode.DONE, "gitops", "run", "--once");
     InProcess.Result proposed = run(ExitCode.DONE, "guest", "set", "ct100", "memory=768");
-    assertThat(proposed.err()).contains("follows git", "when it is merged");
+    assertThat(proposed.err()).contains("follows a git repository", "when it is merged");
     assertThat(proposed.out()).contains("Proposed as branch pivm/ct100-memory-768-");
     assertThat(memory(100)).isEqualTo("512");
 

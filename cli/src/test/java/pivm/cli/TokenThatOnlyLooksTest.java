@@ -130,7 +130,7 @@ class TokenThatOnlyLooksTest {
     }
     InProcess.Result planned = run("gitops", "run", "--once");
     assertThat(planned.out())
-        .contains("proxmox.lookToken has less", "PVEAuditor")
+        .contains("proxmox.lookToken can read less", "PVEAuditor")
         .doesNotContainPattern(Numbers.alone(100));
   }
 
