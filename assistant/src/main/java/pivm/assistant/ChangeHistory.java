@@ -30,7 +30,6 @@ import pivm.proxmox.json.Json;
  * newest first.
  */
 final class ChangeHistory {
-  private static final int DIGITS = 4;
   private static final int MOST_NAMED = 4;
   private static final int MOST_KINDS = 8;
 
@@ -170,7 +169,7 @@ final class ChangeHistory {
         by(one.run())
             + ": "
             + String.join("; ", parts)
-            + (undo == null ? "" : " (undone by run " + shortId(undo) + ")"));
+            + (undo == null ? "" : " (undone by run " + Run.shortId(undo) + ")"));
   }
 
   private String shown(String text) {
@@ -193,10 +192,6 @@ final class ChangeHistory {
   }
 
   private static String shortId(Run run) {
-    return shortId(run.id());
-  }
-
-  private static String shortId(String run) {
-    return run.substring(run.length() - DIGITS);
+    return Run.shortId(run.id());
   }
 }

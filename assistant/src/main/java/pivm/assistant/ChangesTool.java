@@ -63,10 +63,9 @@ record ChangesTool(ToolContext scene) {
     List<String> gaps = new ArrayList<>(all.gaps());
     try {
       int read = 0;
-      for (Commit commit : ManifestCommits.since(scene.site(), from)) {
-        history.add(
-            commit,
-            read++ < MOST_DIFFS ? ManifestCommits.fields(scene.site(), commit) : new TreeMap<>());
+      var commits = ManifestCommits.of(scene.site());
+      for (Commit commit : commits.since(from)) {
+        history.add(commit, read++ < MOST_DIFFS ? commits.fields(commit) : new TreeMap<>());
       }
     } catch (GitException unreadable) {
       gaps.add("commits: " + unreadable.reason());

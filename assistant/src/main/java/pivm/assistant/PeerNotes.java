@@ -12,6 +12,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.manager.pipeline.PlanningResult;
+import pivm.engine.model.inventory.BackupSelection;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.NetworkCard;
@@ -138,14 +139,9 @@ record PeerNotes(ToolContext scene) {
   private static List<String> covering(List<Json.Obj> jobs, int vmid, @Nullable String pool) {
     return jobs.stream()
         .filter(job ->
-            job.text("all", "0").equals("1")
-                ? !lists(job, "exclude", vmid)
-                : lists(job, "vmid", vmid) || (pool != null && pool.equals(job.text("pool"))))
+            // A restriction to one node is ignored, because the guest may be placed there.
+            BackupSelection.of(job::text).covers(vmid, pool, job.text("node", "")))
         .map(job -> job.text("id", ""))
         .toList();
-  }
-
-  private static boolean lists(Json.Obj job, String member, int vmid) {
-    return List.of(job.text(member, "").split("[,; ]")).contains(String.valueOf(vmid));
   }
 }

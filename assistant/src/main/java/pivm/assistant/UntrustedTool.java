@@ -62,7 +62,7 @@ record UntrustedTool(ToolContext scene) {
       return FollowedManifests.commit(scene.site(), id).title();
     }
     try {
-      return ManifestCommits.since(scene.site(), Instant.EPOCH).stream()
+      return ManifestCommits.of(scene.site()).since(Instant.EPOCH).stream()
           .filter(commit -> id.length() >= SHORTEST_COMMIT && commit.id().startsWith(id))
           .findFirst()
           .orElseThrow(() ->

@@ -105,7 +105,7 @@ public final class ChangesCommand implements Command {
     TextTable.Builder table = TextTable.of("When", "Who", "What").whole("When");
     for (ActivityEntry deed : deeds) {
       String run = run(deed, runs);
-      String who = run == null ? deed.by() : "PIVM, run " + run.substring(run.length() - 4);
+      String who = run == null ? deed.by() : "PIVM, run " + Run.shortId(run);
       table.row(call.output().dates().moment(deed.at()), who, PrintableText.line(what(deed)));
     }
     call.output().table(table.build());

@@ -245,7 +245,7 @@ final class HealthRollback {
 
   private void hold(List<HealthWatch.Guest> ill, String run) {
     var consents = new AnswerStore(around.store());
-    String reason = "it didn't work after run " + run.substring(run.length() - 4);
+    String reason = "it didn't work after run " + Run.shortId(run);
     for (HealthWatch.Guest guest : ill) {
       consents.hold(
           new Hold(guest.vmid(), around.time().now(), Hold.Cause.UNHEALTHY, reason, guest.entry()));

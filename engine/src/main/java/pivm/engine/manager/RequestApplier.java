@@ -33,10 +33,10 @@ record RequestApplier(
 
   ApplyOutcome apply(Request request, List<String> ids, ApplyClient face)
       throws InterruptedException {
-    var answers = new PlanApprovals(parts.around(), site, ids, face.backsUpFirst());
     if (request.urgent()) {
       return urgently(request, face);
     }
+    var answers = new PlanApprovals(parts.around(), site, ids, face.backsUpFirst());
     try (FollowedRun run = begin(request, face)) {
       settled(run);
       Proposal proposal = planning.plan(request, () -> answers);

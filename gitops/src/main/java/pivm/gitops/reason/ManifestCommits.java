@@ -26,18 +26,29 @@ public final class ManifestCommits {
   private static final Pattern VMID = Pattern.compile("\"vmid\"\\s*:\\s*\"?(\\d{3,9})");
   private static final Pattern FIELD = Pattern.compile("\"([a-z][a-z0-9_]{0,23})\"\\s*:");
 
-  private ManifestCommits() {}
+  /** Null if the manifests aren't in git. */
+  private final @Nullable FileHistory history;
+
+  private ManifestCommits(@Nullable FileHistory history) {
+    this.history = history;
+  }
+
+  /**
+   * Opens the history of the manifests in force.
+   *
+   * @throws GitException if it can't be read
+   */
+  public static ManifestCommits of(Workspace site) throws GitException, InterruptedException {
+    return new ManifestCommits(history(site));
+  }
 
   /**
    * Returns the commits since a point in time, the newest first; none if the manifests aren't in
    * git.
    *
-   * @param site the manifests in force
    * @throws GitException if the history can't be read
    */
-  public static List<Commit> since(Workspace site, Instant since)
-      throws GitException, InterruptedException {
-    FileHistory history = history(site);
+  public List<Commit> since(Instant since) throws GitException, InterruptedException {
     return history == null ? List.of() : history.commits(since);
   }
 
@@ -45,9 +56,8 @@ public final class ManifestCommits {
    * Returns the names of the fields that a commit changes, by VMID. Fields that don't belong to a
    * guest are listed under 0.
    */
-  public static SortedMap<Integer, SortedSet<String>> fields(Workspace site, Commit commit)
+  public SortedMap<Integer, SortedSet<String>> fields(Commit commit)
       throws GitException, InterruptedException {
-    FileHistory history = history(site);
     return fields(history == null ? List.of() : history.diff(commit));
   }
 

@@ -7,6 +7,7 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.FieldChange;
 import pivm.engine.report.DateText;
+import pivm.engine.run.history.Run;
 import pivm.gitops.reason.GuestReasons.Declared;
 import pivm.gitops.reason.GuestReasons.Manual;
 import pivm.gitops.reason.GuestReasons.Origin;
@@ -20,7 +21,6 @@ import pivm.gitops.reason.GuestReasons.SetByRun;
  */
 public record ReasonText(DateText dates, UnaryOperator<String> foreign) {
   private static final int LONGEST = 60;
-  private static final int SHORT_RUN = 4;
   private static final int SHORT_COMMIT = 7;
 
   /** Returns a paragraph for each field, followed by a list of what couldn't be determined. */
@@ -81,7 +81,7 @@ public record ReasonText(DateText dates, UnaryOperator<String> foreign) {
         };
     return did
         + " by run "
-        + run.run().substring(Math.max(0, run.run().length() - SHORT_RUN))
+        + Run.shortId(run.run())
         + " ("
         + foreign.apply(run.by())
         + "), "

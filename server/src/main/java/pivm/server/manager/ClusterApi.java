@@ -36,6 +36,7 @@ import pivm.server.service.PlanService;
 import pivm.server.service.ProposalService;
 import pivm.server.service.RehearsalView;
 import pivm.server.service.RequestResult;
+import pivm.server.service.RunLine;
 import pivm.server.service.RunService;
 import pivm.server.service.SearchQuery;
 import pivm.server.service.SearchResult;
@@ -234,13 +235,14 @@ public final class ClusterApi implements ClusterService, AutoCloseable {
             "untold", ClusterCache.SLOWLY, manager -> NoticeSender.refused(manager.site()));
     GuestOverview fleet = index.guests();
     RunIndex past = index.runs();
+    RunLine last = past.last(rights);
     var facts =
         new Overview.Facts(
             new ClusterRisks(fleet, rights).all(),
             OutageApi.may(rights),
-            OutageApi.facts(fleet.view(), rights, past.last(rights), index.side()),
+            OutageApi.facts(fleet.view(), rights, last, index.side()),
             new ManagedKinds(List.of(images, networks, updates))
-                .facts(fleet.view(), rights, past.last(rights), index.side()));
+                .facts(fleet.view(), rights, last, index.side()));
     return new OverviewBuilder(fleet, past, rights, latest.asOf())
         .overview(
             untold == null ? List.of() : untold,

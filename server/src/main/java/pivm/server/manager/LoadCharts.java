@@ -149,8 +149,7 @@ final class LoadCharts {
     if (series == null
         || node == null
         || node.tasks().isEmpty()
-        || series.shortages().stream()
-            .noneMatch(one -> one.until() == null && one.figure() == LoadFigure.DISK_WAIT)) {
+        || series.ongoing().stream().noneMatch(one -> one.figure() == LoadFigure.DISK_WAIT)) {
       return null;
     }
     RunningTask task = node.tasks().getFirst();

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.SortedSet;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.manager.GitSource;
 import pivm.engine.model.inventory.AccessRights;
@@ -77,7 +78,8 @@ record OverviewBuilder(
     ClusterCache.View view = fleet.view();
     Inventory seen = view.planned().inventory();
     List<GuestLine> here = fleet.listed(rights);
-    ClusterHeadline headline = headline();
+    var waiting = new WaitingChanges(fleet, rights);
+    ClusterHeadline headline = headline(() -> waiting);
     SyncStatus git =
         GitSource.of(view.store()) == null ? null : AgentState.of(view.store()).status();
     var sight = new PlanFilter(view.planned(), rights);
@@ -103,7 +105,7 @@ record OverviewBuilder(
         ClusterSearch.states(here),
         fleet.nodes(rights, many ? here : List.of()),
         many ? List.of() : here,
-        new WaitingChanges(fleet, rights).all(proposals),
+        waiting.all(proposals),
         drifts(here),
         ClusterSearch.tags(here, MOST_TAGS),
         view.dates().now(),
@@ -134,6 +136,13 @@ record OverviewBuilder(
    * that everything is in sync.
    */
   ClusterHeadline headline() {
+    return headline(() -> new WaitingChanges(fleet, rights));
+  }
+
+  /**
+   * @param waiting only needed if a change waits for approval
+   */
+  private ClusterHeadline headline(Supplier<WaitingChanges> waiting) {
     ClusterCache.View view = fleet.view();
     List<GuestLine> guests = fleet.listed(rights);
     var headline = new ClusterHeadline();
@@ -160,7 +169,7 @@ record OverviewBuilder(
       headline.add(
           ClusterConcern.APPROVAL,
           PlanViews.asks(PlanApi.changes(PlanApi.answerable(view, rights)), asked)
-              + PlanViews.names(new WaitingChanges(fleet, rights).asked())
+              + PlanViews.names(waiting.get().asked())
               + ".");
     }
     headline.addNamed(ClusterConcern.BLOCKED, names(guests, GuestState.BLOCKED));

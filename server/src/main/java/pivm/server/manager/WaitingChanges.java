@@ -20,7 +20,7 @@ import pivm.gitops.proposal.Proposals;
 import pivm.server.service.Overview.Wait;
 
 /** Lists, for the start page, the changes that are waiting for a person or for a later time. */
-record WaitingChanges(GuestOverview fleet, AccessRights rights) {
+record WaitingChanges(GuestOverview fleet, AccessRights rights, List<PlanGroup> groups) {
   private static final int MOST_PROPOSALS = 3;
   private static final int MOST_WAITS = 8;
   private static final int MOST_NAMED = 4;
@@ -29,17 +29,20 @@ record WaitingChanges(GuestOverview fleet, AccessRights rights) {
   private static final Set<Category> GOES_ON =
       EnumSet.of(Category.FREE, Category.APPROVED, Category.LEFT);
 
+  WaitingChanges(GuestOverview fleet, AccessRights rights) {
+    this(fleet, rights, groups(fleet.view(), rights));
+  }
+
   /**
    * Returns the changes that the user can approve or, if there are none, the changes that others
    * must approve.
    */
   List<PlanGroup.Line> asked() {
     List<Question> mine = PlanApi.answerable(fleet.view(), rights);
-    return lines(groups(), mine.isEmpty() ? PlanApi.questions(fleet.view(), rights) : mine);
+    return lines(groups, mine.isEmpty() ? PlanApi.questions(fleet.view(), rights) : mine);
   }
 
-  private List<PlanGroup> groups() {
-    ClusterCache.View view = fleet.view();
+  private static List<PlanGroup> groups(ClusterCache.View view, AccessRights rights) {
     return ScheduledChanges.of(view)
         .apart(
             new PlanFilter(view.planned(), rights)
@@ -49,16 +52,15 @@ record WaitingChanges(GuestOverview fleet, AccessRights rights) {
   List<Wait> all(List<Proposals.Open> proposals) {
     ClusterCache.View view = fleet.view();
     var next = ScheduledChanges.of(view);
-    List<PlanGroup> groups = groups();
     List<Question> mine = PlanApi.answerable(view, rights);
     List<Question> others = new ArrayList<>(PlanApi.questions(view, rights));
     others.removeAll(new HashSet<>(mine));
     List<Wait> waits = new ArrayList<>();
     if (!mine.isEmpty()) {
-      waits.add(approval(groups, mine, true));
+      waits.add(approval(mine, true));
     }
     if (!others.isEmpty()) {
-      waits.add(approval(groups, others, false));
+      waits.add(approval(others, false));
     }
     if (proposals.size() > MOST_PROPOSALS) {
       waits.add(
@@ -130,7 +132,7 @@ record WaitingChanges(GuestOverview fleet, AccessRights rights) {
   }
 
   /** All questions are answered on the same page, so they are listed on a single line. */
-  private Wait approval(List<PlanGroup> groups, List<Question> questions, boolean mine) {
+  private Wait approval(List<Question> questions, boolean mine) {
     List<PlanGroup.Line> lines = lines(groups, questions);
     List<String> said = lines.stream().map(line -> line.names() + " " + line.predicate()).toList();
     int number = PlanApi.changes(questions);

@@ -77,8 +77,7 @@ public final class QuorumRail implements RailRule {
   }
 
   private static boolean needsNone(Step step) {
-    return step.operation() instanceof Work work
-        && work.description().traits().contains(WorkDescription.Trait.WITHOUT_QUORUM);
+    return step.operation() instanceof Work work && work.has(WorkDescription.Trait.WITHOUT_QUORUM);
   }
 
   private static void offline(

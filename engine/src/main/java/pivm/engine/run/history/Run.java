@@ -16,8 +16,15 @@ import pivm.engine.model.plan.RestartSteps;
  *     kill
  */
 public record Run(String id, List<JournalRecord> records, int damaged) {
+  private static final int SHORT_ID = 4;
+
   public Run {
     records = List.copyOf(records);
+  }
+
+  /** Returns the end of a run's id, which identifies the run in messages and commands. */
+  public static String shortId(String id) {
+    return id.substring(Math.max(0, id.length() - SHORT_ID));
   }
 
   /**
