@@ -215,7 +215,7 @@ class RestoreTest {
     assertThat(refused("guest", "restore", "101", "--as", "102", "--yes"))
         .contains("102 already exists");
     assertThat(refused("guest", "restore", "101", "--from", "2001-01-01"))
-        .contains("of its backups is that old");
+        .contains("no backup from that date or earlier");
     assertThat(refused("guest", "restore", "101", "--to", "nowhere")).contains("no node nowhere");
     assertThat(refused("guest", "restore", "101", "--live")).contains("Proxmox Backup Server");
     assertThat(refused("guest", "restore", "101", "--as", "a b")).contains("neither a VMID");

@@ -99,7 +99,7 @@ class StatusTest {
     assertThat(elsewhere.run("network", "apply", "--yes").exit()).isEqualTo(ExitCode.NOT_PERMITTED);
     assertThat(lines(elsewhere, "Open"))
         .containsExactly(
-            "network of pve-1: PIVM's pending changes are not applied, and a restart would"
+            "network of pve-1: PIVM's pending changes have not been applied yet, but a restart would"
                 + " activate them; run pivm network apply");
   }
 

@@ -39,8 +39,7 @@ final class BackupJobRules implements CollectionRules {
             .count();
     if (ways > 1) {
       return List.of(
-          "it selects guests in more than one way; use only one of: all with exclude, pool,"
-              + " vmid");
+          "it selects guests in more than one way; use only one of these fields: all (with exclude), pool or vmid");
     }
     return "0".equals(entry.value("all")) && all
         ? List.of("exclude needs \"all\": true")

@@ -188,7 +188,7 @@ public record CollectionPlanner(
                       ChangeAction.REPORT,
                       "undeclared",
                       List.of(),
-                      List.of("it is not in " + row.manifest() + "; pivm import --all adds it"))));
+                      List.of("it is not in " + row.manifest() + "; to add it, run pivm import --all"))));
     }
     return new Fragment(
         changes, steps, obstacles, List.of(), unknown(now), new TreeMap<>(), List.of());

@@ -89,13 +89,13 @@ public record ObjectReview(
             name
                 + " is "
                 + change.before().getOrDefault(name, "not set")
-                + ", which Proxmox can't change; keep it, or declare another "
+                + ", which Proxmox can't change; keep this value, or declare another "
                 + row.kind().noun());
       } else if (change.written().containsKey(name) && row.onlyRoot.contains(name)) {
         block(
             "only root@pam may set "
                 + name
-                + ", so PIVM can't set it; remove it from the entry, or set it on a node");
+                + ", so PIVM can't set it; remove it from the entry, or set it as root on a node");
       }
     }
   }

@@ -107,7 +107,7 @@ public final class ObjectUndo {
     for (FieldChange one : done.values()) {
       String name = one.path();
       if (!has(now, name, one.to()) && !has(now, name, one.from())) {
-        remain(name + " has been changed since", "");
+        remain(name + " has been changed since the run", "");
         continue;
       }
       if (row.secrets.values().stream()

@@ -221,7 +221,7 @@ final class PatchPlan {
     }
     String system =
         runs == null
-            ? "its operating system is detected after it starts"
+            ? "its operating system will be detected once it has started"
             : runs.name() + ", by " + runs.manager();
     change(guest, new FieldChange("packages", "as installed", "upgraded", effect, system), notes);
   }

@@ -246,7 +246,7 @@ public record PatchResult(
     if (!kept.isEmpty()) {
       return "nothing could be upgraded";
     }
-    return dead.isEmpty() ? "already up to date" : "nothing newer in the other package sources";
+    return dead.isEmpty() ? "already up to date" : "the other package sources have no updates";
   }
 
   /** Summarizes the result in one sentence, without the container's name. */

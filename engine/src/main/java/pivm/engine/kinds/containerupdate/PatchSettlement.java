@@ -48,7 +48,7 @@ final class PatchSettlement {
     if (!guest.running()) {
       return failed(
           PatchResult.failed(
-              "it is no longer running, so its upgrade was interrupted if it had started"));
+              "it is no longer running, so any upgrade that was in progress has been interrupted"));
     }
     try {
       Instant deadline = context.now().plus(Duration.ofMinutes(upgrade.terms().timeout()));

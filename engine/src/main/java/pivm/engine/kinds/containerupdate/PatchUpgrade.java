@@ -23,7 +23,7 @@ final class PatchUpgrade {
 
   static final String STARTING = "starting it";
   static final String CUT_OFF =
-      "its upgrade was interrupted; the next upgrade will try to repair its package manager";
+      "its upgrade was interrupted; the next upgrade will try to repair the guest's package manager";
 
   private final PatchRun run;
   private final PatchOperation.Upgrading upgrade;

@@ -42,7 +42,7 @@ public final class FileSystemWorker implements OperationWorker {
     }
     String commands = before.growCommands();
     String left = disk + " has grown, but its file system has not: ";
-    String next = "; run in the VM: " + commands;
+    String next = "; run this in the VM: " + commands;
     try {
       context.log(commands);
       long exit =
@@ -56,7 +56,7 @@ public final class FileSystemWorker implements OperationWorker {
         return WorkEnd.failed(
             left
                 + (exit == NOT_FOUND
-                    ? "a program is missing (growpart is in cloud-guest-utils)"
+                    ? "a required program is missing (growpart is in the package cloud-guest-utils)"
                     : "exit code " + exit)
                 + next);
       }

@@ -159,7 +159,7 @@ final class CloudInit {
       context.proxmox().call(ApiCall.put("/nodes/" + node + "/qemu/" + vmid + "/cloudinit"));
     } catch (ProxmoxException refused) {
       context.remark(
-          "its cloud-init drive contains its setup until the next start: " + refused.getMessage());
+          "the setup script stays on its cloud-init drive until the next start: " + refused.getMessage());
     }
   }
 

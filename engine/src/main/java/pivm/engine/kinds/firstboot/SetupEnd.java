@@ -44,7 +44,7 @@ final class SetupEnd {
   static @Nullable String failure(CloudInit.End end, String id, SetupOperation setup) {
     if (end.answer() == null) {
       return end.agent()
-          ? "it is unknown whether its setup has finished: " + end.reason() + "; " + log(id)
+          ? "PIVM can't tell whether its setup has finished: " + end.reason() + "; " + log(id)
           : null;
     }
     return end.reason().isEmpty()

@@ -249,7 +249,7 @@ public sealed interface GuestActionPlanner {
                   later,
                   null,
                   ChangeEffect.NONE,
-                  "PIVM took this snapshot later, and it would prevent the rollback"));
+                  "this newer snapshot, which PIVM took, would prevent the rollback"));
         }
         ChangeEffect effect = guest.running() ? ChangeEffect.RESTART : ChangeEffect.NONE;
         chain.add(

@@ -39,7 +39,7 @@ record GuestReachFromNode(NodeShell nodes, String node) implements GuestReach {
   public int get(String address, int port, String path) throws IOException {
     String status = run(address, port, path).strip();
     if (!status.matches("[1-5]\\d\\d")) {
-      throw new IOException("the service there is not a web server");
+      throw new IOException("the service on that port is not a web server");
     }
     return Integer.parseInt(status);
   }

@@ -222,9 +222,9 @@ final class ImageDraft {
           image,
           fetching.volume(),
           place.toString(),
-          "another entry needs "
+          "another entry downloads "
               + WebAddresses.shown(other)
-              + " under the same file name; set a different \"filename\"");
+              + " to the same file name; set a different \"filename\"");
       return;
     }
     if (!held.isClaimedBy(fetching.volume(), entry)) {

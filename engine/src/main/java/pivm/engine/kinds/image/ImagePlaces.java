@@ -53,7 +53,7 @@ public record ImagePlaces(
           + id
           + " can't hold files, since its type is "
           + found.type()
-          + "; use one that can: "
+          + "; use a file-based storage: "
           + names(inventory);
     }
     return found.enabled()
@@ -107,7 +107,7 @@ public record ImagePlaces(
                 + String.join(", ", inventory.nodes().keySet()));
       } else if (!storage.onNode(node)) {
         problems.add(
-            "storage " + storage.id() + " is not available on node " + node + "; choose another");
+            "storage " + storage.id() + " is not available on node " + node + "; choose another node or storage");
       } else if (!inventory.online(node)) {
         unknown.add(UnreadPart.offline("node " + node, "it is offline"));
       } else if (!reachable(storage, node, inventory)) {

@@ -99,7 +99,7 @@ final class NetworkChecks {
           one.name()
               + " has the gateway "
               + router
-              + " but no address; unset it, or give it "
+              + " but no address; unset the gateway, or give the interface "
               + cidr);
     } else if (router.equals(own.address())) {
       problems.add(one.name() + " uses its own address " + router + " as its gateway");
@@ -158,13 +158,13 @@ final class NetworkChecks {
     NetworkInterface has = holder(after, address);
     String subject = node + " would lose " + address + ": " + use;
     if (has == null) {
-      problems.add(subject + "; keep it on an interface");
+      problems.add(subject + "; keep this address on one of the interfaces");
     } else if (had.startsAtBoot() && !has.startsAtBoot()) {
       problems.add(subject + ", and " + has.name() + " would not be brought up; set autostart");
     } else if (reachesCard(before, had.name(), new HashSet<>())
         && !reachesCard(after, has.name(), new HashSet<>())) {
       problems.add(
-          subject + ", and " + has.name() + " would not be connected to a network card; add one");
+          subject + ", and " + has.name() + " would not be connected to a network card; add a card to it");
     } else {
       sameNetwork(address, had, has);
     }

@@ -205,9 +205,9 @@ public final class NetworkPlanner implements KindPlanner {
           new Obstacle(
               null,
               "network",
-              "the manifest is a list, which only works for a single node, but there are "
+              "the manifest is a list, which only works for a single node, but the cluster has "
                   + known.size()
-                  + "; write {\"nodes\": {\"NODE\": […]}}"));
+                  + " nodes; write {\"nodes\": {\"NODE\": […]}}"));
     }
   }
 
@@ -249,8 +249,7 @@ public final class NetworkPlanner implements KindPlanner {
         unknown.add(
             new UnreadPart(
                 "network of " + node,
-                "the node has pending changes that PIVM didn't make, and they hide the"
-                    + " active network; apply or revert them on the node's Network page"));
+                "the node has pending changes that PIVM didn't make, so the active configuration can't be read; apply or revert the changes on the node's Network page"));
       }
       if (!plan.interfaces().isEmpty()) {
         apply(node, plan.interfaces(), network);

@@ -153,14 +153,13 @@ record NodePlan(
         obstacles.add(
             obstacle(
                 "network",
-                "Proxmox would refuse these changes in any order; apply them in two steps"));
+                "Proxmox would refuse these changes, whatever order they are made in; apply them in two steps"));
       }
       return calls == null ? List.of() : calls;
     }
 
     private String someoneElse() {
-      return "someone else's changes are pending there, and applying PIVM's would apply them"
-          + " too; apply or revert them first, on the node's Network page or with: pvesh delete"
+      return "someone else's changes are pending on the node and would be applied together with PIVM's; apply or revert them first, on the node's Network page or with: pvesh delete"
           + " /nodes/"
           + node
           + "/network";

@@ -105,7 +105,7 @@ final class FreeMemory {
       case NodePlacement.Chosen(String node, _) ->
           anywhere || node.equals(assigned)
               ? reserve(guest, node, seen, begun)
-              : new Found(null, "the planned node has no room", guest, seen);
+              : new Found(null, "there is no room on the planned target node", guest, seen);
     };
   }
 

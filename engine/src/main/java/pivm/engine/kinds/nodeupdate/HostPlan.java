@@ -169,7 +169,7 @@ final class HostPlan {
           "its package lists can't be read: "
               + said.stale()
               + (lacksSubscription(said, facts)
-                  ? "; they use the enterprise repository, but the node has no active"
+                  ? "; they come from the enterprise repository, but the node has no active"
                       + " subscription ("
                       + said.subscription()
                       + "): add one, or use the no-subscription repository"
@@ -191,7 +191,7 @@ final class HostPlan {
     space(node, "/boot", facts.freeBootMib(), manifest.minFreeMib() / 4);
     if (facts.removes().contains("proxmox-ve") && !manifest.securityOnly()) {
       obstacle(
-          node, "the upgrade would remove proxmox-ve; its package sources are wrong or incomplete");
+          node, "the upgrade would remove proxmox-ve; the node's package sources are wrong or incomplete");
     }
     facts
         .essential()

@@ -146,7 +146,7 @@ final class MaintenanceWorker implements OperationWorker {
       case MaintenanceOperation.Empty _ ->
           "To continue: " + command + "; to bring its guests back, add --end";
       case MaintenanceOperation.BringBack _ ->
-          "To continue: " + command + " --end; --stay GUEST leaves a guest where it is";
+          "To continue: " + command + " --end; to leave a guest where it is, add --stay GUEST";
     };
   }
 

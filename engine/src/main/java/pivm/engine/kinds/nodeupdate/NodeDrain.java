@@ -226,7 +226,7 @@ final class NodeDrain {
         record.add(DrainRecord.AUTOSTART, List.of(guest.vmid()));
         TaskEnd end = moves.tried(ApiCall.put(read.path()).with("onboot", false));
         if (!end.ok()) {
-          problems.add(guest.subject() + " still starts at boot: " + end.exitStatus());
+          problems.add(guest.subject() + " is still set to start at boot: " + end.exitStatus());
         }
       }
     }

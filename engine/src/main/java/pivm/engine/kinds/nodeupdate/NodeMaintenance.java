@@ -234,7 +234,7 @@ public record NodeMaintenance(
       for (String other : inventory.cluster().outOfService()) {
         if (!other.equals(node) && !daemons.osds(other).isEmpty()) {
           plan.obstacle(
-              other + " is out of service too, and both store Ceph data; bring it back first");
+              other + " is out of service too, and both nodes store Ceph data; bring that node back first");
         }
       }
       return true;

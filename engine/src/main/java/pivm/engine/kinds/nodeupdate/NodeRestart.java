@@ -91,12 +91,11 @@ final class NodeRestart {
       if (!node.context().now().isBefore(deadline)) {
         return WorkEnd.failed(
             node.name()
-                + " was restarted, and "
+                + " was restarted, but "
                 + problem
                 + " within "
                 + minutes
-                + " minutes; the other nodes are not updated. To bring its guests back once it is"
-                + " healthy: pivm update hosts --continue");
+                + " minutes; the other nodes are not updated. Once the node is healthy, bring its guests back with: pivm update hosts --continue");
       }
       node.context().waiting(node.name() + ": " + problem);
       node.context().pause(PAUSE);

@@ -78,7 +78,7 @@ record SentMigration(Guest guest, String target, ApiCall call, FutureTask<Json> 
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
       throw new ProxmoxException.Unreachable(
-          call, "interrupted while " + guest.subject() + " moved", true, interrupted);
+          call, "interrupted while " + guest.subject() + " was being migrated", true, interrupted);
     }
   }
 }

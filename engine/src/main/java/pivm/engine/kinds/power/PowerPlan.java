@@ -88,7 +88,7 @@ final class PowerPlan {
     boolean quorate = !Boolean.FALSE.equals(inventory.cluster().quorate());
     boolean disarm = ha && quorate && arming == Arming.ARMED;
     if (!quorate && !options.unattended()) {
-      obstacle("without quorum, it can only be shut down with --unattended");
+      obstacle("the cluster has no quorum, so it can only be shut down with --unattended");
     }
     if (ha) {
       describe(arming, quorate, options.unattended());

@@ -199,7 +199,7 @@ final class PowerWorker implements OperationWorker {
                         ? null
                         : "HA's watchdogs are still active")
             != null) {
-      problems.add("HA has not released its watchdogs, which may reset nodes");
+      problems.add("HA has not released its watchdogs, so they may reset the nodes");
     }
     if (context.stopping()) {
       return WorkEnd.skipped("the nodes stay on; to undo the shutdown: pivm cluster start");
@@ -327,8 +327,8 @@ final class PowerWorker implements OperationWorker {
   @Override
   public CallSettlement settle(CutOff cutOff, WorkContext context) {
     return cutOff.marks().contains(TOLD)
-        ? new CallSettlement.Unclear("it is unknown which nodes were told to power off")
+        ? new CallSettlement.Unclear("PIVM can't tell which nodes received the request to power off")
         : new CallSettlement.NotDone(
-            "the next cluster shutdown or start will do the remaining steps");
+            "the remaining steps will be carried out the next time the cluster is shut down or started");
   }
 }

@@ -78,7 +78,7 @@ public record CopyRoom(RailPolicy policy, int storagePercent) {
             + node
             + " ("
             + (100 - storagePercent)
-            + " % must stay free); choose another with --storage";
+            + " % must stay free); choose another storage with --storage";
       }
     }
     return null;

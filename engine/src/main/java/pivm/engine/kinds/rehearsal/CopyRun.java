@@ -90,7 +90,7 @@ final class CopyRun {
           "its backup can't be read", String.valueOf(unreadable.getMessage()).lines().toList());
     }
     if (saved == null) {
-      return failed("its backup has no configuration", List.of());
+      return failed("its backup doesn't contain a guest configuration", List.of());
     }
     String name = Objects.requireNonNullElse(saved.name(), original.name());
     if (!name.equals(original.name())

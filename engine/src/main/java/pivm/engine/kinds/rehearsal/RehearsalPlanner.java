@@ -130,7 +130,7 @@ public final class RehearsalPlanner {
               : desired.guest(guest.vmid()) != null ? "it is in a manifest" : CopyMark.kept(guest);
       if (kept != null) {
         remarks.add(
-            guest.subject() + " has the tags of a copy, but is left alone, because " + kept);
+            guest.subject() + " is tagged as a rehearsal copy, but is not removed, because " + kept);
         continue;
       }
       var removal = new RehearsalOperation.RemoveCopy(guest.type(), guest.vmid());
@@ -181,8 +181,7 @@ public final class RehearsalPlanner {
       if (upgrades(group)) {
         return "its upgrades can only be tested on its own node, but that node can't read all the required backups";
       }
-      return "no node can read both its latest backup and those of the guests it depends on; back"
-          + " them up to a shared storage";
+      return "no node can read both its latest backup and those of the guests it depends on; back up all of these guests to a shared storage";
     }
     return nodes.stream().anyMatch(node -> unfit(group, node) == null)
         ? null
@@ -192,7 +191,7 @@ public final class RehearsalPlanner {
   private @Nullable String ownProblem(int vmid) {
     ObservedGuest guest = seen.guest(vmid);
     if (guest == null || guest.template() || guest.rehearsalCopy()) {
-      return guest == null ? "it doesn't exist" : "it is a template or a copy";
+      return guest == null ? "it doesn't exist" : "it is a template or a rehearsal copy";
     }
     if (backup(guest) == null) {
       return "no backup of it was found; create one: pivm guest backup " + vmid;

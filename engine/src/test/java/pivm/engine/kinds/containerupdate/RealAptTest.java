@@ -136,7 +136,7 @@ class RealAptTest {
         .containsExactly(new PatchResult.Changed("pivm-demo", "1.0", "2.0"));
     assertThat(result.summary()).contains("1 package source could not be read", "/srv/gone");
     assertThat(system.upgrade("after", 60, "").summary())
-        .startsWith("nothing newer in the other package sources; 1 package source could not");
+        .startsWith("the other package sources have no updates; 1 package source could not");
   }
 
   @Test

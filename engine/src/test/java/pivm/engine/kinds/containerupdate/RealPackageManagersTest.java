@@ -124,7 +124,7 @@ class RealPackageManagersTest {
     assertThat(result.packages()).containsExactly(manager.changed("1.0", "2.0"));
     assertThat(result.summary()).contains("1 package source could not be read", "gone");
     assertThat(system.upgrade("after", 60, "").summary())
-        .startsWith("nothing newer in the other package sources; 1 package source could not");
+        .startsWith("the other package sources have no updates; 1 package source could not");
   }
 
   /** Debian has dnf 4; the table's format is from libdnf5-cli/output/advisorylist.cpp. */

@@ -116,7 +116,7 @@ class CloudInitSetupTest {
         .singleElement()
         .satisfies(one ->
             assertThat(one.evidence())
-                .contains("it is unknown whether its setup has finished", "agent is not running"));
+                .contains("PIVM can't tell whether its setup has finished", "agent is not running"));
     assertNothingIsLeft();
   }
 

@@ -167,7 +167,7 @@ class ChangeOfGuestTest {
     String card = "net0: virtio=BC:24:11:00:00:01,bridge=vmbr0,tag=5";
     String entry = "'memory': 1024, 'others': 'report'";
     String declared = entry + ", 'net0': 'virtio,bridge=vmbr0'";
-    String parts = "it has parts that its entry leaves out";
+    String parts = "some of its settings have parts that its entry leaves out";
     String keys = "it has settings that its entry does not declare";
 
     assertThat(notes(card, declared)).singleElement().asString().startsWith(parts);

@@ -143,7 +143,7 @@ public final class GuestImport {
     if (name != null && HOST_NAME.matcher(name).matches()) {
       entry.put("hostname", name);
     } else if (name != null) {
-      notes.add("its name '" + name + "' is not a DNS name, so it is not declared");
+      notes.add("its name '" + name + "' is not a valid DNS name, so the entry leaves the name out");
     }
     entry.put("template", type == GuestType.LXC ? "local:vztmpl/EXISTING" : "local:iso/EXISTING");
   }
@@ -380,8 +380,7 @@ public final class GuestImport {
   private void unsaid() {
     if (values.containsKey("cipassword")) {
       notes.add(
-          "it has a cloud-init password, which Proxmox does not show; to be able to set it again,"
-              + " add cloud_init.password as a secret reference");
+          "it has a cloud-init password, which Proxmox does not show; to let PIVM set the password again, add cloud_init.password as a secret reference");
     }
     String raw = values.get(GuestConfig.RAW);
     if (raw != null) {

@@ -108,7 +108,7 @@ public final class CloudInitSetup {
             .orElse("add a file-based storage");
     return "its setup needs a storage for snippets, and no storage of "
         + node
-        + " allows them; to allow them: "
+        + " allows snippets; to allow them, run: "
         + command;
   }
 }

@@ -46,7 +46,7 @@ final class DiskProtection {
                 desired.vmid(),
                 desired.subject(),
                 desired.subject()
-                    + " is protected (protection: 1), so Proxmox refuses to remove its disks or, if it is a container, to change them; set \"protection\": 0 and apply that"
+                    + " is protected (protection: 1), so Proxmox refuses to remove its disks (or to change a container's disks); set \"protection\": 0 and apply that"
                     + " first"))
         : Optional.empty();
   }

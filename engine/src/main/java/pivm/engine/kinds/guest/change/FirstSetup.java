@@ -44,7 +44,7 @@ public final class FirstSetup {
               guest.subject()
                   + ": its setup.script "
                   + setup.script()
-                  + " can't be read; create it, or remove it from the entry"));
+                  + " can't be read; create the file, or remove the script from the entry"));
       return;
     }
     chain.add(

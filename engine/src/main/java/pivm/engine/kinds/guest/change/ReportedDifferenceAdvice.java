@@ -24,14 +24,13 @@ final class ReportedDifferenceAdvice {
     }
     if (reported.stream().anyMatch(field -> isPartOfDeclared(desired, field))) {
       notes.add(
-          "it has parts that its entry leaves out: declare them, or remove them with pivm guest"
+          "some of its settings have parts that its entry leaves out: declare them, or remove them with pivm guest"
               + " approve "
               + desired.vmid());
     }
     if (!reported.stream().allMatch(field -> isPartOfDeclared(desired, field))) {
       notes.add(
-          "it has settings that its entry does not declare: declare them, remove them"
-              + " (null in its entry), or set \"others\": \"ignore\"");
+          "it has settings that its entry does not declare: declare them, remove them by setting them to null in the entry, or set \"others\": \"ignore\"");
     }
     return notes;
   }

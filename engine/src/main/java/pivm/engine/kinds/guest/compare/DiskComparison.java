@@ -102,7 +102,7 @@ final class DiskComparison {
         new KeyDifference.Impossible(
             name,
             name
-                + " has a value that PIVM can't read, so it can't tell what would change; remove "
+                + " has a value that PIVM can't read, so PIVM can't tell what would change; remove "
                 + name
                 + " from its entry, or set it in Proxmox"));
   }

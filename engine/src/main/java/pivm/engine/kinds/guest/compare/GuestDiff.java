@@ -220,8 +220,7 @@ public final class GuestDiff {
       found.add(
           new KeyDifference.Impossible(
               "cloud_init",
-              "there is no free IDE slot or no disk storage for its cloud-init drive; declare one"
-                  + " in options, such as \"ide2\": \"STORAGE:cloudinit\""));
+              "there is no free IDE slot or no disk storage for its cloud-init drive; declare the drive in options, such as \"ide2\": \"STORAGE:cloudinit\""));
       return;
     }
     found.addAll(disks.of(keyOf(name), name, Setting.of(storage + ":cloudinit")));

@@ -87,7 +87,7 @@ record VolumeComparison(GuestType type, DiskFormats formats, boolean running) {
       return;
     }
     ChangeEffect effect = running ? ChangeEffect.LIVE : ChangeEffect.NONE;
-    String why = "the source is kept as unusedN";
+    String why = "the original volume is kept as unusedN";
     found.add(
         new KeyDifference.Move(
             name,

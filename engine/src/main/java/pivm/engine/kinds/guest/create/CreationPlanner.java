@@ -120,7 +120,7 @@ public final class CreationPlanner {
     String choice =
         "restore it from a backup, if there is one (pivm guest restore "
             + guest.vmid()
-            + "), add a template to create it from, or remove it from the manifest (pivm guest"
+            + "), add a template to its entry, or remove the entry from the manifest (pivm guest"
             + " remove "
             + guest.vmid()
             + ")";

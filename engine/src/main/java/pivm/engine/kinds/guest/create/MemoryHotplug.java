@@ -39,7 +39,7 @@ final class MemoryHotplug {
             guest.subject()
                 + ": its hotplug setting includes memory, "
                 + lack
-                + "; otherwise Proxmox refuses to start it or to change its memory; declare"
+                + "; with its current settings, Proxmox would refuse to start the VM or to change its memory; declare"
                 + " the required settings, or remove memory from hotplug");
   }
 

@@ -45,8 +45,7 @@ record FormerGuest(
                     now.subject(),
                     "what "
                         + step
-                        + " changed can't be undone: an earlier version of PIVM ran it and didn't"
-                        + " record the previous values",
+                        + " changed can't be undone: an earlier version of PIVM ran that step and didn't record the previous values",
                     "")));
     return new FormerGuest(
         place.guest(new GuestConfig(now.type(), former.values(), new TreeMap<>(), null)),

@@ -103,7 +103,7 @@ public final class RecreationPlanner {
                 + disk
                 + " since an earlier re-creation was interrupted, and the guest has another "
                 + disk
-                + " now; check which one has the data, and detach the other");
+                + " now; check which of the two disks has the data, and detach the other");
       }
     }
     kept.putAll(own);
@@ -211,8 +211,7 @@ public final class RecreationPlanner {
       if (keeper == null && made == null) {
         return "its data disks "
             + String.join(", ", kept.keySet())
-            + " can't be kept, because this needs a temporary container, and there is no"
-            + " template file for one; move them to another container first (pct move-volume)";
+            + " can't be kept: they need a temporary container to hold them, and there is no template file to create one from; move them to another container first (pct move-volume)";
       }
       List<Snapshot> snapshots = Objects.requireNonNullElse(old.snapshots(), List.of());
       for (Snapshot snapshot : snapshots) {
@@ -221,7 +220,7 @@ public final class RecreationPlanner {
               + snapshot.name()
               + " includes the data disks "
               + String.join(", ", kept.keySet())
-              + "; remove it first: pivm snapshot "
+              + "; delete the snapshot first: pivm snapshot "
               + vmid
               + " "
               + snapshot.name()

@@ -46,7 +46,7 @@ public record RestorePlanner(int vmid, RestoreOptions choices) {
   static final String LEAVES_JOBS =
       "backup jobs that listed its VMID no longer back it up; add it to those jobs again";
   static final String RUNS_AT_ONCE =
-      "it runs while its data is restored; if the restore fails, anything it has written in the meantime is lost";
+      "it runs while its data is being restored; if the restore fails, anything it has written in the meantime is lost";
 
   /** Reads the configuration stored in a backup; null if a node can't read it. */
   public interface Saved {
@@ -126,7 +126,7 @@ public record RestorePlanner(int vmid, RestoreOptions choices) {
     fields.add(new FieldChange("backup", null, backedUp, ChangeEffect.NONE, ""));
     List<String> notes = new ArrayList<>(List.of("from " + backedUp, disks.note()));
     if (overwrite) {
-      notes.add("it keeps its HA, replication and backup jobs");
+      notes.add("it keeps its HA settings, replication jobs and backup jobs");
     } else if (old != null && !keepJobs) {
       notes.addAll(purged(old, inventory));
     }
@@ -156,7 +156,7 @@ public record RestorePlanner(int vmid, RestoreOptions choices) {
     }
     if (inventory.cluster().withHaOrReplication().contains(old.vmid())) {
       notes.add(
-          "it is removed from HA and replication; to keep it in both, restore it on its own node without --live");
+          "it is removed from HA and replication; to avoid this, restore it on its own node without --live");
     }
     return notes;
   }
@@ -202,7 +202,7 @@ public record RestorePlanner(int vmid, RestoreOptions choices) {
     }
     if (choices.until() != null
         && FoundBackup.of(vmid, type, RestoreOptions.LATEST, null, inventory) != null) {
-      return "none of its backups is that old; to list them: pivm guest show " + vmid;
+      return "it has no backup from that date or earlier; to list its backups: pivm guest show " + vmid;
     }
     return choices.backup() == null
         ? "no backup of it was found on any visible storage; choose one with --backup"

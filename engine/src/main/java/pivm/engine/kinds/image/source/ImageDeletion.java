@@ -74,7 +74,7 @@ final class ImageDeletion {
     return uses.unread().isEmpty()
         ? null
         : WorkEnd.refused(
-            "it is unknown whether "
+            "PIVM can't tell whether "
                 + uses.unread().keySet().iterator().next()
                 + " uses "
                 + volume

@@ -100,7 +100,7 @@ final class ImageSettling {
         && (size == null || size != sending.size())) {
       return new CallSettlement.OutOfReach(
           transfer.volume()
-              + " is incomplete, and it may have been copied by "
+              + " is incomplete, and the upload may have gone through "
               + String.join(" or ", silent)
               + ", which can't be reached");
     }

@@ -93,7 +93,7 @@ final class StoredImages {
     }
     if (size == null) {
       return WorkEnd.failed(
-          fetch.volume() + " is missing although it was stored; check the storage");
+          fetch.volume() + " was stored, but can no longer be found; check the storage");
     }
     if (fetched != null && size != fetched.size()) {
       return WorkEnd.failed(

@@ -201,7 +201,7 @@ public final class WebClient {
   private static URI next(URI at, @Nullable String location, Ask ask) throws WebException {
     String shown = WebAddresses.shown(at.toString());
     if (location == null) {
-      throw new WebException(shown + " redirects without an address", true, null);
+      throw new WebException(shown + " returned a redirect without a target address", true, null);
     }
     URI next = WebAddresses.parse(at.resolve(location.strip().replace(" ", "%20")).toString());
     if (next == null) {

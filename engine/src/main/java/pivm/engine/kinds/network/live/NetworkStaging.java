@@ -153,8 +153,7 @@ final class NetworkStaging {
               + " would drop the address "
               + String.join(", ", lost)
               + ", an additional address in /etc/network/interfaces that Proxmox's API does not"
-              + " support; move it to a file in /etc/network/interfaces.d, then plan again;"
-              + " nothing is pending");
+              + " support; move it to a file in /etc/network/interfaces.d, then plan again; no changes were left pending");
     }
     store.keep(node, diff, before);
     return diff;
@@ -176,7 +175,7 @@ final class NetworkStaging {
       store.forget(node);
       return "someone else is also editing the network of "
           + node
-          + ", so its pending changes were kept; check the node's Network page";
+          + ", so the node's pending changes were kept; check the node's Network page";
     }
     networks.revert(node);
     store.forget(node);
@@ -210,7 +209,7 @@ final class NetworkStaging {
                 + CountedNouns.of(all(stage), "change")
                 + " on "
                 + node
-                + " were pending; reverted");
+                + " were pending and have been reverted");
       }
     }
     store.forget(node);

@@ -23,7 +23,7 @@ public record UnfinishedNetworkChange(String node, boolean applied, @Nullable In
     if (!applied) {
       return "network of "
           + node
-          + ": PIVM's pending changes are not applied, and a restart would activate them; run"
+          + ": PIVM's pending changes have not been applied yet, but a restart would activate them; run"
           + " pivm network apply";
     }
     return "network of "
