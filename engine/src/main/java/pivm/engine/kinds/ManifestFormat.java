@@ -21,7 +21,7 @@ import pivm.engine.model.manifest.schema.SchemaFields;
  * @param schemaName the name of the JSON schema: {@code pivm schema images}, {@code
  *     schemas/images.json}
  * @param schema the text of the JSON schema
- * @param list the top-level field that only this kind has; empty if there is none
+ * @param list the top-level field that is unique to this kind; empty if there is none
  * @param identity the field that names an entry; empty if there are no entries
  * @param count counts the entries; null if the count isn't meaningful
  */

@@ -5,12 +5,11 @@ import pivm.engine.model.plan.RequiredPrivileges;
 
 /**
  * A kind of resource that manifests declare. Commands, the git agent, assistants and the web page
- * iterate over {@link ResourceKinds#ALL} and get all details of a kind from here.
+ * iterate over {@link ResourceKinds#ALL} and get all details of a kind from this record.
  *
  * @param <T> the declared resources
- * @param object the corresponding kind of object in plans, which provides the names
- * @param toSee the privileges that a user needs to see these resources in Proxmox, and therefore in
- *     a plan
+ * @param object the corresponding kind of object in plans; the kind's names are taken from it
+ * @param toSee the privileges that a user needs to see these resources in Proxmox, and therefore to see them in a plan
  * @param docs its page in the documentation: {@code docs/images.md}
  */
 public record ResourceKind<T>(
@@ -26,7 +25,7 @@ public record ResourceKind<T>(
   public enum Apply {
     /** Compared by {@code pivm plan}, applied by {@code pivm apply}. */
     ALWAYS,
-    /** Compared by {@code pivm plan}, applied only if named: {@code pivm apply network}. */
+    /** Compared by {@code pivm plan}, but only applied if the user names the kind, as in {@code pivm apply network}. */
     IF_NAMED,
     /**
      * The manifest only holds the settings of a command such as {@code pivm update hosts}, so there
@@ -43,10 +42,7 @@ public record ResourceKind<T>(
     return object.word();
   }
 
-  /**
-   * Returns the kind's name in the assistant tools, which is singular if there can be several
-   * entries: {@code image}.
-   */
+  /** Returns the kind's name in the assistant tools. The name is singular if the manifest can have several entries, for example {@code image}. */
   public String entry() {
     return object.entry();
   }

@@ -176,12 +176,12 @@ public final class ResourceKinds {
     return ALL.stream().filter(ResourceKind::planned).toList();
   }
 
-  /** The kinds that {@code pivm apply} applies if none is named. */
+  /** The kinds that {@code pivm apply} applies if the user doesn't name a kind. */
   public static List<ResourceKind<?>> applied() {
     return ALL.stream().filter(kind -> kind.apply() == ResourceKind.Apply.ALWAYS).toList();
   }
 
-  /** Finds a planned kind by its word; null if not found. */
+  /** Finds a kind that {@code pivm plan} compares, given its command-line name; null if not found. */
   public static @Nullable ResourceKind<?> planned(String word) {
     for (ResourceKind<?> kind : planned()) {
       if (kind.word().equals(word)) {
@@ -192,7 +192,7 @@ public final class ResourceKinds {
   }
 
   /**
-   * Finds planned kinds by their words.
+   * Finds kinds that {@code pivm plan} compares, given their command-line names.
    *
    * @throws IllegalArgumentException if there is no such kind
    */
@@ -224,7 +224,7 @@ public final class ResourceKinds {
   }
 
   /**
-   * Recognizes the kind of a single manifest by its content, then by the name of the file.
+   * Recognizes the kind of a single manifest by its content or, failing that, by its file name.
    *
    * @param stem the file name without its extension
    * @return null if neither identifies a kind

@@ -20,7 +20,7 @@ import pivm.engine.model.manifest.Setting;
  */
 public final class BackupJobMembers {
 
-  /** Returns the guests that name a job, grouped by the job's id. */
+  /** Returns the guests whose entries name a backup job, grouped by the job's id. */
   public static SortedMap<String, List<DesiredGuest>> named(DesiredState guests) {
     var named = new TreeMap<String, List<DesiredGuest>>();
     for (DesiredGuest guest : guests.guests()) {
@@ -74,7 +74,7 @@ public final class BackupJobMembers {
   }
 
   /**
-   * Returns the entries of all jobs that are declared or named, each with its complete selection of
+   * Returns the entries of all jobs that are declared in the manifest or named in a guest's entry, each with its complete selection of
    * guests.
    */
   static SortedMap<String, DesiredObject> complete(
@@ -128,10 +128,7 @@ public final class BackupJobMembers {
     return job.settings().containsKey(field) ? job.value(field) : seen.get(field);
   }
 
-  /**
-   * Skips VMIDs without a guest: Proxmox removes a destroyed guest from its jobs, and a VMID in a
-   * job isn't free for a new guest.
-   */
+  /** Skips VMIDs that don't belong to any guest. Proxmox removes a destroyed guest from its jobs, and a VMID that is listed in a job isn't available for a new guest. */
   private static DesiredObject with(
       DesiredObject job,
       String field,

@@ -59,7 +59,8 @@ final class BackupJobRules implements CollectionRules {
             });
       }
     }
-    // Proxmox prefers the pool (pve-manager, get_included_guests in PVE/VZDump.pm).
+    // In Proxmox, the pool takes precedence over the other selection methods (pve-manager,
+    // get_included_guests in PVE/VZDump.pm).
     if (values.containsKey("pool")) {
       values.keySet().removeAll(FOR_ALL_GUESTS);
     }

@@ -20,7 +20,7 @@ import pivm.proxmox.schema.ApiTable;
 
 /**
  * A row of {@link ClusterCollections}: a collection of objects that Proxmox lists, creates, changes
- * and removes. Its fields and their types are the parameters in {@code api-calls.tsv}; the row adds
+ * and removes. The fields and their types come from the parameters in {@code api-calls.tsv}; the row adds
  * the facts that the API's schema lacks. The setters for these facts are only called by {@link
  * ClusterCollections}.
  */
@@ -28,7 +28,7 @@ public final class ClusterCollection {
 
   /** The ways in which an API call can identify an object. */
   enum Addressing {
-    /** Created by a call to the collection; changed and removed at {@code COLLECTION/ID}. */
+    /** An object is created by a call to the collection's path, and changed or removed by a call to {@code COLLECTION/ID}. */
     PATH,
     /** All calls go to {@code COLLECTION/ID}. */
     PATH_ALWAYS,
@@ -41,7 +41,7 @@ public final class ClusterCollection {
    *
    * @param used determines from the other fields whether an object has this secret; used for
    *     imports
-   * @param sentWith the secret is sent again whenever one of these fields changes
+   * @param sentWith other fields; the secret is sent again whenever one of these fields changes
    */
   record Secret(Predicate<Json.Obj> used, List<String> sentWith) {}
 
@@ -111,8 +111,7 @@ public final class ClusterCollection {
   }
 
   /**
-   * Sets the pattern for the ids of new objects. Existing ids may not match it, because they can be
-   * older than Proxmox's naming rule.
+   * Sets the pattern for the ids of new objects. Existing ids may not match it, because they may predate Proxmox's naming rule.
    */
   ClusterCollection newIds(String pattern) {
     newIds = pattern;
@@ -144,7 +143,7 @@ public final class ClusterCollection {
     return this;
   }
 
-  /** Lists the fields that objects of a {@code type} need, and that can't change afterwards. */
+  /** Lists the fields that are required for objects of the given {@code type} and can't be changed after creation. */
   ClusterCollection variant(String type, String... fixed) {
     variants.put(type, List.of(fixed));
     return this;
@@ -193,7 +192,7 @@ public final class ClusterCollection {
   }
 
   /**
-   * Returns the collection's word on the command line, which is also the name of its manifest:
+   * Returns the collection's name on the command line, which is also the name of its manifest:
    * {@code backup-jobs}.
    */
   public String word() {
@@ -234,8 +233,7 @@ public final class ClusterCollection {
   }
 
   /**
-   * Returns the pattern that every id must match. The pattern ensures that an id inserted into an
-   * API path can't point outside that path.
+   * Returns the pattern that every id must match. The pattern ensures that an id can't change which API path is called.
    */
   String ids() {
     return addressing == Addressing.PARAMETER
@@ -257,10 +255,7 @@ public final class ClusterCollection {
     return on(toChange, "");
   }
 
-  /**
-   * True if a form may set the field: it fits on one line, isn't a secret, and may be written by
-   * PIVM.
-   */
+  /** True if the field can be edited in a form: it fits on one line, it isn't a secret, and PIVM is allowed to write it. */
   public boolean isEditable(CollectionField field) {
     return field.form() != CollectionField.Form.SECRET
         && field.form() != CollectionField.Form.LINES
@@ -308,7 +303,7 @@ public final class ClusterCollection {
   }
 
   /**
-   * Returns the fields by name. They are read at first use, so that other commands start faster.
+   * Returns the fields by name. They are loaded on first use, so that commands that don't need them start faster.
    */
   public synchronized SequencedMap<String, CollectionField> fields() {
     SequencedMap<String, CollectionField> known = fields;

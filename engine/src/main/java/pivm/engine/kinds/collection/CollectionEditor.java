@@ -10,7 +10,7 @@ import pivm.engine.text.TextEdit;
 import pivm.proxmox.config.BooleanText;
 import pivm.proxmox.json.Json;
 
-/** Sets fields of an object in the text of its manifest, and keeps the rest of the text. */
+/** Sets fields of an object in the text of its manifest, and leaves the rest of the text unchanged. */
 public final class CollectionEditor {
   private static final String STATE = "state";
 
@@ -68,7 +68,8 @@ public final class CollectionEditor {
           ? Json.of(BooleanText.isOn(value))
           : Json.of(value);
     }
-    // The reader explains what is wrong with a value.
+    // An invalid value is passed on as typed, so that the manifest reader can explain what is wrong
+    // with it.
     return field.problem(value) == null ? field.written(value) : Json.of(value);
   }
 

@@ -101,7 +101,7 @@ public record CollectionField(
         : kind == ValueKind.INTEGER ? Form.WHOLE : Form.TEXT;
   }
 
-  /** Returns the normal form of a value from a manifest or from Proxmox. */
+  /** Returns the normalized form of a value, whether it comes from a manifest or from Proxmox. */
   String normal(Json value) {
     List<Json> all = value instanceof Json.Arr list ? list.values() : List.of(value);
     Stream<String> texts =
@@ -139,7 +139,7 @@ public record CollectionField(
     return name.equals("storage") ? value : flag(value);
   }
 
-  /** Splits a property string; a part without a name gets the empty name. */
+  /** Splits a property string; a part without a name is stored under an empty key. */
   static SortedMap<String, String> parts(String text) {
     var parts = new TreeMap<String, String>();
     for (String part : text.split(",", -1)) {
@@ -152,7 +152,7 @@ public record CollectionField(
     return parts;
   }
 
-  /** Splits a set, as Proxmox does (pve-common, {@code split_list}). */
+  /** Splits a list of values in the same way as Proxmox (pve-common, {@code split_list}). */
   static SortedSet<String> words(@Nullable String text) {
     var words = new TreeSet<>(WORDS);
     words.addAll(List.of(Objects.requireNonNullElse(text, "").split("[,;\\s]+")));
@@ -176,8 +176,7 @@ public record CollectionField(
   }
 
   /**
-   * Returns why a normalized value is invalid, worded to follow the field's name; null if it is
-   * valid.
+   * Returns the reason why a normalized value is invalid, or null if it is valid. The text is meant to be appended to the field's name.
    */
   @Nullable String problem(String value) {
     if (value

@@ -12,7 +12,7 @@ import pivm.engine.text.JsonTreeReader;
 import pivm.engine.text.TextEdit;
 import pivm.proxmox.json.Json;
 
-/** Writes existing objects of a collection into its manifest, and keeps the rest of the text. */
+/** Writes existing objects of a collection into its manifest, and leaves the rest of the text unchanged. */
 public final class CollectionImport {
 
   /** Returns the text of a manifest that declares nothing. */
@@ -25,7 +25,7 @@ public final class CollectionImport {
   }
 
   /**
-   * Returns the entries for objects, with references in place of secrets.
+   * Returns the manifest entries for the given objects, with secrets replaced by references.
    *
    * @param seen the objects as Proxmox returns them, by id
    * @param guests the declared guests; a guest whose entry names the object isn't listed again as a
@@ -57,7 +57,8 @@ public final class CollectionImport {
                 .replaceAll("[^A-Z0-9]", "_");
         entry.put(field.name(), Json.object().put("secret", "env:" + variable).build());
       } else if (value != null && field.problem(value) == null) {
-        // Other values are left out, such as a word that only a newer Proxmox version knows.
+        // Invalid values are left out, such as an option that only a newer Proxmox version
+        // supports.
         entry.put(field.name(), field.written(value));
       }
     }
@@ -65,8 +66,7 @@ public final class CollectionImport {
   }
 
   /**
-   * Adds the entries that a manifest lacks. If the manifest was empty, it now declares every
-   * object, so it is configured to report any undeclared objects that appear later.
+   * Adds the entries that a manifest lacks. If the manifest was empty, it declares every object afterwards, so this method also configures it to report any undeclared objects that appear later.
    *
    * @param update true to also update the fields that differ in existing entries
    * @throws IllegalArgumentException if the manifest has an error

@@ -235,7 +235,7 @@ public record CollectionPlanner(
             review.risks());
     String node =
         inventory.nodes().keySet().stream().filter(inventory::online).findFirst().orElse("");
-    // All objects of a collection are in one file, and share its digest.
+    // Proxmox stores all objects of a collection in one file, so they share that file's digest.
     return new Step(
         row.word() + "/" + difference.id() + "/" + difference.action().word(),
         review.after(),

@@ -27,8 +27,7 @@ public interface CollectionRules {
   }
 
   /**
-   * Prepares an import: removes values that Proxmox returns but doesn't accept, as well as values
-   * that guest entries declare.
+   * Prepares an import: removes values that Proxmox returns but doesn't accept, as well as values that are already declared in guest entries.
    */
   default void dropDerived(String id, SortedMap<String, String> values, DesiredState guests) {}
 
@@ -46,7 +45,7 @@ public interface CollectionRules {
     return declared;
   }
 
-  /** Returns the calls whose answers {@link #review} needs. */
+  /** Returns the API calls whose responses are needed by {@link #review}. */
   default List<ApiCall> reads(ObjectDifference change, Inventory inventory) {
     return List.of();
   }
@@ -60,19 +59,18 @@ public interface CollectionRules {
   }
 
   /**
-   * Returns the inventory as it will be after a change, so that guests that rely on the change can
-   * be planned.
+   * Returns the inventory as it will be after a change, so that PIVM can plan the guests that rely on the change.
    */
   default Inventory provide(ObjectDifference change, Inventory inventory) {
     return inventory;
   }
 
-  /** True if a guest or image step needs the object. */
+  /** True if a step for a guest or an image needs the object. */
   default boolean isNeededBy(String id, Operation operation) {
     return false;
   }
 
-  /** True if the entries of guests name the object. */
+  /** True if any guest's entry refers to the object. */
   default boolean isNamed(String id, DesiredState guests) {
     return false;
   }

@@ -69,7 +69,7 @@ public record ObjectDifference(
     };
   }
 
-  /** Returns its fields after the change; empty if it is removed. */
+  /** Returns the object's fields after the change; empty if the object is removed. */
   public SortedMap<String, String> after() {
     var after = new TreeMap<>(before);
     after.keySet().removeIf(name -> removes() || written.containsKey(name));
@@ -106,8 +106,8 @@ public record ObjectDifference(
         action == ChangeAction.CREATE ? ApiCall.Method.POST : ApiCall.Method.PUT;
     Map<String, ApiTable.Parameter> known = row.parameters(method);
     SortedMap<String, String> values = Setting.values(written);
-    // Some calls require a field even if it is unchanged, either always or whenever a related field
-    // is sent.
+    // Some calls require a field even if it is unchanged. Such a field is either always required,
+    // or required whenever a related field is sent.
     known.values().stream()
         .map(one ->
             one.required()

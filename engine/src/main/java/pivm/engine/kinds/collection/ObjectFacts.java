@@ -28,10 +28,7 @@ public record ObjectFacts(
     Map<ApiCall, String> refusals,
     List<Step> steps) {
 
-  /**
-   * Returns the answer to a call. If the call has no answer, this method blocks the change and
-   * returns an empty answer.
-   */
+  /** Returns the response to a call. If there is no response, this method blocks the change and returns an empty value. */
   Json answer(ApiCall call, String about, ObjectReview review) {
     Json answer = answers.get(call);
     if (answer == null) {
@@ -50,7 +47,7 @@ public record ObjectFacts(
     return new ObjectFacts(inventory, then, answers, refusals, steps);
   }
 
-  /** Returns the ids of the steps whose operations match. */
+  /** Returns the ids of the steps whose operations match the predicate. */
   List<String> steps(Predicate<Operation> wanted) {
     return steps.stream().filter(step -> wanted.test(step.operation())).map(Step::id).toList();
   }

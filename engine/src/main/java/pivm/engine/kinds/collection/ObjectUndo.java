@@ -102,7 +102,8 @@ public final class ObjectUndo {
 
   private void change(Json.Obj object, boolean named) {
     SortedMap<String, String> now = row.values(object);
-    // A declared field can displace others, as all does with a job's vmid.
+    // Declaring one field can clear others. For example, setting "all" on a backup job clears its
+    // "vmid".
     List<String> displaced = new ArrayList<>();
     for (FieldChange one : done.values()) {
       String name = one.path();
@@ -152,7 +153,7 @@ public final class ObjectUndo {
     remains.add(new UndoRemainder(done.subject(), what, way));
   }
 
-  /** Returns the state to plan for; null if the object is left alone. */
+  /** Returns the state that the undo should restore; null if the object is left unchanged. */
   public @Nullable DesiredObject wanted() {
     return planned
         ? new DesiredObject(new Place(row.manifest(), 1, 1), done.id(), absent, settings)

@@ -78,7 +78,7 @@ final class StorageRules implements CollectionRules {
     return ApiCall.get("/nodes/" + node + "/storage/" + change.id() + "/content");
   }
 
-  /** Returns the nodes that must be queried to list all volumes. */
+  /** Returns the nodes that must be queried to list all of a storage's volumes. */
   private static List<String> holders(ObjectDifference change, Inventory inventory) {
     List<String> nodes = nodes(change.before(), inventory);
     return isShared(change.before()) && nodes.stream().anyMatch(inventory::online)

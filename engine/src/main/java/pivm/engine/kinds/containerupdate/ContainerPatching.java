@@ -88,8 +88,7 @@ public final class ContainerPatching {
   }
 
   /**
-   * Returns the planned guests that another run has patched since the plan was made. Each run
-   * replaces the snapshot of the previous one.
+   * Returns the planned guests that another run has patched since the plan was made. Each run replaces the snapshot that the previous run took.
    *
    * @param seen the inventory that the plan is based on
    * @param now the inventory with current snapshots
@@ -105,7 +104,7 @@ public final class ContainerPatching {
     return overtaken;
   }
 
-  /** The time of PIVM's snapshot of a guest; null if not found. */
+  /** The time at which PIVM took its snapshot of a guest; null if there is no such snapshot. */
   private static @Nullable Instant saved(Inventory inventory, int vmid) {
     ObservedGuest guest = inventory.guest(vmid);
     List<Snapshot> snapshots = guest == null ? null : guest.snapshots();
@@ -201,7 +200,7 @@ public final class ContainerPatching {
     }
   }
 
-  /** Deletes logs that are older than the manifest allows. */
+  /** Deletes logs that are older than the retention period set in the manifest. */
   public void expire(ContainerUpdates manifest, Instant now) throws IOException {
     records.expire(manifest.keepLogsDays(), now);
   }
@@ -234,10 +233,7 @@ public final class ContainerPatching {
     return form.put("age", Math.max(0, Duration.between(at(entry), now).toSeconds())).build();
   }
 
-  /**
-   * Formats results as a table: packages before and after, security fixes, restart, failed
-   * services.
-   */
+  /** Formats results as a table that shows package counts before and after the upgrade, security fixes, restarts and failed services. */
   public static TextTable table(GuestType type, Json.Arr results) {
     var table =
         TextTable.of(

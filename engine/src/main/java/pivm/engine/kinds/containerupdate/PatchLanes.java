@@ -11,9 +11,9 @@ import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.Storage;
 import pivm.proxmox.config.GuestConfig;
 
-/** Assigns a guest's upgrade to the lane of its storage. */
+/** Assigns a guest's upgrade to a lane (a concurrency limit) based on the guest's storage. */
 final class PatchLanes {
-  /** Limits parallel upgrades per storage. A local storage counts separately on each node. */
+  /** Limits parallel upgrades per storage. A local storage has a separate limit on each node. */
   static SortedSet<String> of(ObservedGuest guest, Inventory inventory, int parallel) {
     String root = rootVolume(guest);
     int colon = root == null ? -1 : root.indexOf(':');

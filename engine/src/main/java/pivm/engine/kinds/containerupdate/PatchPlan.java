@@ -100,7 +100,7 @@ final class PatchPlan {
   /**
    * Creates the plan.
    *
-   * @param settled maps the VMIDs of guests to skip, whatever their current state, to the reason
+   * @param settled guests to skip regardless of their state, as a map from VMID to reason
    */
   Made make(SortedMap<Integer, String> settled) {
     left.putAll(settled);
@@ -111,8 +111,8 @@ final class PatchPlan {
       unknown.addAll(scope.unmatched(manifest, inventory));
       PatchScope.unknownExclusions(manifest, inventory).forEach(one -> blockAll(one, meant));
     }
-    // A guest has more dependencies than any guest it depends on, so this order puts its
-    // dependencies first in a group.
+    // A guest has more dependencies than any guest it depends on, so sorting by that number places
+    // each guest after its dependencies within a group.
     meant.stream()
         .sorted(Comparator.comparingInt(guest -> order.needs(guest.vmid()).size()))
         .forEach(this::guest);
@@ -263,8 +263,8 @@ final class PatchPlan {
   }
 
   /**
-   * A container restarts when it moves off its node, which saves a separate restart. PIVM doesn't
-   * wait for the move if a rollback or the next guest of a group depends on the result.
+   * A container restarts when it moves off its node, which makes a separate restart unnecessary. PIVM doesn't
+   * wait for the move if a rollback or the next guest of a group depends on the result of the restart.
    */
   private boolean waitsForNodes(ObservedGuest guest) {
     return scope.stage() != PatchScope.Stage.ALONE
@@ -274,10 +274,9 @@ final class PatchPlan {
   }
 
   /**
-   * For a guest that an earlier run has upgraded, plans only a restart, and only if the guest needs
-   * one.
+   * Plans a restart, if one is needed, for a guest that an earlier run has already upgraded.
    *
-   * @param reason null if the earlier run is part of the same update, which reports the guest
+   * @param reason null if the earlier run is part of the same update and so reports the guest
    */
   private void patchedAlready(ObservedGuest guest, @Nullable String reason) {
     String due = found.get(guest.vmid()) instanceof Found.Runs runs ? runs.restart() : null;

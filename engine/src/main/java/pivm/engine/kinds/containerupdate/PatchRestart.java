@@ -73,7 +73,7 @@ final class PatchRestart {
   }
 
   /**
-   * Returns a result if the guest needs a restart because of an earlier run; null if it doesn't.
+   * Returns an initial result if an earlier run has left the guest in need of a restart; otherwise null.
    */
   private @Nullable PatchResult earlierUpgrade() throws GuestSession.Silent, InterruptedException {
     String reason = guest.ask("restart").strip();

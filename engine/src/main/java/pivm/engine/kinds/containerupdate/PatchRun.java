@@ -49,7 +49,7 @@ final class PatchRun {
         node);
   }
 
-  /** The guest's result so far in this run; null if not patched yet. */
+  /** Returns the result that this run has recorded for the guest; null if the guest hasn't been patched yet. */
   @Nullable PatchResult result(int vmid) {
     return results.get(vmid);
   }

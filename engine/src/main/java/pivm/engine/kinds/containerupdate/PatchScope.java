@@ -19,7 +19,7 @@ import pivm.proxmox.GuestType;
 /**
  * The guests that a run applies to.
  *
- * @param named guests named on the command line; empty for all that the manifest selects
+ * @param named guests named on the command line; empty for all guests that the manifest selects
  * @param spare true to skip recently patched guests. If another node's timer or an interrupted run
  *     has patched them already, their earlier snapshot must not be replaced
  * @param stage the stage of a longer update that this run belongs to
@@ -32,10 +32,10 @@ public record PatchScope(
     boolean spare,
     Stage stage,
     SortedMap<Integer, Boolean> earlier) {
-  /** How a run relates to a node update. */
+  /** The position of a run relative to a node update. */
   public enum Stage {
     ALONE,
-    /** The nodes are updated next, and that update may restart the containers anyway. */
+    /** The nodes are updated after this run, which may restart the containers anyway. */
     BEFORE_NODES,
     /**
      * The update has already moved on to the nodes, so the only work left for guests is restarting
@@ -64,7 +64,7 @@ public record PatchScope(
         : manifest.include().isEmpty() || GuestChoice.any(manifest.include(), guest);
   }
 
-  /** Returns the manifest's selectors that match no guest, except {@link #unknownExclusions}. */
+  /** Returns the manifest's selectors that match no guest, except those returned by {@link #unknownExclusions}. */
   List<UnreadPart> unmatched(ContainerUpdates manifest, Inventory inventory) {
     var fields = new LinkedHashMap<String, List<GuestSelector>>();
     fields.put("include", types.contains(GuestType.LXC) ? manifest.include() : List.of());
@@ -101,7 +101,7 @@ public record PatchScope(
         .toList();
   }
 
-  /** Reports named guests that don't exist, or are of the other type. */
+  /** Reports guests that the user has named but that don't exist or are of the wrong type. */
   List<Obstacle> misnamed(Inventory inventory) {
     var obstacles = new ArrayList<Obstacle>();
     for (int vmid : named) {

@@ -83,7 +83,7 @@ final class PatchSettlement {
     stopIfStarted();
   }
 
-  /** Handles a failed upgrade in the same way as an uninterrupted run, including the rollback. */
+  /** Handles a failed upgrade as an uninterrupted run would, which includes rolling the guest back. */
   private CallSettlement failed(PatchResult result) {
     return told(upgrade.terms().rollback() && result.touched() ? afterRollback(result) : result);
   }

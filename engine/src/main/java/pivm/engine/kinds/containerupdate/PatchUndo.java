@@ -65,7 +65,7 @@ final class PatchUndo {
         : "the rollback failed: " + end.exitStatus();
   }
 
-  /** Adds the result of the rollback to a failed upgrade. */
+  /** Adds the outcome of the rollback to the result of a failed upgrade. */
   static PatchResult told(PatchResult result, String said) {
     Outcome outcome = result.outcome() == Outcome.UPGRADED ? Outcome.UNHEALTHY : result.outcome();
     return result.with(outcome, result.message() + "; " + said);

@@ -72,7 +72,7 @@ final class CloudInit {
     snippets.give(new SetupSnippet(setup.storage(), id), setup.vmid(), node, text, context);
   }
 
-  /** The setup file in a VM's configuration; null if PIVM didn't set one. */
+  /** Returns the setup file that a VM's configuration refers to; null if PIVM didn't set one. */
   @Nullable SetupSnippet given(int vmid, String node, WorkContext context) {
     return SetupSnippet.of(vmid, config(vmid, node, context).next("cicustom"));
   }
@@ -90,16 +90,13 @@ final class CloudInit {
     }
   }
 
-  /**
-   * Waits for the result in a VM that was just started, and removes all temporary files outside the
-   * VM.
-   */
+  /** Waits for the setup to finish in a newly started VM, then removes all temporary files that are stored outside the VM. */
   End follow(int vmid, SetupSnippet given, String node, WorkContext context)
       throws InterruptedException {
     GuestConfig config = config(vmid, node, context);
     boolean agent = GuestAgent.on(config);
-    // The system has read its drive by now, so the file can be removed, unless every change
-    // regenerates the drive.
+    // The system has read its cloud-init drive by now, so the file can be removed. The exception is
+    // a VM whose drive is regenerated on every change.
     boolean later = HotplugFeatures.parse(config.value("hotplug")).contains("cloudinit");
     if (!later) {
       snippets.takeBack(given, vmid, node, context);
@@ -141,7 +138,7 @@ final class CloudInit {
           return new End(new ScriptAnswer(ScriptAnswer.State.DIED, List.of(), List.of()), true, "");
         }
       }
-      // Some systems forbid their guest agent to run commands.
+      // Some operating systems don't allow the guest agent to run commands.
       if (reason.contains("has been disabled") || !context.now().isBefore(until)) {
         return new End(null, true, reason);
       }
@@ -150,10 +147,7 @@ final class CloudInit {
     }
   }
 
-  /**
-   * Regenerates the drive, which still contains the manifest's script and can be read by every user
-   * in the VM.
-   */
+  /** Regenerates the cloud-init drive, because it still contains the manifest's script and every user in the VM can read it. */
   private static void renewDrive(int vmid, String node, WorkContext context) {
     try {
       context.proxmox().call(ApiCall.put("/nodes/" + node + "/qemu/" + vmid + "/cloudinit"));

@@ -11,7 +11,7 @@ import pivm.engine.store.Store;
 import pivm.proxmox.json.Json;
 
 /**
- * Guests that PIVM has created or is creating, and whose setup has not started yet. A run may be
+ * Tracks the guests that PIVM has created or is creating, and whose setup has not started yet. A run may be
  * interrupted between creation and setup, and nothing in the guest itself would show that the setup
  * is still due.
  */
@@ -47,7 +47,7 @@ public final class DueSetups {
     }
   }
 
-  /** Records that the setup has started. It is never started automatically again. */
+  /** Records that the setup has started. After this, PIVM never starts it again automatically. */
   void begun(int vmid) {
     change(all -> all.remove(vmid));
   }

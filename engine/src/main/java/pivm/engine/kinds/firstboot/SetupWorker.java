@@ -185,7 +185,7 @@ public final class SetupWorker implements OperationWorker {
       throws GuestSession.Silent, InterruptedException {
     String bytes = Integer.toString(text.getBytes(StandardCharsets.UTF_8).length);
     String packages = String.join(" ", setup.packages());
-    // Uses standard input, because other users can see the arguments of a command.
+    // Passes the script on standard input, because other users can see a command's arguments.
     return guest.askWith(text, "begin", id, LOCK_WAIT, script.text(), packages, bytes).strip();
   }
 

@@ -63,8 +63,7 @@ final class Snippets {
   }
 
   /**
-   * Removes the setting first and then the file, because the VM doesn't start if the file is
-   * missing.
+   * Removes the setting first and then the file, because the VM won't start if the setting refers to a missing file.
    */
   void takeBack(SetupSnippet snippet, int vmid, String node, WorkContext context)
       throws InterruptedException {

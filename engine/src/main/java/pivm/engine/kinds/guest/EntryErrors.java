@@ -29,7 +29,7 @@ import pivm.proxmox.config.GuestConfig;
 public record EntryErrors(List<Finding> errors, List<UnreadPart> unseen) {
   /**
    * Returns the guests whose entries may contain an error. Only entries changed since the previous
-   * state are considered: an old error is not blamed on a later change.
+   * state are considered: this way, an existing error isn't blamed on a later change.
    *
    * @param before null if nothing was declared
    */

@@ -38,7 +38,7 @@ import pivm.proxmox.GuestType;
  * These plans go through the same safety rails and executor as any other plan.
  */
 public sealed interface GuestActionPlanner {
-  /** The usual time for a guest to shut down. */
+  /** The default time that a guest is given to shut down. */
   int SHUTDOWN_SECONDS = 180;
 
   record Start() implements GuestActionPlanner {}
@@ -83,8 +83,7 @@ public sealed interface GuestActionPlanner {
   }
 
   /**
-   * Returns the privileges that allow this action on the guest; Proxmox requires at least one of
-   * them.
+   * Returns the privileges that allow this action on the guest; any one of them is sufficient.
    */
   default List<String> privileges() {
     return switch (this) {

@@ -15,7 +15,7 @@ import pivm.engine.model.manifest.GuestSelector;
 import pivm.engine.model.manifest.Setting;
 
 /**
- * Resolves the words of a command line to guests; each word is a {@link GuestSelector}. A name that
+ * Resolves command-line arguments to guests; each argument is a {@link GuestSelector}. A name that
  * two guests share is rejected.
  */
 public final class GuestChoice {
@@ -54,7 +54,7 @@ public final class GuestChoice {
     return tags;
   }
 
-  /** True if all words are VMIDs, so that they can be resolved without asking the cluster. */
+  /** True if all arguments are VMIDs, so that they can be resolved without asking the cluster. */
   public static boolean isPlain(List<String> words) {
     return words.stream().allMatch(word -> GuestSelector.VMID.matcher(word).matches());
   }
@@ -67,10 +67,10 @@ public final class GuestChoice {
   }
 
   /**
-   * Returns the guests selected by all the words together.
+   * Returns all guests that the arguments select.
    *
    * @param there the guests of the cluster
-   * @throws IllegalArgumentException if a word matches no guest, or is a name that several guests
+   * @throws IllegalArgumentException if an argument matches no guest, or is a name that several guests
    *     share
    */
   public static SortedSet<Integer> of(

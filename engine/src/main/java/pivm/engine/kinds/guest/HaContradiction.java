@@ -10,8 +10,7 @@ import pivm.engine.model.manifest.HighAvailability;
 import pivm.engine.model.plan.Obstacle;
 
 /**
- * Finds entries that contradict High Availability: a power state that HA would undo, or a template
- * that HA can't start. HA starts resources whose state is "started" and stops those that are
+ * Finds entries that conflict with High Availability, because they declare either a power state that HA would undo or a template that HA can't start. HA starts resources whose state is "started" and stops those that are
  * "stopped" or "disabled" (pve-ha-manager, src/PVE/HA/Manager.pm), so an entry with conflicting
  * power and HA states would show a difference in every plan. Proxmox refuses to start a template
  * (qemu-server, src/PVE/QemuServer.pm {@code vm_start_nolock}; pve-container,
@@ -29,7 +28,8 @@ final class HaContradiction {
       return Optional.empty();
     }
     if (ha.state() == null && observed != null && observed.ha() != null) {
-      // Starting or stopping an HA guest also sets its HA state, so that both agree afterwards.
+      // Starting or stopping an HA guest also sets its HA state, so the power state and the HA
+      // state agree afterwards.
       return Optional.empty();
     }
     String state = state(ha);

@@ -28,7 +28,7 @@ final class StepOrdering {
   void apply(List<Step> steps) {
     Map<Integer, String> last = new HashMap<>();
     steps.forEach(step -> last.put(step.vmid(), step.id()));
-    // A clone source that is about to be destroyed is copied first.
+    // If a clone's source is about to be destroyed, it is cloned first.
     steps.stream()
         .filter(step -> step.operation() instanceof Operation.Destroy)
         .forEach(step -> last.remove(step.vmid()));
@@ -72,10 +72,7 @@ final class StepOrdering {
     return steps;
   }
 
-  /**
-   * If a node only has enough memory to start guests after the plan has stopped others, the starts
-   * wait for those stops.
-   */
+  /** If a node won't have enough memory to start guests until the plan has stopped other guests, the start steps wait for the stop steps. */
   private Map<String, SortedSet<String>> stopsThatFreeMemory(List<Step> steps) {
     Map<String, Long> claimed = new HashMap<>();
     Map<String, SortedSet<String>> freeing = new HashMap<>();

@@ -36,7 +36,7 @@ public final class GuestHealthChecks {
   }
 
   /**
-   * Checks the guests that are declared to run and are actually running.
+   * Checks the guests that are declared as running and actually are running.
    *
    * @param vmids the guests to check
    */
@@ -68,7 +68,7 @@ public final class GuestHealthChecks {
   }
 
   /**
-   * Checks all guests that are declared to run. A guest that is stopped or missing counts as
+   * Checks all guests that are declared as running. A guest that is stopped or missing counts as
    * failed.
    */
   public SortedMap<Integer, HealthDiagnosis> all(DesiredState declared, Inventory seen)
@@ -110,7 +110,7 @@ public final class GuestHealthChecks {
   }
 
   /**
-   * Uses the last result. If PIVM was interrupted just as the time limit ran out, it can't conclude
+   * Uses the result of the last check. If PIVM was interrupted just as the time limit ran out, it can't conclude
    * that the guest has failed.
    */
   private HealthDiagnosis after(int vmid, GuestHealth health, Instant since)

@@ -53,8 +53,7 @@ interface GuestReach {
   }
 
   /**
-   * Rejects addresses of this machine, since guests report their own addresses and could report a
-   * false one.
+   * Rejects addresses that belong to this machine. The address is reported by the guest itself, so it can't be trusted.
    */
   private static InetAddress guest(String address) throws IOException {
     InetAddress one = InetAddress.getByName(address);

@@ -27,7 +27,7 @@ public final class HealthCheck {
   private final Function<String, GuestReach> networks;
 
   /**
-   * @param nodes used to connect from the guest's node if there is shell access to it; otherwise
+   * @param nodes used to connect from the guest's node if PIVM has shell access to that node; otherwise
    *     the connection is made from this machine
    */
   public HealthCheck(Proxmox proxmox, ContainerShell shell, TimeSource time, NodeShell nodes) {
@@ -101,7 +101,7 @@ public final class HealthCheck {
     }
   }
 
-  /** One working address is enough, as others may be in networks that this machine can't access. */
+  /** It is enough if one address responds, since the guest's other addresses may be on networks that this machine can't reach. */
   private void reach(ObservedGuest guest, GuestHealth health) throws IOException {
     SortedMap<Integer, List<String>> known = new AddressReader(proxmox).read(List.of(guest));
     IOException last = new IOException("it reports no address");

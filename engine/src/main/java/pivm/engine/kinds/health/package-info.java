@@ -1,4 +1,4 @@
-/** Checks the health of guests after a change, as declared in their entries. */
+/** Runs the health checks that guests' entries declare, after the guests have been changed. */
 @NullMarked
 package pivm.engine.kinds.health;
 

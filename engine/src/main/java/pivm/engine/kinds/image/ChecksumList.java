@@ -16,8 +16,7 @@ public final class ChecksumList {
   private static final Pattern GNU = Pattern.compile("\\\\?([0-9A-Fa-f]{32,128})[ \\t]+\\*?(.+)");
 
   /**
-   * {@code SHA256 (name) = HEX}, the format of BSD tools; OpenSSL omits the spaces. Other hash
-   * functions have digests of the same length but are not SHA-2, so they are not accepted.
+   * {@code SHA256 (name) = HEX}, the format of BSD tools; OpenSSL omits the spaces. Only MD5, SHA-1 and SHA-2 are accepted, because other hash functions produce digests of the same lengths.
    */
   private static final Pattern BSD =
       Pattern.compile(
@@ -45,8 +44,7 @@ public final class ChecksumList {
       Pattern.compile("(?i).*\\.(?:asc|sig|gpg|sign|pem|minisig|torrent|html?)");
 
   /**
-   * Maximum number of lists to download. A folder with images of many systems may have one list for
-   * each.
+   * Maximum number of lists to download. A folder with images of many systems may have a separate list for each system.
    */
   private static final int LISTS = 8;
 
@@ -154,7 +152,7 @@ public final class ChecksumList {
     return name.replace(" ", "%20");
   }
 
-  /** Length of the common prefix, used to choose the list that belongs to these images. */
+  /** Returns the length of the common prefix of two names. This is used to choose the checksum list that belongs to an image. */
   private static int common(String one, String other) {
     int same = 0;
     while (same < Math.min(one.length(), other.length())

@@ -36,7 +36,7 @@ public enum Compression {
   }
 
   /**
-   * True if Proxmox can decompress the format while it downloads. It does so only for ISO images
+   * True if Proxmox can decompress the format during a download. Proxmox does this only for ISO images
    * (pve-storage, src/PVE/Storage/Plugin.pm, src/PVE/API2/Storage/Status.pm).
    */
   public boolean byProxmox() {

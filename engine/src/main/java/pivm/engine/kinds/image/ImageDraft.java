@@ -156,8 +156,7 @@ final class ImageDraft {
   }
 
   /**
-   * Handles an entry whose source didn't respond: stored files are kept, and missing ones can't be
-   * downloaded.
+   * Handles an entry whose source didn't respond. Stored files are kept, and missing files can't be downloaded.
    */
   private void sourceUnavailable(ImagePlace place, ImageVersions entry, String reason) {
     DesiredImage image = entry.image();
@@ -189,7 +188,7 @@ final class ImageDraft {
             reason));
   }
 
-  /** The volume of an entry with a fixed file name; null for other entries. */
+  /** Returns the volume if the entry has a fixed file name; otherwise null. */
   private static @Nullable String pinnedVolume(DesiredImage image, ImagePlace place) {
     try {
       String name =
@@ -324,7 +323,7 @@ final class ImageDraft {
   }
 
   /**
-   * Reports or deletes files that are no longer declared. An empty manifest never deletes anything.
+   * Reports or deletes files that are no longer declared. If the manifest is empty, nothing is deleted.
    */
   private void obsolete(ImagePlace place, PlaceFiles held) {
     for (PlaceFiles.Old old : held.old()) {

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param name as shown in the storage's listing
  * @param content {@code iso}, {@code vztmpl} or {@code import}
- * @param packed the source's compression, which must be removed; container templates stay
+ * @param packed the compression format of the source file, which must be decompressed; container templates stay
  *     compressed
  */
 public record ImageFile(String name, String content, Compression packed) {
@@ -117,7 +117,7 @@ public record ImageFile(String name, String content, Compression packed) {
     return DISK.matcher(lower).matches() ? "import" : null;
   }
 
-  /** Replaces characters in a file name the same way as Proxmox. */
+  /** Replaces characters in a file name in the same way as Proxmox does. */
   public static String normalized(String name) {
     String last = name.substring(Math.max(name.lastIndexOf('/'), name.lastIndexOf('\\')) + 1);
     return FOREIGN.matcher(last).replaceAll("_");
@@ -129,7 +129,7 @@ public record ImageFile(String name, String content, Compression packed) {
   }
 
   /**
-   * True if the name is short enough for the temporary suffix that a node appends during a
+   * True if the name is short enough to leave room for the temporary suffix that a node appends during a
    * download.
    */
   public boolean nodeCanName() {

@@ -18,7 +18,7 @@ import pivm.engine.model.manifest.DesiredImage;
  * @param sources the response of each entry's source
  * @param places the files on each storage
  * @param records files that PIVM has stored in this cluster
- * @param uses files used by guests; null if not checked because no file is to be deleted
+ * @param uses files used by guests; null if this wasn't checked because no file needs to be deleted
  */
 public record ImageObservation(
     String cluster,

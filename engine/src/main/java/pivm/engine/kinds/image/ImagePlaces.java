@@ -13,7 +13,7 @@ import pivm.engine.model.manifest.DesiredImages;
 /**
  * The storages on which an entry's image must be present.
  *
- * @param problems why the image can't be stored as declared, with a solution
+ * @param problems the reasons why the image can't be stored as declared, each with a suggested fix
  * @param unknown storages that can't be read at the moment
  */
 public record ImagePlaces(

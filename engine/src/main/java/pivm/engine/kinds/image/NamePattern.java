@@ -6,7 +6,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Matches file names with an entry's pattern and extracts their versions. */
+/** Matches file names against an entry's pattern and extracts their versions. */
 public final class NamePattern {
   /** Architecture names contain digits that are not part of a version. */
   private static final Pattern MACHINE =
@@ -43,7 +43,7 @@ public final class NamePattern {
 
   /**
    * Extracts the version from a matching name. Uses the group {@code version} if it exists,
-   * otherwise the first group, and guesses as a last resort.
+   * and otherwise the first group. If the pattern has no groups, the version is guessed.
    */
   public String version(String name) {
     Matcher matcher = matcher(name);
@@ -90,7 +90,7 @@ public final class NamePattern {
         .orElse(null);
   }
 
-  /** Sorts by version if the pattern captures it, else by name. */
+  /** Sorts by version if the pattern captures one, and otherwise by file name. */
   private Comparator<OfferedFile> order() {
     Comparator<OfferedFile> byName =
         Comparator.comparing(offer -> bare(offer.name()), VersionOrder.NEWEST_LAST);

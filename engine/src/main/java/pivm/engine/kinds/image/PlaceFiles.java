@@ -10,7 +10,7 @@ import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.Storage;
 
-/** The files on a storage. Determines which of them are obsolete. */
+/** Holds the files on a storage, and determines which of them are obsolete. */
 final class PlaceFiles {
   private static final Set<String> CONTENT = Set.of("iso", "vztmpl", "import");
 
@@ -56,7 +56,7 @@ final class PlaceFiles {
   /**
    * Registers the file that an entry requires.
    *
-   * @return the URL of another entry that requires a different file under the same name; null if
+   * @return the source URL of another entry that would store a different file under the same name; null if
    *     there is no conflict
    */
   @Nullable String claim(ImageVersions entry, String volume, String address) {

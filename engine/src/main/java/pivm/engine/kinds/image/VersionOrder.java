@@ -11,14 +11,14 @@ import java.util.Map;
  * 9.9}, {@code 9.10-rc1}, {@code 9.10}, {@code 9.10-1}, {@code 9.10.1}. Dates are compared as
  * numbers.
  *
- * <p>Names are split into numbers, words and ends of parts; dashes and underscores separate parts.
+ * <p>Names are split into tokens: numbers, words, and separators (dashes and underscores).
  * Pre-release words ({@code rc}) sort before the end of a name, and all other tokens sort after the
  * end of a name. Two different strings never compare as equal, so the order is always the same.
  */
 public final class VersionOrder implements Comparator<String> {
   public static final VersionOrder NEWEST_LAST = new VersionOrder();
 
-  /** Pre-release words in the order of a release cycle. */
+  /** Words that mark a pre-release, in the order in which they occur in a release cycle. */
   private static final Map<String, Integer> ANNOUNCING =
       Map.ofEntries(
           Map.entry("dev", 0),

@@ -115,8 +115,7 @@ public final class WebListing {
   }
 
   /**
-   * The URLs of collapsed sections on a GitHub page, which are only loaded when a user expands
-   * them. Newest first.
+   * Returns the URLs of the collapsed sections of a GitHub page, newest first. GitHub only loads these sections when a user expands them.
    */
   public static List<URI> folded(String html, URI page) {
     return links(html, page).stream()

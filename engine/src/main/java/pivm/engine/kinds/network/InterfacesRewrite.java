@@ -14,8 +14,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Predicts how interfaces look after Proxmox has written them. For any change, Proxmox rewrites the
- * whole file, and may add or drop settings of other interfaces (pve-common,
+ * Predicts what the interfaces will look like after Proxmox has written them. Proxmox rewrites the whole file on every change, and may add or drop settings of other interfaces (pve-common,
  * src/PVE/Network/Interfaces.pm, __write_etc_network_interfaces).
  */
 final class InterfacesRewrite {
@@ -68,7 +67,7 @@ final class InterfacesRewrite {
     change(bond.name(), idle);
   }
 
-  /** A VLAN's tag and parent device are taken from its name, and are also reported as settings. */
+  /** Proxmox derives a VLAN's tag and parent device from its name, and also reports them as settings. */
   private void vlan(NetworkInterface vlan) {
     Matcher numbered = NUMBERED.matcher(vlan.name());
     Matcher plain = PLAIN.matcher(vlan.name());
@@ -81,8 +80,7 @@ final class InterfacesRewrite {
   }
 
   /**
-   * Assigns ports to the Open vSwitch bridge that lists them. Depending on the node's packages, the
-   * ports are started by {@code auto} or {@code allow-BRIDGE}. Proxmox only reports {@code auto} as
+   * Assigns ports to the Open vSwitch bridge that lists them. Depending on the packages installed on the node, the ports are brought up by either an {@code auto} line or an {@code allow-BRIDGE} line. Proxmox only reports {@code auto} as
    * a setting, although both have the same effect.
    */
   private void openVSwitch() {
@@ -111,7 +109,7 @@ final class InterfacesRewrite {
     change(port.name(), settings);
   }
 
-  /** A port that no bridge lists becomes a network card without settings. */
+  /** If no bridge lists a port, Proxmox treats the port as a network card without settings. */
   private void unlistedPort(NetworkInterface port, boolean used) {
     if (used) {
       all.remove(port.name());

@@ -19,7 +19,7 @@ import pivm.proxmox.json.Json;
  *     {@code OVSBridge} and others
  * @param settings normalized values by their API names; default values are omitted
  * @param method IPv4 addressing: {@code static}, {@code manual}, {@code dhcp}
- * @param method6 IPv6 addressing, also {@code auto}
+ * @param method6 IPv6 addressing, which can also be {@code auto}
  * @param exists true if the interface is an existing network card, configured or not
  * @param options6 IPv6 lines that the API has no setting for
  * @param altnames alternative names in the kernel
@@ -99,10 +99,7 @@ public record NetworkInterface(
         altnames);
   }
 
-  /**
-   * Drops the list of allowed VLANs if it has no effect: on a bridge that is not VLAN-aware, or if
-   * it allows all VLANs, which is the default.
-   */
+  /** Drops the list of allowed VLANs if it has no effect. This is the case if the bridge is not VLAN-aware, or if the list allows all VLANs, which is the default. */
   private NetworkInterface normalized() {
     boolean aware = settings.containsKey("bridge_vlan_aware");
     String vids = settings.get("bridge_vids");

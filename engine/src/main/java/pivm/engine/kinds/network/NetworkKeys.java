@@ -9,7 +9,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import pivm.proxmox.config.Subnet;
 
-/** The interface settings supported by Proxmox's API, and the normalization of their values. */
+/** Lists the interface settings that Proxmox's API supports, and normalizes their values. */
 final class NetworkKeys {
   /**
    * From pve-manager, PVE/API2/Network.pm. {@code address} and {@code netmask} are covered by
@@ -54,7 +54,7 @@ final class NetworkKeys {
       case "bridge_vids" -> unlessEmpty(vlans(value));
       case "cidr", "cidr6" -> Objects.toString(Subnet.parse(value), value);
       case "gateway", "gateway6" -> Objects.requireNonNullElse(Subnet.address(value), value);
-      // Proxmox's default for a bond without a mode
+      // This is Proxmox's default for a bond that doesn't specify a mode.
       case "bond_mode" -> value.equals(ROUND_ROBIN) ? null : unlessEmpty(value);
       case "comments" -> unlessEmpty(comments(value));
       default -> unlessEmpty(value.trim());

@@ -1,7 +1,7 @@
 package pivm.engine.kinds.network;
 
 /**
- * Options for applying networks.
+ * The options for applying network changes.
  *
  * @param seconds time limit for the confirmation
  * @param keep true to confirm automatically once the node responds over a new connection

@@ -57,7 +57,7 @@ public final class NetworkPlanner implements KindPlanner {
   }
 
   /**
-   * @param looks results by node, for every node of the cluster with a declaration
+   * @param looks the result of reading each node that has a network declaration, by node
    */
   public NetworkPlanner(
       DesiredNetwork desired, SortedMap<String, Look> looks, NetworkOptions options) {
@@ -81,8 +81,7 @@ public final class NetworkPlanner implements KindPlanner {
   }
 
   /**
-   * True if the node's interfaces differ from their declaration, so that applying would change
-   * them.
+   * True if the node's interfaces differ from their declaration, which means that an apply would change them.
    */
   public static boolean applies(
       String node, DesiredNetwork.OfNode declared, ObservedNetwork observed) {

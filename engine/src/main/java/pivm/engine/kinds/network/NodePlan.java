@@ -22,14 +22,14 @@ import pivm.engine.model.plan.Obstacle;
 import pivm.proxmox.ApiCall;
 
 /**
- * The differences on one node and the API calls to resolve them.
+ * The differences in one node's network, and the API calls that resolve them.
  *
  * @param changes changes of interfaces
  * @param otherChanges changes of DNS and the hosts file
  * @param interfaces calls that write the interfaces as pending changes, in order; empty if nothing
  *     differs
  * @param others calls for DNS and the hosts file, which take effect immediately
- * @param bridges bridges that would be removed or lose networks of their guests
+ * @param bridges bridges that would be removed, or would no longer carry networks that their guests use
  * @param obstacles reasons not to apply the changes; there are no calls in this case
  */
 record NodePlan(

@@ -80,7 +80,7 @@ final class StagingOrder {
   }
 
   /**
-   * Removes one interface's settings if they block other interfaces; returns false if there is
+   * Removes the settings of one interface that prevent other interfaces from being written; returns false if there is
    * nothing left to remove.
    */
   private boolean release(List<String> open) {
@@ -134,7 +134,7 @@ final class StagingOrder {
 
   /**
    * Settings omitted from an update are kept, but omitted addresses are removed (update_network in
-   * pve-manager, PVE/API2/Network.pm). A flag can only be cleared by deleting it.
+   * pve-manager, PVE/API2/Network.pm). The only way to clear a flag is to delete the setting.
    */
   private ApiCall write(@Nullable NetworkInterface from, NetworkInterface to) {
     ApiCall call =
@@ -158,7 +158,7 @@ final class StagingOrder {
     return gone.isEmpty() ? call : call.with("delete", String.join(",", gone));
   }
 
-  /** True if the VLAN's name already contains this setting, so that it isn't stored separately. */
+  /** True if the VLAN's name already contains this setting, in which case the setting isn't stored separately. */
   private static boolean byName(NetworkInterface to, String key) {
     boolean vlan = key.equals("vlan-id") || key.equals("vlan-raw-device");
     return (vlan && to.name().matches("\\S+\\.\\d+"))

@@ -3,7 +3,7 @@ package pivm.engine.kinds.network;
 import java.util.SortedSet;
 import pivm.engine.model.manifest.DesiredNetwork;
 
-/** Finds bridges whose changes affect guests. */
+/** Finds the bridges on which a network change would affect guests. */
 public final class TouchedBridges {
 
   /**

@@ -15,7 +15,7 @@ record CephDaemons(Proxmox proxmox, String node) {
     return osds(node);
   }
 
-  /** Returns the OSDs of any given node by querying this node. */
+  /** Returns the OSDs of the given host. The query is sent to this record's node, which may be a different one. */
   List<Json.Obj> osds(String host) {
     List<Json.Obj> found = new ArrayList<>();
     try {
@@ -37,7 +37,7 @@ record CephDaemons(Proxmox proxmox, String node) {
   }
 
   /**
-   * Asks Ceph's {@code ok-to-stop} about each daemon. Proxmox checks one daemon at a time
+   * Runs Ceph's {@code ok-to-stop} check for each daemon. Proxmox checks one daemon at a time
    * (pve-manager, PVE/API2/Ceph.pm {@code cmd_safety}), which is enough as long as the replicas are
    * on different hosts, as they are by default.
    *

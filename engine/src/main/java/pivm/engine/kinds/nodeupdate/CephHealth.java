@@ -15,11 +15,10 @@ import pivm.proxmox.json.Json;
 
 /**
  * Checks if Ceph can tolerate the restart of a node, based on the states of its placement groups
- * and on certain health checks. The overall status is not suitable: the flag {@code noout}, which
- * administrators set before a restart, also raises a warning.
+ * and on certain health checks. Ceph's overall health status can't be used for this, because it shows a warning whenever {@code noout} is set, and administrators set that flag before a restart.
  */
 public final class CephHealth {
-  /** States of a placement group that has all its replicas. */
+  /** The states that a placement group can be in while it has all its replicas. */
   private static final Set<String> HARMLESS =
       Set.of(
           "active",
@@ -51,7 +50,7 @@ public final class CephHealth {
   /**
    * The state of Ceph for a node that is about to stop.
    *
-   * @param problem why it must not stop now; null if Ceph allows it or isn't installed
+   * @param problem why the node must not stop now; null if Ceph allows it or isn't installed
    * @param complete placement groups that have all their copies
    * @param groups all placement groups; 0 if unknown
    * @param objects objects that are still to be copied
@@ -82,7 +81,7 @@ public final class CephHealth {
     try {
       Json.Obj status = proxmox.call(ApiCall.get("/nodes/" + node + "/ceph/status")).asObject();
       String problem = problem(status);
-      // On a single node, all of Ceph stops together with the guests.
+      // In a single-node cluster, Ceph stops entirely when the guests do.
       if (problem == null && proxmox.call(ApiCall.get("/nodes")).objects().size() > 1) {
         List<String> objections = new CephDaemons(proxmox, node).objections(status);
         problem = objections.isEmpty() ? null : "Ceph depends on " + String.join(", ", objections);

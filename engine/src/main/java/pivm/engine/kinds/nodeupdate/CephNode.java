@@ -15,7 +15,7 @@ record CephNode(NodeUpdate node) {
   private static final String FLAG = "/cluster/ceph/flags/noout";
   private static final Duration PAUSE = Duration.ofSeconds(5);
 
-  /** How long OSDs get to come up after their node is back. */
+  /** The time that OSDs are given to come up after their node is back online. */
   private static final Duration STARTING = Duration.ofMinutes(5);
 
   /**
@@ -61,7 +61,7 @@ record CephNode(NodeUpdate node) {
 
   /**
    * Unsets {@code noout} if PIVM has set it for this node. The flag applies to the whole cluster,
-   * so if another node is out of service, that node takes over responsibility for the flag.
+   * so if another node with OSDs is out of service, the flag stays set until that node is back in service.
    */
   void allowRebalancing(DrainRecord record) {
     if (!record.read().flag(DrainRecord.NOOUT)) {

@@ -12,8 +12,7 @@ import java.util.stream.Collectors;
 import pivm.proxmox.json.Json;
 
 /**
- * The changes that were made to empty a node, and that must be reverted. Each is recorded before it
- * is made.
+ * The changes that were made to empty a node, and that must be reverted. Each change is recorded before it is made.
  */
 record DrainRecord(Supplier<Json.Obj> reader, Consumer<UnaryOperator<Json.Builder>> writer) {
   /** Flag: PIVM has turned on HA's maintenance mode. */
@@ -29,7 +28,7 @@ record DrainRecord(Supplier<Json.Obj> reader, Consumer<UnaryOperator<Json.Builde
   /** Guests whose "Start at boot" option was disabled. */
   static final String AUTOSTART = "autostart";
 
-  /** The node's total memory, and the amount allocated to its guests before they left, in bytes. */
+  /** The node's total memory, and the memory that was allocated to its guests before they were moved away, both in bytes. */
   static final String MEMORY = "memory";
 
   static final String ALLOCATED = "allocated";
@@ -76,7 +75,7 @@ record DrainRecord(Supplier<Json.Obj> reader, Consumer<UnaryOperator<Json.Builde
     }
   }
 
-  /** The guests that have left the node, or were about to. */
+  /** Returns the guests that have been moved off the node, or were about to be moved. */
   static SortedSet<Integer> away(Json.Obj form) {
     SortedSet<Integer> away = vmids(form, MOVED);
     away.addAll(vmids(form, BY_HA));

@@ -24,9 +24,8 @@ import pivm.engine.run.work.WorkContext;
 import pivm.proxmox.json.Json;
 
 /**
- * Reserves memory on other nodes for guests to be migrated, within the limit of the memory rail. A
- * reservation is held until the memory appears in the node's statistics, so that parallel
- * migrations can't use the same memory.
+ * Reserves memory on other nodes for guests that are about to be migrated, without exceeding the memory rail's limit. A
+ * reservation is held until the guest's memory shows up in the target node's statistics, so that parallel migrations don't count on the same free memory.
  */
 final class FreeMemory {
   private final RailPolicy policy;
@@ -52,7 +51,7 @@ final class FreeMemory {
    * when it moves later.
    *
    * @param vmids the guests, with those that are hardest to place first
-   * @param planned nodes to keep if they still have room, by VMID
+   * @param planned the planned target nodes, which are used if they still have room, by VMID
    * @return the nodes by VMID, without the guests for which there is no room
    */
   Map<Integer, String> assign(
@@ -153,7 +152,7 @@ final class FreeMemory {
   }
 
   /**
-   * True if bringing back all recorded guests leaves the node no fuller than it was before. In that
+   * True if bringing back all recorded guests wouldn't allocate more of the node's memory than was allocated before. In that
    * case the guests are moved back even if the node was above the memory rail's limit.
    */
   boolean fitsAsBefore(String node, Json.Obj record, WorkContext context) {
@@ -172,7 +171,8 @@ final class FreeMemory {
       ObservedGuest guest = seen.guest(vmid);
       after += guest == null || memory.running().containsKey(vmid) ? 0 : guest.maxMemory();
     }
-    // Each kernel keeps a slightly different amount of memory for itself.
+    // The node's total memory may differ slightly, because each kernel reserves a different amount
+    // for itself.
     return memory.total() >= record.integer(DrainRecord.MEMORY, Long.MAX_VALUE) / 100 * 98
         && after <= record.integer(DrainRecord.ALLOCATED, 0);
   }

@@ -30,13 +30,13 @@ final class GuestMoves {
 
   private static final Duration PAUSE = Duration.ofSeconds(2);
 
-  /** A request to HA counts as failed if it has no effect after this time. */
+  /** A request to HA counts as failed if it hasn't taken effect within this time. */
   private static final Duration STUCK = Duration.ofMinutes(5);
 
-  /** How long the result of a finished task may take to reach all nodes. */
+  /** The time that it may take for the result of a finished task to reach all nodes. */
   private static final Duration DELAYED = Duration.ofSeconds(30);
 
-  /** How long to wait for a backup or another task to release a guest. */
+  /** The maximum time to wait for a backup or another task to unlock a guest. */
   private static final Duration LOCKED = Duration.ofMinutes(30);
 
   private final NodeUpdate node;
@@ -96,8 +96,7 @@ final class GuestMoves {
   }
 
   /**
-   * Waits for a guest's lock to be released, such as a lock from a migration that an interrupted
-   * run started.
+   * Waits until a guest is unlocked. For example, a migration started by an interrupted run may still hold the lock.
    *
    * @return its current state, which may still be locked; null if it is gone
    */
@@ -120,7 +119,7 @@ final class GuestMoves {
 
   /**
    * Waits until the guest reaches a state. For HA guests, the task only sends a request to HA,
-   * which carries it out in one of its next cycles.
+   * and HA carries out the request in one of its next cycles.
    */
   private boolean await(Guest guest, Predicate<Guest> goal, String words) {
     Duration patience = guest.ha() ? STUCK : DELAYED;
@@ -146,7 +145,7 @@ final class GuestMoves {
    */
   @Nullable String shutDown(Guest listed, Runnable begins) {
     Guest guest = unlocked(listed);
-    // Somebody else may have moved it or shut it down in the meantime.
+    // Someone else may have moved the guest or shut it down in the meantime.
     if (guest == null || !guest.node().equals(listed.node()) || !node.runs(guest)) {
       return null;
     }
@@ -166,8 +165,7 @@ final class GuestMoves {
   }
 
   /**
-   * Waits for a shutdown that an interrupted run has started. Otherwise the guest would be treated
-   * as running, only to stop a moment later.
+   * Waits for a shutdown that an interrupted run has started. Otherwise, PIVM would treat the guest as running although it is about to stop.
    */
   void awaitShutdown(Guest guest) {
     ApiCall tasks =
@@ -205,7 +203,7 @@ final class GuestMoves {
   /**
    * Waits for the health checks of guests that have just started.
    *
-   * @param later the guests that start next; PIVM only waits for the guests that these depend on
+   * @param later the guests that start next; PIVM only waits for their dependencies
    */
   void awaitNeeded(Collection<Integer> started, Collection<Integer> later, GuestRelations declared)
       throws InterruptedException {
@@ -241,10 +239,7 @@ final class GuestMoves {
     return tried(() -> node.task(call));
   }
 
-  /**
-   * Without a connection, the effect of a call is unknown, so the step must end without a definite
-   * result.
-   */
+  /** If the connection is lost, the call may or may not have been carried out, so the step must end without a definite result. */
   private static TaskEnd tried(Supplier<TaskEnd> task) {
     try {
       return task.get();

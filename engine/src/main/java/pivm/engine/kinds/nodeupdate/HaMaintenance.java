@@ -31,7 +31,7 @@ record HaMaintenance(NodeUpdate node, DrainRecord record) {
   /** If no migration starts for this long, HA has finished moving guests back. */
   private static final Duration SETTLED = Duration.ofSeconds(60);
 
-  /** True if HA manages any guest. If it doesn't, no HA manager is running to switch the mode. */
+  /** True if HA manages any guest. If it doesn't, no HA manager is running, so maintenance mode can't be turned on or off. */
   boolean inUse() {
     return services().anyMatch(one -> !"ignored".equals(one.text("state")));
   }
@@ -47,7 +47,7 @@ record HaMaintenance(NodeUpdate node, DrainRecord record) {
     SortedSet<Integer> left = leaving(stay);
     record.add(DrainRecord.BY_HA, left);
     if (!isOn()) {
-      // If an administrator turned maintenance mode on, it stays on afterwards.
+      // If an administrator had already turned maintenance mode on, PIVM leaves it on afterwards.
       record.set(DrainRecord.MAINTENANCE, true);
       command("enable");
     }

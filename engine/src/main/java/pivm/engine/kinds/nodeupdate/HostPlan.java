@@ -49,7 +49,7 @@ final class HostPlan {
   /**
    * The observed state of the cluster.
    *
-   * @param inventory includes the configuration of running guests if they are to be migrated
+   * @param inventory includes the configuration of running guests if those guests are going to be migrated
    * @param told the nodes' system information, by node
    * @param evacuations by node; empty if guests are not migrated
    * @param restarted nodes that have already restarted, and only need their guests moved back
@@ -144,7 +144,7 @@ final class HostPlan {
     obstacles.add(new Obstacle(null, "node " + node, reason));
   }
 
-  /** A guest that stays on its node prevents the node from restarting. */
+  /** A node isn't restarted if any guest has to keep running on it. */
   private boolean restarts(String node) {
     return manifest.reboot() != HostUpdates.Reboot.NEVER
         && guests(node, fate -> fate.way() == Evacuation.Way.STAYS).isEmpty();

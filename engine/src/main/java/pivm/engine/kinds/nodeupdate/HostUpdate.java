@@ -91,17 +91,14 @@ public final class HostUpdate {
         () -> new DrainSettings(room, declared.get(), parallel));
   }
 
-  /** The remaining nodes of an interrupted run, and the nodes with changes to revert. */
+  /** Returns the nodes that an interrupted run hasn't updated yet, and the nodes with changes that must still be reverted. */
   public List<String> open() {
     var open = new TreeSet<>(records.open());
     open.addAll(records.drained());
     return List.copyOf(open);
   }
 
-  /**
-   * Unfinished nodes, with the changes to revert on each; empty if the update has not changed
-   * anything yet.
-   */
+  /** Returns the nodes whose update is unfinished, each with the changes to revert. A node's text is empty if the update hasn't changed anything on it yet. */
   public SortedMap<String, String> unfinished() {
     var unfinished = new TreeMap<String, String>();
     records.open().forEach(node -> unfinished.put(node, ""));
@@ -125,8 +122,7 @@ public final class HostUpdate {
    * Updates the package lists and asks the nodes for available upgrades.
    *
    * @param named nodes named on the command line; empty for every node
-   * @param goesOn true to resume an interrupted run: nodes that have restarted since only get their
-   *     guests back
+   * @param goesOn true to resume an interrupted run. If a node has restarted in the meantime, PIVM only brings its guests back
    * @param policy limits the memory used by guests on other nodes
    * @throws InterruptedException if the thread is interrupted
    */
@@ -196,7 +192,8 @@ public final class HostUpdate {
       var withoutHa =
           new EvacuationPlanner(inventory, policy, declared.get(), chosen, false, Map.of());
       for (String node : nodes) {
-        // If a guest stays, the node isn't drained, so nothing happens to the others.
+        // If one guest has to stay on the node, the node isn't drained, so its other guests aren't
+        // affected.
         List<Evacuation.Fate> staying = withoutHa.plan(node).of(Evacuation.Way.STAYS);
         evacuations.put(
             node, staying.isEmpty() ? planner.plan(node) : new Evacuation(node, staying));
@@ -212,9 +209,8 @@ public final class HostUpdate {
   }
 
   /**
-   * Reads the complete configuration of running guests if a node is to be restarted. The plan can
-   * then show whether the guests can be migrated, and which pending changes would be applied if
-   * they were stopped.
+   * If a node is going to be restarted, reads the complete configuration of the running guests. The plan can
+   * then show whether the guests can be migrated, and which pending changes would be applied if the guests were stopped.
    */
   private static Inventory inventory(Observer observer, HostUpdates manifest) {
     Inventory seen = observer.observe(ObservationRequest.of(new TreeSet<>()));
@@ -247,7 +243,7 @@ public final class HostUpdate {
     }
   }
 
-  /** PIVM's own node comes last, so that the others are finished before it restarts. */
+  /** The node that PIVM runs on is updated last, so that all other nodes are finished before it restarts. */
   private List<String> order(List<String> nodes) {
     List<String> order = new ArrayList<>(new TreeSet<>(nodes));
     if (local != null && order.remove(local)) {

@@ -147,7 +147,7 @@ final class HostWorker implements OperationWorker {
 
   /**
    * Removes older archives. A snapshot of the root file system retains all data that is deleted
-   * after it was taken, so one per update is enough.
+   * after it was taken, so one snapshot per update is enough.
    */
   private static void tidy(NodeUpdate node) throws InterruptedException {
     try {

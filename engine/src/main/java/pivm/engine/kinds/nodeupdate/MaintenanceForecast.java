@@ -18,9 +18,8 @@ import pivm.engine.rails.move.Evacuation.Way;
  * plan.
  *
  * @param out null if the node is in service
- * @param guests for a return: those that move back, those that were shut down and start, and those
- *     that stay elsewhere
- * @param risks the reasons not to switch the node off, once the plan has run
+ * @param guests when the node is brought back, these are the guests that move back, start again or stay on other nodes
+ * @param risks the reasons why the node should stay on even after the plan has run
  * @param remarks further effects, which are also notes of the plan
  */
 public record MaintenanceForecast(
@@ -54,7 +53,7 @@ public record MaintenanceForecast(
         .toList();
   }
 
-  /** True if the node is out of service and empty, and the cluster can do without it. */
+  /** True if the node is out of service and empty, and the cluster can keep working without it. */
   public boolean isSafe() {
     return !returns && out != null && plan.isEmpty() && risks.isEmpty();
   }

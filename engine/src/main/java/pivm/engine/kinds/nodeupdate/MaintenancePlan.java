@@ -21,7 +21,7 @@ import pivm.engine.rails.move.Evacuation;
 import pivm.engine.rails.move.Evacuation.Fate;
 import pivm.engine.rails.move.Evacuation.Way;
 
-/** Turns the decisions about a node's guests into a plan with one step. Free of side effects. */
+/** Builds a single-step plan from the decisions about what happens to each guest on a node. Free of side effects. */
 final class MaintenancePlan {
   private final Inventory inventory;
   private final Evacuation guests;
@@ -176,8 +176,8 @@ final class MaintenancePlan {
             effect,
             0,
             new TreeSet<>());
-    // If a guest still needs a decision, the plan gets no step; otherwise it could be approved with
-    // that guest left out.
+    // If the user still has to decide what happens to a guest, the plan has no step. Otherwise, the
+    // plan could be approved without covering that guest.
     return obstacles.isEmpty() ? assemble(List.of(change), List.of(step)) : withoutStep();
   }
 

@@ -31,7 +31,7 @@ record MaintenancePools(Proxmox proxmox) {
   /** Flag: the node stores Ceph data. */
   static final String OSDS = "osds";
 
-  /** Flag: the last run has emptied the node, and no run has started to bring it back. */
+  /** Flag: the last run emptied the node, and no later run has started bringing the node back. */
   static final String EMPTIED = "emptied";
 
   private static final String HEAD = "PIVM: out of service. Don't edit: ";
@@ -68,7 +68,7 @@ record MaintenancePools(Proxmox proxmox) {
     }
   }
 
-  /** Returns a node's record. The first change to the record takes the node out of service. */
+  /** Returns a node's record. The node counts as out of service as soon as the record is first written. */
   DrainRecord of(String node) {
     return new DrainRecord(
         () -> all().getOrDefault(node, Json.object().build()),
@@ -86,8 +86,7 @@ record MaintenancePools(Proxmox proxmox) {
   }
 
   /**
-   * When guests return to their node, removes them from the records of nodes that went out of
-   * service later. Those nodes only hosted the guests temporarily, so ending their maintenance must
+   * Removes guests that are returning to their node from the records of any nodes that went out of service later. Those nodes only hosted the guests temporarily, so ending their maintenance must
    * not move or start the guests.
    */
   void reclaim(String node, Collection<Integer> guests) {

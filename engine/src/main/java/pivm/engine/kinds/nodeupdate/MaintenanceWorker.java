@@ -22,7 +22,7 @@ import pivm.proxmox.json.Json;
  * interruption.
  */
 final class MaintenanceWorker implements OperationWorker {
-  /** Only migrations that are still copying can take this long; other waits end sooner. */
+  /** Only a migration that is still copying data can take this long; all other operations have shorter time limits. */
   private static final Duration LIMIT = Duration.ofHours(24);
 
   private final NodeShell shell;

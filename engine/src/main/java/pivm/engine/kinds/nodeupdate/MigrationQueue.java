@@ -20,8 +20,7 @@ final class MigrationQueue {
   private static final Duration PAUSE = Duration.ofSeconds(2);
 
   /**
-   * The time it takes for a migration to be reflected in the statistics of all nodes, which is two
-   * update cycles.
+   * The time it takes for a migration to show up in the statistics of all nodes (two update cycles).
    */
   private static final Duration SETTLING = Duration.ofSeconds(20);
 
@@ -69,8 +68,7 @@ final class MigrationQueue {
   /**
    * Migrates some guests, and waits for them.
    *
-   * <p>A guest that is being migrated counts twice for a while: as a reservation, and in the memory
-   * that its new node uses. If there is no room for a guest, it is therefore retried later.
+   * <p>During a migration, a guest's memory is briefly counted twice: once as a reservation, and once as used memory on its new node. If there seems to be no room for a guest, its migration is therefore retried later.
    *
    * @param persists true to continue with the other guests after a problem
    * @return the problems
@@ -94,7 +92,7 @@ final class MigrationQueue {
     return (persists || problems.isEmpty()) && !context.stopping();
   }
 
-  /** Returns the guests for which there was no room, unless this was their last attempt. */
+  /** Returns the guests for which there was no room and whose migration should be retried. */
   private List<Guest> round(
       List<Guest> guests, boolean last, boolean persists, List<String> problems) {
     List<Guest> waiting = new ArrayList<>(guests);
@@ -165,7 +163,7 @@ final class MigrationQueue {
     return null;
   }
 
-  /** Waits until the task of one of the migrations has ended. */
+  /** Waits until any one of the running migrations has ended. */
   private SentMigration firstToEnd() {
     while (moving.size() > 1 && moves.inTime()) {
       for (SentMigration move : moving) {

@@ -91,7 +91,7 @@ final class NodeDrain {
 
   /**
    * Finds the guests that must be shut down before any migration: those that HA would keep trying
-   * to move, and those that depend on a guest that stops in the meantime. All other guests are shut
+   * to move, and those that depend on a guest that will be stopped during the migrations. All other guests are shut
    * down later, to keep their downtime short.
    */
   private Set<Integer> shutDownEarly(Terms terms) {
@@ -210,7 +210,7 @@ final class NodeDrain {
 
   /**
    * Turns off {@code onboot} for the stopped guests, so that the node stays empty when it starts.
-   * Proxmox has no such switch for a whole node.
+   * Proxmox has no setting that does this for a whole node.
    *
    * @return the guests that will start anyway, with the reason
    */

@@ -94,12 +94,13 @@ public record NodeMaintenance(
     return all;
   }
 
-  /** Plans to take a node out of service, or to continue an earlier attempt. */
+  /** Plans how to take a node out of service, or how to continue an earlier attempt to do so. */
   public MaintenanceForecast emptying(Terms terms, String reason) throws InterruptedException {
     String node = terms.node();
     Json.Obj known = new MaintenancePools(proxmox).all().get(node);
     OutOfService out = known == null ? null : OutOfService.of(node, known);
-    // The cluster's list is a few seconds old. Only the node itself can confirm that it is empty.
+    // The cluster's resource list can be a few seconds out of date, so only the node itself can
+    // confirm that it is empty.
     Inventory inventory =
         inventory(
             guest ->
@@ -184,7 +185,7 @@ public record NodeMaintenance(
     return all;
   }
 
-  /** The guests that must not be interrupted now, with the reason. */
+  /** Returns the guests that must not be restarted or shut down at the moment, each with the reason. */
   private Map<Integer, String> bound(Terms terms, Inventory inventory) {
     var bound = new TreeMap<Integer, String>();
     for (ObservedGuest guest : inventory.guests().values()) {
@@ -202,7 +203,7 @@ public record NodeMaintenance(
     return bound;
   }
 
-  /** Reports an error if the user has made a choice for a guest on another node. */
+  /** Reports an error if the user has chosen an action for a guest that isn't on this node. */
   private static void checkNamed(
       Terms terms, MaintenancePlan plan, Inventory inventory, @Nullable OutOfService out) {
     var named = new TreeSet<>(terms.chosen().shutDown());
@@ -222,9 +223,7 @@ public record NodeMaintenance(
     }
   }
 
-  /**
-   * Ceph only evaluates the nodes that are up, so it can't know that another node is about to stop.
-   */
+  /** Ceph only considers which nodes are up right now, so it doesn't know that another node is about to be switched off. */
   private boolean hasOsds(String node, Inventory inventory, MaintenancePlan plan) {
     var daemons = new CephDaemons(proxmox, node);
     try {
@@ -277,7 +276,7 @@ public record NodeMaintenance(
   /**
    * Plans to bring a node back.
    *
-   * @param terms the request, whose choices name the guests that stay where they are
+   * @param terms the request, including the guests that the user has chosen to leave where they are
    */
   public MaintenanceForecast returning(Terms terms) {
     String node = terms.node();

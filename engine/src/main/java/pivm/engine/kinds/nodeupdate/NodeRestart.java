@@ -55,7 +55,8 @@ final class NodeRestart {
     try {
       node.task(ApiCall.post("/nodes/" + node.name() + "/status").with("command", "reboot"));
     } catch (ProxmoxException.Unreachable | ProxmoxException.NodeUnreachable lost) {
-      // The node may already be shutting down. Its next boot id will show the result.
+      // The node may already be shutting down. Its boot id will later show whether it has
+      // restarted.
       node.context().log(String.valueOf(lost.getMessage()));
     }
     return back(before.boot(), before.failed());

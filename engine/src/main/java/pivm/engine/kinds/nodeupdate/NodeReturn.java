@@ -61,7 +61,7 @@ final class NodeReturn {
     SortedSet<Integer> stopped = DrainRecord.vmids(known, DrainRecord.STOPPED);
     SortedSet<Integer> away = DrainRecord.away(known);
     boolean checked = !room.fitsAsBefore(node.name(), known, node.context());
-    // Guests that don't depend on any of the other guests don't wait for HA.
+    // Guests without dependencies on the other guests don't have to wait for HA.
     var waiting = new TreeSet<>(stopped);
     var involved = new TreeSet<>(away);
     involved.addAll(stopped);
@@ -93,7 +93,7 @@ final class NodeReturn {
           .filter(vmid -> !away.contains(vmid))
           .forEach(vmid -> start(vmid, checked));
       problems.addAll(queue.migrate(wave.moving(), true));
-      // Guests that were shut down on another node only start once they are back.
+      // A guest that was shut down on another node is only started once it has been moved back.
       node.find(wave.starting()).stream()
           .filter(guest -> away.contains(guest.vmid()) && guest.node().equals(node.name()))
           .forEach(guest -> start(guest.vmid(), checked));
@@ -118,9 +118,7 @@ final class NodeReturn {
     return room.home(guest.vmid(), node.name(), checked, node.context());
   }
 
-  /**
-   * Removes all guests from the record except those that a later attempt still has to bring back.
-   */
+  /** Removes guests from the record, keeping only those that a later attempt still has to bring back. */
   private void forget(SortedSet<Integer> away) {
     if (problems.isEmpty()) {
       record.change(form ->
@@ -165,7 +163,7 @@ final class NodeReturn {
     if (guest != null) {
       moves.awaitShutdown(guest);
     }
-    // HA may not have carried out the request to shut the guest down yet.
+    // HA may not yet have carried out the request to shut the guest down.
     if (guest != null && (guest.ha() || !node.runs(guest))) {
       FreeMemory.Found found =
           room.home(

@@ -57,7 +57,7 @@ final class NodeUpdate {
     return script.run(node, limit, words);
   }
 
-  /** Reads the node's state, with retries until it responds. */
+  /** Reads the node's state, retrying until the node responds. */
   HostFacts look() throws IOException, InterruptedException {
     return HostFacts.parse(repeated(() -> script.run(node, LIMIT, "look")));
   }
@@ -67,8 +67,7 @@ final class NodeUpdate {
   }
 
   /**
-   * Runs a subcommand of the upgrade script. It can be retried safely, because the script never
-   * does anything twice.
+   * Runs a subcommand of the upgrade script. It can be retried safely, because the script is idempotent.
    */
   String patch(String... words) throws IOException, InterruptedException {
     return repeated(() -> script.other(node, LIMIT, GuestScript.TEXT, GuestScript.NAME, words));
@@ -172,7 +171,7 @@ final class NodeUpdate {
   }
 
   /**
-   * The guests on the node, without templates. The power states come from the node itself, since
+   * Returns the guests on the node, excluding templates. The power states come from the node itself, since
    * the cluster's resource list can be up to ten seconds old.
    */
   List<Guest> present() {

@@ -14,7 +14,7 @@ import pivm.proxmox.json.Json;
  *
  * @param since null if unknown
  * @param by empty if unknown
- * @param reason as a user gave it; may be empty
+ * @param reason the reason that the user gave; may be empty
  * @param emptied false while the node is being emptied or brought back, or if that was interrupted
  * @param away guests that have left it
  * @param off guests that were shut down

@@ -25,8 +25,7 @@ final class StoppedGuests {
   }
 
   /**
-   * Guests that would lose a device because of pending changes. The plan doesn't ask for approval
-   * for individual guests, so these guests block it until the user has restarted them.
+   * Describes the guests that would lose a device because of pending changes. The plan can't ask for approval guest by guest, so these guests block the plan until the user has restarted them.
    */
   List<String> losses() {
     List<String> losses = new ArrayList<>();
@@ -44,7 +43,7 @@ final class StoppedGuests {
     return losses;
   }
 
-  /** Information for the user before the update. */
+  /** Returns the notes that the user should read before the update. */
   List<String> notes() {
     List<String> notes = new ArrayList<>();
     List<ObservedGuest> cut =

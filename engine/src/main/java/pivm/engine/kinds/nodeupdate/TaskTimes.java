@@ -11,7 +11,7 @@ import pivm.proxmox.Proxmox;
 import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.json.Json;
 
-/** Reads how long each guest's last task took, from the nodes' task lists. */
+/** Reads the duration of each guest's last task from the nodes' task lists. */
 public final class TaskTimes {
   private static final int TASKS_READ = 1000;
 
@@ -23,8 +23,7 @@ public final class TaskTimes {
   public record Source(String node, String type) {}
 
   /**
-   * Returns the durations in seconds, by VMID. It doesn't matter who started a task. A node that
-   * doesn't respond only makes the forecast less accurate.
+   * Returns the durations in seconds, by VMID. It doesn't matter who started a task. If a node doesn't respond, the forecast is just less accurate.
    */
   public static Map<Integer, Long> read(Proxmox proxmox, Stream<Source> sources) {
     var seconds = new HashMap<Integer, Long>();

@@ -101,8 +101,7 @@ public record ClusterPower(
   }
 
   /**
-   * Returns the guests that a cluster shutdown is stopping or has stopped. They are returned until
-   * the cluster is started again.
+   * Returns the guests that a cluster shutdown is stopping or has stopped. They stay in this set until the cluster is started again.
    */
   public Set<Integer> stopped() {
     return ShutdownRecord.read(store).guests();

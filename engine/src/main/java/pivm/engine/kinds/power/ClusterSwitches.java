@@ -8,7 +8,7 @@ import pivm.proxmox.Proxmox;
 import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.json.Json;
 
-/** Reads and sets the cluster-wide switches of HA and Ceph. */
+/** Reads and changes the cluster-wide settings for HA (armed or disarmed) and Ceph (its flags). */
 record ClusterSwitches(Proxmox proxmox) {
   private static final String HA = "/cluster/ha/status/";
   private static final String NOOUT = "/cluster/ceph/flags/noout";
@@ -20,7 +20,7 @@ record ClusterSwitches(Proxmox proxmox) {
     ARMED,
     /** HA is disarmed, and refuses to start or stop its guests. */
     FROZEN,
-    /** HA leaves its guests alone, but some watchdogs are still active. */
+    /** HA no longer controls its guests, but some watchdogs are still active. */
     DISARMING,
     DISARMED;
 
@@ -90,7 +90,7 @@ record ClusterSwitches(Proxmox proxmox) {
     return active >= all ? null : active + " of " + all + " placement groups are active";
   }
 
-  /** Returns the node that answers PIVM's calls; null if unknown. */
+  /** Returns the node that PIVM sends its API calls to; null if unknown. */
   @Nullable String entryNode() {
     return proxmox.call(ApiCall.get("/cluster/status")).objects().stream()
         .filter(one -> one.flag("local"))

@@ -54,7 +54,7 @@ final class PowerPlan {
 
   /**
    * @param inventory includes the configs of the guests to shut down or start
-   * @param entryNode the node that answers PIVM's calls. All steps are placed on it, so that the
+   * @param entryNode the node that answers PIVM's calls. All steps are assigned to this node, so that the
    *     loss of another node doesn't end the run
    */
   PowerPlan(Inventory inventory, DesiredState entries, PowerTimes times, String entryNode) {
@@ -176,7 +176,7 @@ final class PowerPlan {
     }
   }
 
-  /** A node starts guests with {@code onboot} by itself, in the order of their {@code startup}. */
+  /** A node automatically starts guests that have {@code onboot} set, in the order given by their {@code startup} option. */
   private void warnOfAutostart(List<ObservedGuest> running) {
     List<ObservedGuest> early =
         running.stream()
@@ -246,10 +246,7 @@ final class PowerPlan {
     }
   }
 
-  /**
-   * Of the guests that were shut down, returns those that can be started now or have already been
-   * started.
-   */
+  /** Returns the guests that the shutdown stopped and that either can be started now or have already been started. */
   static List<ObservedGuest> recorded(ShutdownRecord record, Inventory inventory) {
     return inventory.guests().values().stream()
         .filter(guest -> record.guests().contains(guest.vmid()) && !guest.template())

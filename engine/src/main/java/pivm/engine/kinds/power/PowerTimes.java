@@ -17,14 +17,14 @@ import pivm.proxmox.Proxmox;
  */
 record PowerTimes(Map<Integer, Long> measured, boolean starts) {
 
-  /** The default for a guest without a measurement. */
+  /** The assumed duration for a VM that has no recorded task. */
   private static final long VM_SECONDS = 30;
 
   private static final long CONTAINER_SECONDS = 10;
   private static final long START_SECONDS = 5;
 
   /**
-   * Reads the times. A node that doesn't respond only makes the forecast less accurate.
+   * Reads the times. If a node doesn't respond, the forecast is just less accurate.
    *
    * @param verb {@code shutdown} or {@code start}
    */

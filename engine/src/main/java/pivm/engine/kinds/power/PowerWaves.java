@@ -22,10 +22,10 @@ import pivm.engine.model.manifest.StartOrder;
  * @param waves the groups, in the order in which they are processed
  */
 record PowerWaves(List<List<ObservedGuest>> waves) {
-  /** The number of guests of one node that start or shut down at the same time. */
+  /** The maximum number of guests per node that start or shut down at the same time. */
   static final int PER_NODE = 8;
 
-  /** The corresponding limit for the whole cluster. */
+  /** The maximum number of guests in the whole cluster that start or shut down at the same time. */
   static final int IN_TOTAL = 32;
 
   private static final int NAMES_SHOWN = 8;
@@ -37,7 +37,7 @@ record PowerWaves(List<List<ObservedGuest>> waves) {
   static PowerWaves toStart(Collection<ObservedGuest> guests, StartOrder needs) {
     var orders = new TreeMap<Integer, Integer>();
     guests.forEach(guest -> orders.put(guest.vmid(), StartupSetting.of(guest).order()));
-    // A dependency starts at least as early as the earliest guest that depends on it.
+    // A guest never starts later than any guest that depends on it.
     var earliest = new TreeMap<>(orders);
     orders.forEach((vmid, order) ->
         needs
@@ -64,8 +64,7 @@ record PowerWaves(List<List<ObservedGuest>> waves) {
   }
 
   /**
-   * Returns the total time for all guests, assuming that the slowest guests go first and each takes
-   * the first free slot.
+   * Returns the total time for all guests, assuming that the slowest guests are processed first and that each guest begins as soon as a slot is free.
    */
   Duration duration(ToLongFunction<ObservedGuest> seconds) {
     long all = 0;

@@ -37,7 +37,7 @@ final class PowerWorker implements OperationWorker {
   private static final Duration HA = Duration.ofMinutes(2);
 
   /**
-   * Allows for four rounds of the HA manager. If the manager's node has failed, another node needs
+   * This is long enough for four cycles of the HA manager. If the manager's node has failed, another node needs
    * minutes to take over.
    */
   private static final Duration HA_IN_A_HURRY = Duration.ofSeconds(40);
@@ -129,7 +129,7 @@ final class PowerWorker implements OperationWorker {
         "nothing was shut down: " + problem + "; to cancel the request: pivm cluster start");
   }
 
-  /** This step never fails, since too many failures would end the run with the nodes still on. */
+  /** This step never reports a failure, since too many failures would abort the run and leave the nodes powered on. */
   private static WorkEnd shutDown(PowerOperation.GuestOff off, WorkContext context)
       throws InterruptedException {
     String name = off.type().manifestName() + " " + off.guest();
@@ -208,7 +208,7 @@ final class PowerWorker implements OperationWorker {
       attempt("Ceph's noout could not be set", problems, () -> switches.noout(true));
     }
     context.mark(TOLD);
-    // The nodes are powered off at the same time, since the lock can't be kept once the quorum is
+    // The nodes are powered off at the same time, since PIVM can't hold its lock once quorum is
     // lost.
     List<Thread> calls =
         off.first().stream()

@@ -14,11 +14,11 @@ import pivm.proxmox.json.Json;
  * The changes made by a shutdown that haven't been reverted yet. Each change is stored before it is
  * made.
  *
- * @param guests those that were running
- * @param nodes those that were online
+ * @param guests the guests that were running
+ * @param nodes the nodes that were online
  * @param disarmed true if PIVM has disarmed HA
  * @param ceph true if the cluster has Ceph
- * @param noout true if PIVM has set Ceph's flag
+ * @param noout true if PIVM has set Ceph's {@code noout} flag
  */
 record ShutdownRecord(
     SortedSet<Integer> guests,
@@ -59,7 +59,7 @@ record ShutdownRecord(
         });
   }
 
-  /** Stores the changes that a start has not reverted. */
+  /** Stores the changes that are still not reverted after a cluster start. */
   static void keep(Store store, SortedSet<Integer> guests, boolean disarmed, boolean noout) {
     store.change(
         DOCUMENT,

@@ -12,8 +12,7 @@ import pivm.engine.model.manifest.Setting;
 import pivm.proxmox.config.GuestConfig;
 
 /**
- * The marks that identify a copy, even to a PIVM instance that has no record of the copy. They are
- * passed as parameters of the restore, so every fully restored copy has them.
+ * The tags and description that identify a rehearsal copy, even for a PIVM instance that has no record of it. These marks are passed as parameters of the restore, so every fully restored copy has them.
  */
 final class CopyMark {
 
@@ -33,7 +32,7 @@ final class CopyMark {
     return "Guest " + copy + " is a temporary copy that PIVM has made to rehearse a backup of ";
   }
 
-  /** True if the guest's configuration has both tags and the description. */
+  /** True if the guest's configuration has the description and both tags that mark a copy. */
   static boolean isOn(ObservedGuest guest) {
     GuestConfig config = guest.config();
     return config != null
@@ -42,7 +41,7 @@ final class CopyMark {
             .startsWith(heading(guest.vmid()));
   }
 
-  /** Returns why a guest must not be removed as a copy; null if it may be. */
+  /** Returns the reason why a guest must not be removed during the cleanup of copies; null if it may be removed. */
   static @Nullable String kept(ObservedGuest guest) {
     GuestConfig config = guest.config();
     if (config == null || !isOn(guest)) {
@@ -65,7 +64,7 @@ final class CopyMark {
         .toList();
   }
 
-  /** Returns the name prefix of a copy's bridges; null if it isn't on any. */
+  /** Returns the name prefix of a copy's bridges; null if the copy isn't connected to any rehearsal bridge. */
   static @Nullable String bridges(GuestConfig config) {
     return config.values().entrySet().stream()
         .filter(one -> GuestCopy.isCard(one.getKey()))

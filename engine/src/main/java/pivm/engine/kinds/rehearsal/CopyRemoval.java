@@ -39,7 +39,7 @@ record CopyRemoval(WorkContext context, GuestUnlocker unlocker) {
               context.proxmox().answer(calls.of(call, node, digest), lines::add).data().asText());
       return upid == null ? new TaskEnd(true, "OK", List.of()) : context.follow(upid, _ -> {});
     } catch (ProxmoxException.Refused | ProxmoxException.TaskFailed failed) {
-      // A node's own commands wait for their task, and fail if the task fails.
+      // Proxmox's commands on a node wait for their task to finish, and fail if the task fails.
       return new TaskEnd(false, String.valueOf(failed.getMessage()), lines);
     }
   }
@@ -74,10 +74,7 @@ record CopyRemoval(WorkContext context, GuestUnlocker unlocker) {
     return kept == null ? remove(guest) : guest.subject() + " is left alone, because " + kept;
   }
 
-  /**
-   * Proxmox writes the marks at the end of a restore. If PIVM's restore has died and the guest is
-   * still locked, the guest is PIVM's copy, unless another task has used the VMID since.
-   */
+  /** Proxmox only writes a copy's tags and description at the end of a restore. If PIVM's restore was aborted and the guest is still locked, the guest is therefore treated as PIVM's copy, unless another task has used the VMID since then. */
   private boolean isCutOff(ObservedGuest guest, Upid restore) {
     if (!"create".equals(guest.lock())
         || !restore.type().endsWith("restore")
@@ -103,7 +100,7 @@ record CopyRemoval(WorkContext context, GuestUnlocker unlocker) {
   }
 
   /**
-   * Waits until no task is working on the guest, then reads it. A restore continues even if PIVM is
+   * Waits until no task is working on the guest, then reads the guest's state. A restore continues even if PIVM is
    * killed.
    */
   private @Nullable ObservedGuest idle(GuestLocation copy) {
@@ -130,7 +127,7 @@ record CopyRemoval(WorkContext context, GuestUnlocker unlocker) {
     }
     calls.add(new Operation.Destroy(guest.type(), guest.vmid()));
     String problem = null;
-    // A copy may have stopped by itself meanwhile, so only the result of destroying it matters.
+    // The copy may already have stopped on its own, so only the result of the destroy call matters.
     for (Operation.Call call : calls) {
       try {
         TaskEnd end = send(context, call, guest.node(), null);

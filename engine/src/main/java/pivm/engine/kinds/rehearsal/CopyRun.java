@@ -191,10 +191,7 @@ final class CopyRun {
     return said;
   }
 
-  /**
-   * Trusts only the configuration that Proxmox has written, not the parameters that were sent to
-   * it.
-   */
+  /** Checks the configuration that Proxmox has actually written, rather than trusting the parameters that PIVM sent. */
   private GuestConfig isolated() throws NotTried, IOException, InterruptedException {
     GuestConfig config = config();
     var cards = new TreeMap<String, Setting>();

@@ -80,8 +80,8 @@ final class GroupRun {
   private void rehearse(RehearsalOperation.Member member)
       throws CopyRun.NotTried, IOException, InterruptedException {
     var run = new CopyRun(parts.shell(), context, network, member, node);
-    // Another dependency may not depend on the missing guest, so it is still rehearsed and gets its
-    // own result.
+    // The other dependencies may not need the guest that failed to come up, so they are still
+    // rehearsed and get their own results.
     RehearsalResult result =
         missing == null || member.needed()
             ? run.run(parts.room(), rehearsal.storage())

@@ -22,7 +22,7 @@ import pivm.engine.model.plan.RehearsalOperation;
  * other guests are rehearsed in turn.
  *
  * @param needed the dependencies, in the order in which they start
- * @param trial changes to try on its only guest; null for none
+ * @param trial changes to try on the group's only guest; null if there are none
  */
 record RehearsalGroup(
     List<ObservedGuest> needed,
@@ -30,10 +30,7 @@ record RehearsalGroup(
     @Nullable String storage,
     RehearsalOperation.@Nullable Trial trial) {
 
-  /**
-   * Limits the time that a group takes, so that guests with the same dependencies are spread over
-   * several nodes.
-   */
+  /** The maximum number of guests in a group. This limits how long a group takes, and spreads guests with the same dependencies over several nodes. */
   private static final int MOST = 5;
 
   /**
@@ -77,10 +74,7 @@ record RehearsalGroup(
     return Stream.concat(needed.stream(), guests.stream()).toList();
   }
 
-  /**
-   * Assumes that the backup has the guest's current configuration; the run checks again with the
-   * configuration that is actually in the backup.
-   */
+  /** Assumes that the backup contains the guest's current configuration. The run repeats the checks with the configuration that is actually in the backup. */
   GuestCopy copy(ObservedGuest guest) {
     return new GuestCopy(Objects.requireNonNull(guest.config()), storage);
   }

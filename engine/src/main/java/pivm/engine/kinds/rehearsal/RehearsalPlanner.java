@@ -78,7 +78,7 @@ public final class RehearsalPlanner {
   /**
    * @param vmids the guests, the most urgent first
    * @param most the number of guests to rehearse; guests that can't be rehearsed don't count
-   * @param named true if a guest that can't be rehearsed is an obstacle
+   * @param named true if the user named the guests, in which case a guest that can't be rehearsed blocks the plan
    */
   public Plan plan(List<Integer> vmids, int most, boolean named) {
     leftovers();
@@ -104,12 +104,12 @@ public final class RehearsalPlanner {
     return Planner.assemble(changes, steps, obstacles, seen.unknown(), new TreeMap<>(), List.of());
   }
 
-  /** Returns the reason for skipping each guest that the user didn't name explicitly, by VMID. */
+  /** Returns why each guest was skipped, by VMID, except for guests that the user named. */
   public SortedMap<Integer, String> leftOut() {
     return new TreeMap<>(left);
   }
 
-  /** Returns sentences about guests that are tagged as copies, but not removed. */
+  /** Returns remarks about guests that are tagged as copies but won't be removed. */
   public List<String> remarks() {
     return List.copyOf(remarks);
   }
@@ -237,12 +237,12 @@ public final class RehearsalPlanner {
         .toList();
   }
 
-  /** The copy downloads packages through the network of its running original. */
+  /** The copy downloads packages via the original's network, so the original must be running. */
   private static boolean upgrades(RehearsalGroup group) {
     return group.trial() != null && group.trial().upgrade();
   }
 
-  /** Returns the id of the step that begins by rehearsing the given guest. */
+  /** Returns the id of the step in which the given guest is rehearsed first. */
   public static String step(int vmid) {
     return "rehearse/" + vmid;
   }
@@ -262,7 +262,7 @@ public final class RehearsalPlanner {
         .orElseGet(() -> settings.room().lack(seen, node, group.memory(), group.disks()));
   }
 
-  /** If possible, merges the group into one that restores the same dependencies. */
+  /** If possible, merges the group into an existing group that restores the same dependencies. */
   private void place(RehearsalGroup group) {
     List<String> nodes = nodes(group).stream().filter(node -> unfit(group, node) == null).toList();
     for (int i = 0; i < placed.size(); i++) {
@@ -281,8 +281,8 @@ public final class RehearsalPlanner {
     group.needed().forEach(guest -> members.add(member(guest, true, null)));
     group.guests().forEach(guest -> members.add(member(guest, false, group.trial())));
     var rehearsal = new RehearsalOperation.Rehearse(members, settings.storage());
-    // Only a removal on the same node frees memory, and a failed removal must not block all
-    // rehearsals.
+    // A rehearsal only waits for copies on its own node to be removed. Removals on other nodes free
+    // no memory for it, and a failed removal must not block all rehearsals.
     var after = new TreeSet<>(first);
     after.retainAll(
         steps.stream().filter(step -> step.node().equals(one.node())).map(Step::id).toList());

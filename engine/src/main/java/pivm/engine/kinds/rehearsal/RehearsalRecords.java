@@ -55,10 +55,9 @@ public record RehearsalRecords(Store store, String document) {
   }
 
   /**
-   * Returns the last results of some guests, excluding results of earlier guests with the same
-   * VMIDs.
+   * Returns the last results of some guests, ignoring results that belong to earlier guests with the same VMIDs.
    *
-   * @param vmids guests of {@code seen}; their missing configurations are read
+   * @param vmids guests of {@code seen}; their configurations are read if {@code seen} lacks them
    */
   public SortedMap<Integer, RehearsalResult> of(
       Collection<Integer> vmids, Inventory seen, Observer observer, Proxmox proxmox) {

@@ -30,7 +30,7 @@ import pivm.proxmox.config.GuestConfig;
  */
 public record Trials(SortedMap<Integer, RehearsalOperation.Trial> byGuest, List<String> untried) {
 
-  /** These keys aren't visible inside the guest, and some of them keep a copy isolated. */
+  /** These keys have no visible effect inside the guest, and some of them are needed to keep a copy isolated. */
   private static final Set<String> OUTSIDE =
       Set.of("tags", "description", "onboot", "protection", "startup");
 
@@ -110,7 +110,7 @@ public record Trials(SortedMap<Integer, RehearsalOperation.Trial> byGuest, List<
         && GuestCopy.hostKeys(GuestConfig.of(type, new TreeMap<>(Map.of(key, value)))).isEmpty();
   }
 
-  /** Returns the memory of a copy before or after its trial, whichever is more. */
+  /** Returns the memory that a copy needs before or after its trial, whichever is greater. */
   static long memory(GuestCopy copy, RehearsalOperation.@Nullable Trial trial) {
     String wanted = trial == null ? null : trial.set().get("memory");
     Long bytes = wanted == null ? null : GuestMemory.parse(wanted);

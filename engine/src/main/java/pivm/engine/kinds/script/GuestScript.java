@@ -20,8 +20,7 @@ import pivm.proxmox.json.Json;
 import pivm.proxmox.json.JsonText;
 
 /**
- * Runs the subcommands of a script in guests, with {@code pct exec} in containers and through the
- * guest agent in VMs. Two scripts are assembled from the same parts: one upgrades a system, and the
+ * Runs the subcommands of a script inside guests. It uses {@code pct exec} for containers and the guest agent for VMs. Two scripts are assembled from the same parts: one upgrades a system, and the
  * other sets up a new one.
  */
 public final class GuestScript {
@@ -147,7 +146,7 @@ public final class GuestScript {
   }
 
   /**
-   * Returns the input for a shell that runs a subcommand. The API accepts at most 64 KiB, so the
+   * Returns the standard input for the shell that runs a subcommand. The API accepts at most 64 KiB, so the
    * script's text is only sent once, even if it is also passed as an argument.
    */
   public String forAgent(String... words) {
@@ -159,7 +158,7 @@ public final class GuestScript {
   }
 
   /**
-   * Quotes a word in ASCII, since Proxmox fails on other characters in the input (qemu-server,
+   * Quotes a shell argument using only ASCII characters, since Proxmox fails if the input contains any other characters (qemu-server,
    * src/PVE/QemuServer/Agent.pm {@code qemu_exec}).
    */
   private static String quoted(String word) {

@@ -18,17 +18,13 @@ import pivm.proxmox.json.Json;
 /** Runs a script in one guest and controls that guest's power state. */
 public final class GuestSession {
   /**
-   * Maximum time without a response from a guest or its node. If this time is exceeded, it is left
-   * to a later run to determine the result.
+   * Maximum time without a response from a guest or its node. After this time, PIVM stops waiting, and a later run determines the result.
    */
   private static final Duration SILENCE = Duration.ofMinutes(2);
 
   private static final Duration PAUSE = Duration.ofSeconds(5);
 
-  /**
-   * The script waits for the work to finish, so that the result arrives immediately and few
-   * commands are needed.
-   */
+  /** Each poll waits up to this long for the work to finish, so that PIVM gets the result immediately without polling often. */
   private static final int WAIT_SECONDS = 8;
 
   private static final Duration BOOT = Duration.ofMinutes(3);
@@ -87,13 +83,13 @@ public final class GuestSession {
     return said.startsWith("busy ") ? said.substring(5) : null;
   }
 
-  /** Runs a repeatable subcommand, with retries until there is a response. */
+  /** Runs a subcommand that is safe to repeat, retrying until the guest responds. */
   public String ask(String... words) throws Silent, InterruptedException {
     return askWith(null, words);
   }
 
   /**
-   * Runs a repeatable subcommand with input.
+   * Runs a subcommand that is safe to repeat, and passes input to it.
    *
    * @param input text for standard input; null for no input
    */
@@ -121,7 +117,7 @@ public final class GuestSession {
   /**
    * Follows the progress of the work.
    *
-   * @return the last response; its state is running if the deadline has passed
+   * @return the last response; if the deadline passed first, it shows that the work is still running
    */
   public ScriptAnswer follow(String id, Instant deadline) throws Silent, InterruptedException {
     if (!id.equals(followed)) {

@@ -15,7 +15,7 @@ import pivm.proxmox.Proxmox;
 import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.json.Json;
 
-/** Reads the objects of a collection, and the facts for reviewing their changes. */
+/** Reads the objects of a collection, along with the facts needed to review changes to them. */
 public record CollectionReading(ClusterCollection row, Proxmox proxmox) {
 
   /**

@@ -40,9 +40,9 @@ public record CollectionsUndo(
   private static final DesiredState NO_GUESTS = new DesiredState(List.of());
 
   /**
-   * Reads the objects and plans their undo.
+   * Reads the objects and plans how to undo the changes to them.
    *
-   * @param guests plans the undo of the guests, which may leave or enter a pool or storage
+   * @param guests plans the undo for the guests; that undo may move guests into or out of a pool or storage
    */
   public static CollectionsUndo of(
       List<DoneToObject> done,
@@ -83,8 +83,7 @@ public record CollectionsUndo(
   }
 
   /**
-   * Merges the plans. Each collection is listed after the collections it refers to, because a
-   * referenced object can only be removed after the steps for the referring objects.
+   * Merges the plans. Each collection is listed after the collections it refers to, because an object can only be removed once the objects that refer to it have been dealt with.
    */
   private static Plan together(Plan guests, List<CollectionPlanner> planners, Inventory then) {
     List<Change> changes = new ArrayList<>(guests.changes());

@@ -69,8 +69,7 @@ public final class AppliedEntries {
   }
 
   /**
-   * True if the guest still has the part. A part that was declared once and must still be removed
-   * has to stay in the record.
+   * True if the guest still has the part. A previously declared part stays in the record until it has been removed from the guest.
    */
   private static boolean stillExists(String path, ObservedGuest guest) {
     String name = path.substring(0, path.indexOf('.'));

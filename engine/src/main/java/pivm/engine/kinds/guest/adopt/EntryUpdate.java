@@ -61,7 +61,7 @@ public final class EntryUpdate {
   }
 
   /**
-   * An entry declares the values that are pending in Proxmox, so the comparison treats pending
+   * If a value is pending in Proxmox, the entry declares that value, so the comparison treats pending
    * values as already applied.
    */
   private static Inventory afterRestart(ObservedGuest guest, Inventory inventory) {

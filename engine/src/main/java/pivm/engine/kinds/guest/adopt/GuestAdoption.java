@@ -63,8 +63,7 @@ public final class GuestAdoption {
   }
 
   /**
-   * Returns one sentence for each setting that can't be declared; each sentence starts by naming
-   * the guest.
+   * Returns one sentence for each setting that can't be declared; each sentence starts with the guest's name.
    */
   public List<String> notes() {
     List<String> notes = new ArrayList<>();
@@ -101,8 +100,8 @@ public final class GuestAdoption {
     GuestConfig config = guest.config();
     var members = new LinkedHashMap<>(whole.members());
     if (config != null && !config.pending().isEmpty()) {
-      // Changes that were already pending must not cause a restart just because a default allows
-      // restarts.
+      // A default in the manifest may allow restarts, but changes that were already pending must
+      // not cause one.
       members.put("restart", Json.of("never"));
     }
     if (config != null && config.next("cipassword") != null) {

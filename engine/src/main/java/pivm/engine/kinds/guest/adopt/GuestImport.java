@@ -24,7 +24,7 @@ import pivm.proxmox.config.PercentEscapes;
 import pivm.proxmox.json.Json;
 
 /**
- * Converts an existing guest into a manifest entry. A plan with that entry shows no differences.
+ * Converts an existing guest into a manifest entry. Planning that entry against the guest shows no differences.
  *
  * <p>If a change is pending until the guest's next stop, the entry declares the new value.
  */
@@ -148,7 +148,7 @@ public final class GuestImport {
     entry.put("template", type == GuestType.LXC ? "local:vztmpl/EXISTING" : "local:iso/EXISTING");
   }
 
-  /** Copies keys that have a field of the same name. */
+  /** Copies config keys to the entry fields of the same name. */
   private void take(List<String> keys) {
     for (String key : keys) {
       boolean field =
@@ -200,10 +200,7 @@ public final class GuestImport {
         : ImportedDisk.of(type, guest.vmid(), key, withCurrentSize(key, value));
   }
 
-  /**
-   * A pending value contains the volume's size at the time of the change, so the current size is
-   * used.
-   */
+  /** A pending value contains the size that the volume had when the change was made, so it is replaced with the current size. */
   private String withCurrentSize(String key, String next) {
     GuestConfig config = guest.config();
     String now = config == null ? null : config.value(key);
@@ -345,7 +342,8 @@ public final class GuestImport {
     if (SIGNED.matcher(value).matches() && (MemoryKeys.contains(key) || COUNTS.contains(key))) {
       return Json.of(Long.parseLong(value));
     }
-    // Proxmox appends a line break to a container's description and ignores it in comparisons.
+    // Proxmox appends a line break to a container's description and ignores that line break in
+    // comparisons.
     return Json.of(
         key.equals("description") && value.endsWith("\n")
             ? value.substring(0, value.length() - 1)

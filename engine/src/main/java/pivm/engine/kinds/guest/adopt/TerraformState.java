@@ -74,11 +74,9 @@ public record TerraformState(
   }
 
   /**
-   * Parses a state file, the output of {@code state pull}, or that of {@code show -json} for a
-   * state or a saved plan.
+   * Parses a state file, the output of {@code state pull}, or the output of {@code show -json} (for a state or a saved plan).
    *
-   * @throws IllegalArgumentException if the text is neither; the message doesn't quote it, as it
-   *     may contain secrets
+   * @throws IllegalArgumentException if the text is none of these; the message doesn't quote the text, as it may contain secrets
    */
   public static TerraformState read(String text) {
     Json.Obj state;
@@ -132,7 +130,7 @@ public record TerraformState(
     /**
      * Adds an instance of a resource.
      *
-     * @param instance shows whether it was replaced and is waiting to be destroyed
+     * @param instance shows whether the instance has been replaced and is waiting to be destroyed
      */
     void add(
         Json.Obj resource,

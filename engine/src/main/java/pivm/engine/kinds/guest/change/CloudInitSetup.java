@@ -80,7 +80,8 @@ public final class CloudInitSetup {
     if (system != null && system.startsWith("w")) {
       return "its setup only works on Linux, but its ostype is " + system + "; remove setup";
     }
-    // The other two formats support vendor data (qemu-server, Cloudinit.pm).
+    // Unlike opennebula, the other two cloud-init formats support vendor data (qemu-server,
+    // Cloudinit.pm).
     return "opennebula".equals(config.next("citype"))
         ? "its setup can't be passed to cloud-init in the opennebula format; remove citype"
         : null;

@@ -47,7 +47,7 @@ final class ConfigSteps {
     this.notes = notes;
   }
 
-  /** Cancels pending removals before the guest stops, since Proxmox would carry them out then. */
+  /** Cancels pending removals before the guest stops, since Proxmox would carry them out when it stops. */
   void keep(List<KeyDifference> differences) {
     var kept = new TreeMap<String, Setting>();
     for (KeyDifference difference : differences) {
@@ -173,7 +173,7 @@ final class ConfigSteps {
   }
 
   /**
-   * For each container key that is to be deleted, cancels any pending new value. Deleting a key
+   * Cancels any pending new value of a container key that is about to be deleted. Deleting a key
    * doesn't remove its pending value (pve-container, src/PVE/LXC/Config.pm, update_pct_config and
    * vmconfig_apply_pending).
    */

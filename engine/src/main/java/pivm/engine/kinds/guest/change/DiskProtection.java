@@ -36,8 +36,7 @@ final class DiskProtection {
   }
 
   /**
-   * Returns why the protection blocks these changes; empty if it doesn't, or if the manifest turns
-   * it off.
+   * Returns why the protection blocks these changes; empty if they aren't blocked, or if the manifest turns the protection off.
    */
   Optional<Obstacle> problem(List<KeyDifference> differences) {
     return hinders(differences) && !givenUp(differences)
@@ -93,7 +92,7 @@ final class DiskProtection {
         "unprotect", new Operation.Configure(desired.type(), desired.vmid(), set, delete), effect);
   }
 
-  /** Removes the protection flag from a later call if an earlier call has already sent the flag. */
+  /** Removes the protection flag from a later call if an earlier call has already turned the protection off. */
   void withoutGivenUp(
       List<KeyDifference> differences, Map<String, Setting> set, Set<String> delete) {
     if (hinders(differences)) {

@@ -32,7 +32,7 @@ final class MemoryForecast {
     return 0;
   }
 
-  /** The memory after all changes, including pending ones, have taken effect. */
+  /** Returns the guest's memory after all changes, including pending ones, have taken effect. */
   long after(List<KeyDifference> differences) {
     for (KeyDifference difference : differences) {
       if (difference

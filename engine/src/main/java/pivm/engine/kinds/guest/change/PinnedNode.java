@@ -52,7 +52,7 @@ final class PinnedNode {
     return desired.pinned() && node != null && !node.equals(observed.node()) ? node : null;
   }
 
-  /** A running container is migrated with a restart, which its manifest must allow. */
+  /** Migrating a running container restarts it, so its manifest must allow restarts. */
   static boolean waits(DesiredGuest desired, boolean running) {
     return running
         && !EffectRules.movesLive(desired.type())

@@ -16,10 +16,7 @@ import pivm.engine.model.plan.FieldChange;
 import pivm.engine.model.plan.Obstacle;
 import pivm.engine.model.plan.Operation;
 
-/**
- * Plans settings of an existing guest that are not config keys: its node if pinned, its pool and
- * its HA resource.
- */
+/** Plans those settings of an existing guest that are not config keys: its node (if pinned), its pool and its HA resource. */
 public final class PlacementPlanner {
   private final DesiredGuest desired;
   private final @Nullable ObservedGuest observed;
@@ -84,8 +81,7 @@ public final class PlacementPlanner {
   }
 
   /**
-   * Reports an undeclared pool or HA resource. PIVM never removes these, because someone added them
-   * for a reason that the config doesn't show.
+   * Reports an undeclared pool or HA resource. PIVM never removes these, because someone may have added them for a reason that isn't apparent from the config.
    */
   private void reportUndeclared(ObservedGuest observed) {
     String pool = observed.pool();
@@ -128,9 +124,7 @@ public final class PlacementPlanner {
   }
 
   /**
-   * Reports a guest that is not on its declared node. Without {@code node_policy: pin}, an entry's
-   * node is only where the guest was created: administrators and balancers may have migrated it
-   * since, so PIVM leaves the guest where it is. HA guests are placed by HA.
+   * Reports a guest that is not on its declared node. Without {@code node_policy: pin}, an entry's node only determines where the guest is created. An administrator or a load balancer may have migrated the guest since then, so PIVM leaves the guest where it is. HA guests are placed by HA.
    */
   private void reportOtherNode(ObservedGuest observed) {
     String declared = desired.node();
@@ -178,7 +172,7 @@ public final class PlacementPlanner {
       return;
     }
     int before = fields.size();
-    // HA starts a newly added guest by default.
+    // By default, HA starts a guest as soon as it is added to HA.
     String state = present == null && wanted.state() == null ? "started" : wanted.state();
     power(present == null ? null : present.state(), state);
     field("ha.failback", present == null ? null : present.failback(), wanted.failback());

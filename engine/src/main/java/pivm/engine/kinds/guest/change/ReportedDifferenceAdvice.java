@@ -7,7 +7,7 @@ import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.FieldChange;
 
-/** Suggests how to deal with differences that a plan only reports. */
+/** Suggests how to resolve differences that a plan reports but doesn't change. */
 final class ReportedDifferenceAdvice {
   static List<String> of(DesiredGuest desired, List<FieldChange> fields) {
     var notes = new ArrayList<String>();

@@ -33,7 +33,7 @@ public final class StorageLanes {
         storage != null && storage.shared() ? "storage:" + id : "storage:" + id + "@" + node);
   }
 
-  /** The lanes of all storages on which these settings allocate new volumes. */
+  /** Returns the lanes of all storages on which these settings would allocate new volumes. */
   public Set<String> allocated(GuestType type, Map<String, Setting> settings) {
     var lanes = new TreeSet<String>();
     settings.forEach((name, setting) -> {

@@ -24,7 +24,7 @@ import pivm.proxmox.config.GuestConfig;
 public final class BootOrder {
   private static final String KEY = "boot";
 
-  /** A predicted boot order whose devices are not known. */
+  /** The placeholder for a predicted boot order whose devices are not known. */
   public static final String UNKNOWN = "order=";
 
   private final DesiredGuest desired;
@@ -116,7 +116,7 @@ public final class BootOrder {
   }
 
   /**
-   * True if the order may change but its devices are not known: the VM is a copy of a guest that
+   * True if the order may change but its devices are not known. This happens if the VM is a clone of a guest that
    * the same plan creates.
    */
   private boolean mayChange(Map<String, Setting> set, Set<String> delete) {

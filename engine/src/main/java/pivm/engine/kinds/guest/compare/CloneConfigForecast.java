@@ -31,7 +31,7 @@ public final class CloneConfigForecast {
   }
 
   /**
-   * @param source if null or without config, the clone is assumed to inherit nothing
+   * @param source if this is null or has no config, the clone is assumed to inherit nothing
    */
   public GuestConfig of(@Nullable ObservedGuest source) {
     var values = new TreeMap<String, String>();

@@ -16,7 +16,7 @@ public final class CloudInitDrive {
 
   private CloudInitDrive() {}
 
-  /** True if the config has a cloud-init drive, now or after the next stop. */
+  /** True if the config has a cloud-init drive, or will have one after the guest's next stop. */
   public static boolean present(GuestConfig config) {
     return config.nextValues().entrySet().stream()
         .anyMatch(one -> is(one.getKey(), one.getValue()));
@@ -35,7 +35,7 @@ public final class CloudInitDrive {
     }
   }
 
-  /** A free slot in an existing guest; null if all are taken. */
+  /** Returns a free IDE slot of an existing guest; null if all are taken. */
   static @Nullable String freeKey(DesiredGuest desired, GuestConfig config) {
     return SLOTS.stream()
         .filter(slot -> !desired.settings().containsKey(slot))
@@ -44,7 +44,7 @@ public final class CloudInitDrive {
         .orElse(null);
   }
 
-  /** A free slot in a guest that is about to be created. */
+  /** Returns a free IDE slot of a guest that is about to be created. */
   static @Nullable String freeKey(DesiredGuest desired, Map<String, Setting> settings) {
     return SLOTS.stream()
         .filter(slot -> !desired.settings().containsKey(slot) && !settings.containsKey(slot))

@@ -90,8 +90,8 @@ final class DiskComparison {
       return unreadable(name);
     }
     List<KeyDifference> differences = readable(key, name, declared, next);
-    // If the current value is unreadable but will be replaced at the next stop, it only matters
-    // when something else has to change.
+    // An unreadable value that will be replaced at the next stop is only a problem if something
+    // else has to change.
     return held || differences.stream().allMatch(KeyDifference.Waiting.class::isInstance)
         ? differences
         : unreadable(name);
@@ -122,7 +122,7 @@ final class DiskComparison {
     differences.addAll(volumes.withoutOld(declared, options, differences));
     if (present instanceof DiskSetting.CdRom
         && !Objects.equals(declared.storage(), present.storage())) {
-      // Only cloud-init drives get here, and they work the same on any storage.
+      // Only cloud-init drives reach this point, and it doesn't matter which storage they are on.
       differences.add(
           new KeyDifference.Reported(
               name,
@@ -154,7 +154,7 @@ final class DiskComparison {
   }
 
   /**
-   * Plans a disk for an empty slot, or one that replaces another disk. If the declared disk is
+   * Plans a disk that either fills an empty slot or replaces another disk. If the declared disk is
    * still attached and only its removal is pending, the removal is cancelled and the disk is
    * compared as usual.
    */
@@ -188,7 +188,7 @@ final class DiskComparison {
   }
 
   /**
-   * Parses a disk value of the config. Keeps the last result, since the same value is requested
+   * Parses a disk's value from the config. Caches the last result, since the same value is requested
    * several times in a row.
    *
    * @throws IllegalArgumentException if the value can't be parsed
@@ -231,7 +231,7 @@ final class DiskComparison {
   }
 
   /**
-   * Plans a disk for an empty slot, or one that replaces another disk. Proxmox keeps the replaced
+   * Plans a disk that either fills an empty slot or replaces another disk. Proxmox keeps the replaced
    * disk as {@code unusedN}.
    */
   private KeyDifference placed(
@@ -291,7 +291,7 @@ final class DiskComparison {
         : waiting(name, fields(comparer, name, declared, now, options, effects.alreadyPending()));
   }
 
-  /** Compares only a disk's options here, not its volume or size. */
+  /** Compares only the disk's options, not its volume or size. */
   private Set<String> differing(ValueComparer comparer, DiskSetting declared, String there) {
     var differing = new TreeSet<>(comparer.differingParts(declared.text(), there));
     differing.removeIf(part ->

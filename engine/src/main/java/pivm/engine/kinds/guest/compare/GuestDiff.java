@@ -17,7 +17,7 @@ import pivm.proxmox.config.ValueComparison;
 import pivm.proxmox.schema.GuestKey;
 import pivm.proxmox.schema.GuestKeys;
 
-/** Finds all differences between a declared guest's config keys and its current config. */
+/** Finds all differences between the config keys that a guest's entry declares and the guest's current config. */
 public final class GuestDiff {
   private static final Set<String> FIXED = Set.of("unprivileged", "arch");
 
@@ -127,10 +127,7 @@ public final class GuestDiff {
     }
   }
 
-  /**
-   * Reports the parts of a config value that the guest's entry doesn't declare and that must not be
-   * removed without approval.
-   */
+  /** Reports the undeclared parts of a config value that must not be removed without approval. */
   private void reportOmittedParts(
       GuestKey key, String name, String declared, List<KeyDifference> found) {
     String next = config.next(name);
@@ -180,7 +177,7 @@ public final class GuestDiff {
     }
   }
 
-  /** Proxmox rejects a new boot order that contains missing devices. */
+  /** Proxmox rejects a new boot order that lists devices that don't exist. */
   private void bootDevices(List<KeyDifference> found) {
     boolean sent =
         found.stream()

@@ -12,8 +12,7 @@ public final class ImportedDisk {
   /**
    * Converts the value of a disk key.
    *
-   * @return storage and size for a volume that belongs to the guest, since Proxmox chooses its
-   *     name; other values unchanged; null if the value can't be parsed
+   * @return only the storage and size if the volume belongs to the guest, since Proxmox chooses the volume's name; otherwise the unchanged value, or null if the value can't be parsed
    */
   public static @Nullable DiskSetting of(GuestType type, int vmid, String key, String value) {
     DiskSetting disk;
@@ -23,8 +22,8 @@ public final class ImportedDisk {
       return null;
     }
     if (disk.makesVolume()) {
-      // Only manifests can request new volumes. In a config, this value doesn't refer to any
-      // volume.
+      // The syntax for a new volume is only meaningful in a manifest. In a guest's config, such a
+      // value doesn't refer to any volume.
       return null;
     }
     if (!(disk instanceof DiskSetting.Attach(String volume, Long bytes, var options))
@@ -40,7 +39,7 @@ public final class ImportedDisk {
     return new DiskSetting.Allocate(storage, fixedSize ? null : bytes, options);
   }
 
-  /** True if the volume is named after this guest, so that Proxmox destroys it with the guest. */
+  /** True if the volume is named after this guest, which means that Proxmox destroys it together with the guest. */
   private static boolean owned(String volume, int vmid) {
     String name = volume.substring(Math.max(volume.lastIndexOf('/'), volume.indexOf(':')) + 1);
     return Pattern.matches("(?:vm|base|subvol|basevol)-" + vmid + "-.*", name);

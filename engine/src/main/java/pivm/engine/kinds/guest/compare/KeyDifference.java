@@ -28,7 +28,7 @@ public sealed interface KeyDifference {
    */
   record Keep(String key, String text, List<FieldChange> fields) implements KeyDifference {}
 
-  /** Deletes the key. A disk remains as {@code unusedN}. */
+  /** Deletes the key. If the key is a disk, its volume is kept as {@code unusedN}. */
   record Delete(String key, ChangeEffect effect, List<FieldChange> fields)
       implements KeyDifference {}
 
@@ -87,7 +87,7 @@ public sealed interface KeyDifference {
   /** Permanently deletes an unused volume. */
   record Purge(String key, List<FieldChange> fields) implements KeyDifference {}
 
-  /** Proxmox already holds the value and will apply it at the guest's next stop. */
+  /** The value is already pending in Proxmox and will be applied at the guest's next stop. */
   record Waiting(String key, List<FieldChange> fields) implements KeyDifference {}
 
   /** The change is only possible while the guest is stopped, but the guest is currently running. */

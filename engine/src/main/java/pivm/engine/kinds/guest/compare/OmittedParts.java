@@ -9,10 +9,7 @@ import pivm.proxmox.config.GuestConfig;
 import pivm.proxmox.config.ProxmoxWrittenParts;
 import pivm.proxmox.schema.GuestKey;
 
-/**
- * Decides what to do with the parts of a config value that the guest's entry leaves out when it
- * declares the key.
- */
+/** Decides what to do with the undeclared parts of a config value if the guest's entry declares only some of its parts. */
 public final class OmittedParts {
 
   /** The action for an undeclared part. */
@@ -46,7 +43,7 @@ public final class OmittedParts {
     if (isShort(desired, name)) {
       return byOthers();
     }
-    // A part that the key table doesn't know may be one that Proxmox writes itself.
+    // If a part isn't in the key table, it may be one that Proxmox writes itself.
     boolean known = key.parts().containsKey(part);
     return known && isFullyManaged() ? Fate.TAKEN_AWAY : Fate.REPORTED;
   }
@@ -57,7 +54,7 @@ public final class OmittedParts {
 
   private Fate byOthers() {
     if (desired.origin() instanceof Origin.Clone) {
-      // The disk of a clone inherits the options of its template.
+      // A clone's disk inherits its options from the template's disk.
       return Fate.LEFT_ALONE;
     }
     return switch (desired.others()) {

@@ -11,7 +11,7 @@ import pivm.proxmox.schema.GuestKey;
 /**
  * Compares machine types of Windows VMs. If a machine type is set without a version, Proxmox stores
  * the newest version for Windows guests (qemu-server, src/PVE/QemuServer/Machine.pm {@code
- * check_and_pin_machine_string}). Any version then matches the declaration.
+ * check_and_pin_machine_string}). A declaration without a version therefore matches any version.
  */
 public final class PinnedMachine {
   private static final String TYPE = "type";
@@ -20,10 +20,7 @@ public final class PinnedMachine {
 
   private PinnedMachine() {}
 
-  /**
-   * The declared {@code machine} setting, with the VM's current version if the declaration has
-   * none.
-   */
+  /** Returns the declared {@code machine} setting. If it doesn't specify a version, the VM's current version is added. */
   static Setting asHeld(GuestKey key, Setting declared, DesiredGuest desired, GuestConfig config) {
     String held = config.next(key.pattern());
     if (!(declared instanceof Setting.Value(String text)) || held == null) {
@@ -44,7 +41,7 @@ public final class PinnedMachine {
             desired.settings().get("ostype") instanceof Setting.Value(String text) ? text : system);
   }
 
-  /** Only Proxmox's OS types for Windows start with "w". */
+  /** In Proxmox, only the Windows OS types start with "w". */
   public static boolean isWindows(@Nullable String system) {
     return system != null && system.startsWith("w");
   }

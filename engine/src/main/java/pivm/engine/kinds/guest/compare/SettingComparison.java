@@ -38,7 +38,7 @@ final class SettingComparison {
     };
   }
 
-  /** Detects a missing secret. The value of an existing one can't be compared. */
+  /** Detects a missing secret. If the secret is set, its value can't be compared. */
   private @Nullable KeyDifference absent(
       @Nullable GuestKey key, String name, Setting.Secret secret) {
     if (config.value(name) != null || config.next(name) != null) {

@@ -35,7 +35,7 @@ public final class StepChain {
   }
 
   /**
-   * @param name suffix of the step's id after the VMID; a number is appended if it is already used
+   * @param name the part of the step's id that follows the VMID; a number is appended if the id is already in use
    * @param memory additional memory that the node allocates (negative if freed), in bytes
    */
   public void add(

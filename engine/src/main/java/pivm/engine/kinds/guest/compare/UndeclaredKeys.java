@@ -76,10 +76,7 @@ final class UndeclaredKeys {
     }
   }
 
-  /**
-   * Determines the settings that the guest got on creation, to the extent that they can still be
-   * derived from its entry.
-   */
+  /** Determines which settings the guest was given when it was created, as far as they can still be derived from its entry. */
   private void readInitialSettings(Inventory inventory) {
     if (desired.origin() instanceof Origin.Clone(int source, _)) {
       ObservedGuest template = inventory.guest(source);
@@ -146,7 +143,7 @@ final class UndeclaredKeys {
     return sameAsInitial(key, start, value);
   }
 
-  /** True if the value means the same as the guest's initial value or the default. */
+  /** True if the value is equivalent to the guest's initial value or to the default. */
   private static boolean sameAsInitial(GuestKey key, @Nullable String start, String value) {
     return ValueComparison.same(key, start, value)
         || (!key.parts().isEmpty()
@@ -167,7 +164,7 @@ final class UndeclaredKeys {
           || (OF_OCI_IMAGES.contains(name) && desired.origin() instanceof Origin.ContainerTemplate);
     }
     return switch (name) {
-      // Proxmox updates the order itself when devices are added or removed.
+      // Proxmox updates the boot order itself when devices are added or removed.
       case "boot" -> true;
       case "smbios1" -> value.matches("uuid=[^,]*");
       case "machine" ->
@@ -183,7 +180,7 @@ final class UndeclaredKeys {
         && !(disk && (isBootDisk(name) || BooleanText.isOn(config.value("protection"))));
   }
 
-  /** True if the VM boots from this disk. Without a boot order it boots from the first disk. */
+  /** True if the VM boots from this disk. If no boot order is set, the VM boots from the first disk. */
   private boolean isBootDisk(String disk) {
     List<String> order = BootOrder.devices(config.next("boot"));
     return order.isEmpty()

@@ -12,8 +12,7 @@ import pivm.engine.model.plan.DeclaredBefore;
 import pivm.proxmox.config.GuestConfig;
 
 /**
- * Prevents PIVM from writing values that its tables can't validate. They may be declared only if
- * the guest already has them.
+ * Prevents PIVM from writing values that its tables can't validate. A manifest may only declare such a value if the guest already has it.
  */
 public final class UnknownValueGuard {
   private UnknownValueGuard() {}

@@ -22,7 +22,7 @@ final class ValueComparer {
   /** Mutually exclusive parts: declaring one removes the others. */
   private static final List<Set<String>> ALTERNATIVES = List.of(Set.of("host", "mapping"));
 
-  /** Limits that Proxmox stores in MiB, under another name. */
+  /** Rate limits in bytes, which Proxmox converts to MiB and stores under a different name. */
   private static final Set<String> IN_BYTES = Set.of("bps", "bps_rd", "bps_wr");
 
   /** The settings of a network device that determine how it is connected. */
@@ -121,9 +121,7 @@ final class ValueComparer {
         : omitted.of(key, name, part);
   }
 
-  /**
-   * Returns the declared value, plus any undeclared parts of the current value that may be kept.
-   */
+  /** Returns the declared value, merged with those undeclared parts of the current value that may be kept. */
   String merged(String declared, @Nullable String actual) {
     if (!composite() || actual == null) {
       return declared;
@@ -154,7 +152,7 @@ final class ValueComparer {
     return stale;
   }
 
-  /** Proxmox rejects a gateway together with {@code dhcp}, {@code auto} or {@code manual}. */
+  /** Proxmox rejects a gateway if the address is {@code dhcp}, {@code auto} or {@code manual}. */
   private static void gatewayWithoutAddress(
       PropertyString wanted, String address, String gateway, List<String> stale) {
     String declared = wanted.get(address);
@@ -168,8 +166,7 @@ final class ValueComparer {
   }
 
   /**
-   * The name of a part in plans: {@code net0.tag}. A part that may be written without its name is
-   * shown as the key itself.
+   * The name of a part in plans: {@code net0.tag}. If a part may be written without its name, only the key is shown.
    */
   String path(String part) {
     SubKey bare = key.defaultPart();

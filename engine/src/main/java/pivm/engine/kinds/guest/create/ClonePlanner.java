@@ -125,7 +125,7 @@ final class ClonePlanner {
   }
 
   /**
-   * True if the clone can be created on another node, which Proxmox only allows on shared storage.
+   * True if the clone can be created on another node, which Proxmox only allows if the source is on shared storage.
    */
   boolean movable() {
     if (source == null || source.config() == null) {
@@ -252,8 +252,8 @@ final class ClonePlanner {
         case KeyDifference.Impossible(String _, String message) ->
             obstacles.add(
                 new Obstacle(guest.vmid(), guest.subject(), guest.subject() + ": " + message));
-        // Undeclared settings are inherited from the template and were not added later, so they
-        // are not reported.
+        // The clone inherits its undeclared settings from the template. Since nobody added them
+        // later, they are not reported.
         case KeyDifference.Reported _ -> {
           continue;
         }

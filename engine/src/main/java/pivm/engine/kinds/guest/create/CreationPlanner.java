@@ -39,12 +39,11 @@ import pivm.engine.rails.GuestMemory;
 import pivm.engine.rails.move.NodePlacement;
 
 /**
- * Plans the creation of declared guests that don't exist. One instance plans all guests of a run,
- * in order.
+ * Plans the creation of declared guests that don't exist. A single instance plans all guests of a run, one after the other.
  */
 public final class CreationPlanner {
   /**
-   * Keys that Proxmox sets on new guests without being asked (qemu-server, src/PVE/API2/Qemu.pm;
+   * Keys that Proxmox automatically sets on new guests (qemu-server, src/PVE/API2/Qemu.pm;
    * pve-container, src/PVE/API2/LXC.pm).
    */
   private static final List<String> GENERATED_KEYS =
@@ -72,11 +71,11 @@ public final class CreationPlanner {
 
   /** Records the planned state of an existing guest. */
   public void altered(DesiredGuest guest, ObservedGuest observed) {
-    // Computed only on request: most guests have no steps and are not clone sources.
+    // This is computed lazily, because most guests have no steps and are not clone sources.
     predictions.put(guest.vmid(), () -> PredictedGuest.changed(guest, guest.settings(), observed));
   }
 
-  /** Returns the plan, or its obstacles if the resulting guest would be inconsistent. */
+  /** Returns the plan, or only its obstacles if the resulting guest would be inconsistent. */
   public GuestPlan checked(GuestPlan plan, DesiredGuest guest) {
     return plan.steps().isEmpty()
         ? plan
@@ -182,7 +181,7 @@ public final class CreationPlanner {
     return created(guest, choice, chain, fields, obstacles, notes);
   }
 
-  /** The step that downloads the image first; empty if the image is already on the storage. */
+  /** Returns the step that downloads the image; empty if the image is already on the storage. */
   private List<String> awaiting(@Nullable String volume, String node) {
     return volume == null || options.incoming().steps(volume, node).isEmpty()
         ? List.of()
@@ -190,8 +189,7 @@ public final class CreationPlanner {
   }
 
   /**
-   * Adds a step that runs after the guest is created. The step removes keys that Proxmox sets by
-   * default but the entry declares as unset, and sets a VM's password. Proxmox stores a password in
+   * Adds a step that runs after the guest is created. The step removes any of Proxmox's default keys that the entry declares as unset. For a VM, it also sets the password. Proxmox stores a password in
    * clear text if it is passed at creation, but as a hash if it is set later (qemu-server,
    * src/PVE/API2/Qemu.pm update_vm_api).
    */
@@ -347,7 +345,7 @@ public final class CreationPlanner {
     return new GuestPlan(change, obstacles.isEmpty() ? chain.steps() : List.of(), obstacles, null);
   }
 
-  /** Volumes that had been detached from the lost guest and were destroyed with it. */
+  /** Returns notes about the detached volumes that were destroyed along with the guest. */
   private static List<String> lostVolumes(DesiredGuest guest) {
     List<String> lost = new ArrayList<>();
     guest

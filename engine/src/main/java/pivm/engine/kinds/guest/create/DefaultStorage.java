@@ -10,7 +10,7 @@ import pivm.engine.model.manifest.DesiredGuest;
 import pivm.proxmox.GuestType;
 
 /**
- * Finds storages that suit the disks of all new guests: such a storage is thin-provisioned, can
+ * Finds storages that are suitable for the disks of any new guest. Such a storage is thin-provisioned, can
  * hold both VMs and containers, and supports snapshots of both (pve-storage, {@code
  * volume_has_feature} of each plugin; containers on a directory storage have no snapshots).
  */
@@ -39,7 +39,7 @@ public final class DefaultStorage {
    * Chooses a storage for a new guest's first disk if none is declared.
    *
    * @param needed required free space in bytes
-   * @return null if there is no suitable storage on a node that can hold the guest
+   * @return null if none of the nodes that can run the guest has a suitable storage
    */
   static @Nullable String of(DesiredGuest guest, long needed, Inventory inventory) {
     String content = guest.type() == GuestType.LXC ? "rootdir" : "images";
@@ -66,7 +66,7 @@ public final class DefaultStorage {
     return use == null || (use.active() && (available == null || available >= needed));
   }
 
-  /** All storages that can hold guest disks, suitable or not. */
+  /** Returns all storages that can hold guest disks, including those that aren't suitable as a default. */
   public static List<String> possible(Inventory inventory) {
     return inventory.storages().values().stream()
         .filter(
@@ -79,7 +79,7 @@ public final class DefaultStorage {
     return inventory.nodes().keySet().stream().filter(storage::onNode).count();
   }
 
-  /** Returns the storage's free space on the node where it has the least. */
+  /** Returns the lowest amount of free space that the storage has on any node. */
   private static long free(Storage storage) {
     return storage.use().values().stream()
         .mapToLong(use -> use.available() == null ? 0 : use.available())

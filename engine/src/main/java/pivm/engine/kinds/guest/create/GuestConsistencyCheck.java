@@ -17,14 +17,14 @@ import pivm.proxmox.GuestType;
 import pivm.proxmox.config.GuestConfig;
 
 /**
- * Rejects plans that would leave a guest with incompatible settings, including undeclared ones.
+ * Rejects plans that would leave a guest with settings that are incompatible with each other, whether or not they are declared.
  * Also rejects plans that would start a VM with more processors than its node has.
  */
 final class GuestConsistencyCheck {
   private GuestConsistencyCheck() {}
 
   /**
-   * Returns the plan if it is consistent, and otherwise its obstacles.
+   * Returns the plan if the resulting guest is consistent; otherwise returns only the obstacles.
    *
    * @param after the guest after the plan; null if not known
    */

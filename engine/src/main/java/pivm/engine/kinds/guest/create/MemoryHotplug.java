@@ -13,8 +13,7 @@ import pivm.proxmox.config.GuestConfig;
 import pivm.proxmox.config.HotplugFeatures;
 
 /**
- * Checks the requirements of memory hotplug. Proxmox accepts a config that violates them, but then
- * neither starts the VM nor changes its memory while it runs (qemu-server,
+ * Checks the requirements of memory hotplug. Proxmox accepts a config that violates them, but then refuses to start the VM or to change its memory while it is running (qemu-server,
  * src/PVE/QemuServer/Memory.pm {@code config} and {@code qemu_memory_hotplug}).
  */
 final class MemoryHotplug {

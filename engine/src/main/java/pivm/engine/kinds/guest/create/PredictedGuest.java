@@ -59,7 +59,7 @@ final class PredictedGuest {
     return changed(guest, settings, made);
   }
 
-  /** Predicts an existing guest after its entry's changes. */
+  /** Predicts the state of an existing guest after its entry has been applied. */
   static ObservedGuest changed(
       DesiredGuest guest, Map<String, Setting> settings, ObservedGuest present) {
     GuestConfig config = present.config();

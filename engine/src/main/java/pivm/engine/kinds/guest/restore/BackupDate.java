@@ -25,10 +25,10 @@ public final class BackupDate {
   private BackupDate() {}
 
   /**
-   * Returns the last second of the day, minute or second that the text specifies: {@code
+   * Returns the end of the period (a day, a minute or a second) that the text specifies, for example {@code
    * 2026-12-24}, {@code 24 Dec 02:00}, {@code yesterday}, {@code 3d}.
    *
-   * @throws IllegalArgumentException if the text is no date
+   * @throws IllegalArgumentException if the text is not a date
    */
   public static Instant end(String text, ZonedDateTime now) {
     String plain = text.strip().toLowerCase(Locale.ROOT).replaceAll("\\s+", " ");

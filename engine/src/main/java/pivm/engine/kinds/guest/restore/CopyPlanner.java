@@ -84,8 +84,8 @@ public record CopyPlanner(int vmid, int copy, RestoreOptions choices, boolean by
     String name = name(made.saved());
     parameters.put(type == GuestType.QEMU ? "name" : "hostname", Setting.of(name));
     if (type == GuestType.QEMU) {
-      // For a VM, the network cards that are passed explicitly take precedence, so "unique" only
-      // generates a new SMBIOS UUID.
+      // For a VM, explicitly specified network cards take precedence over "unique", so that option
+      // only generates a new SMBIOS UUID.
       parameters.put("unique", Setting.of("1"));
     }
     if (byAssistant) {

@@ -26,8 +26,7 @@ import pivm.proxmox.schema.GuestKeys;
 import pivm.proxmox.schema.ValueKind;
 
 /**
- * A guest's configuration with the changes of a run undone. Any part of a value that someone else
- * changed later is kept, as is any change that can't be undone.
+ * A guest's configuration after a run's changes have been undone. If someone else changed part of a value after the run, that part is kept. Changes that can't be undone are kept too.
  */
 final class FormerConfig {
   private static final Pattern FIELD =
@@ -59,7 +58,7 @@ final class FormerConfig {
     return values;
   }
 
-  /** Disks that were detached from the guest and still exist: volumes by key. */
+  /** Returns the volumes that were detached from the guest and still exist, by config key. */
   SortedMap<String, String> attached() {
     return attached;
   }
@@ -162,7 +161,7 @@ final class FormerConfig {
     }
   }
 
-  /** The command that sets the key manually; empty if the value needs shell quoting. */
+  /** Returns the command with which a user can set the key manually; empty if the value needs shell quoting. */
   private String set(String name, String value) {
     boolean plain = value.matches("[\\w.,:;=/@+-]+") && !CLOUD_INIT.matcher(name).matches();
     String field = FIELD.matcher(name).matches() ? name : "options." + name;
@@ -182,7 +181,8 @@ final class FormerConfig {
     }
     DiskSetting disk = read(name, before);
     if (disk != null && disk.makesVolume()) {
-      // This is the value as it was requested; a config would name the created volume instead.
+      // This value is the request for a new volume. In a guest's config, the name of the created
+      // volume would appear instead.
       String volume = disk.storage() + ":vm-" + vmid + "-disk-" + name;
       values.put(name, new DiskSetting.Attach(volume, disk.bytes(), disk.options()).text());
       return;
@@ -251,10 +251,7 @@ final class FormerConfig {
     return key != null && key.kind() == ValueKind.PROPERTY_STRING;
   }
 
-  /**
-   * True if the current value still matches the one that was sent. Parts added by Proxmox are
-   * ignored.
-   */
+  /** True if the current value still matches the value that the run sent to Proxmox. Parts that Proxmox has added are ignored. */
   private boolean same(
       @Nullable GuestKey key, String name, @Nullable String sent, @Nullable String present) {
     if (key == null || !composite(key) || sent == null || present == null) {

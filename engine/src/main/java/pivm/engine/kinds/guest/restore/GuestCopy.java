@@ -22,7 +22,7 @@ import pivm.proxmox.config.PropertyString;
 import pivm.proxmox.schema.GuestKeys;
 
 /**
- * A guest that is restored alongside its original, without any resources that the two would share.
+ * A copy of a guest, restored alongside the original. Any resources that the two would share are left out of the copy.
  *
  * @param saved the configuration in the backup
  * @param storage the storage for all disks; null to use their previous storages
@@ -93,7 +93,7 @@ public record GuestCopy(GuestConfig saved, @Nullable String storage) {
     return RestorePlanner.parameters(saved.type(), backup, parameters);
   }
 
-  /** Returns the keys that access the node's resources. They are removed before the first start. */
+  /** Returns the keys that access the node's resources. These keys are removed before the copy is first started. */
   public static SortedSet<String> hostKeys(GuestConfig config) {
     var keys = new TreeSet<String>();
     config
@@ -112,8 +112,7 @@ public record GuestCopy(GuestConfig saved, @Nullable String storage) {
   }
 
   /**
-   * Returns the disks that still point to the original's volumes after a restore: an EFI disk
-   * without OVMF, which no backup holds, and disks with a space in an option (qemu-server,
+   * Returns the disks that still point to the original's volumes after a restore. This affects the EFI disk of a VM that doesn't use OVMF (such a disk is never backed up), and any disk whose options contain a space (qemu-server,
    * src/PVE/QemuServer.pm {@code restore_update_config_line}).
    */
   SortedSet<String> disksLeftOnOriginal() {
@@ -127,7 +126,7 @@ public record GuestCopy(GuestConfig saved, @Nullable String storage) {
     return keys;
   }
 
-  /** Returns the disks of a restored copy that are paths on the node or volumes of the original. */
+  /** Returns those disks of a restored copy that refer to a path on the node or to one of the original's volumes. */
   public SortedSet<String> sharedDisks(GuestConfig restored) {
     List<String> original = GuestDisk.of(saved).stream().map(GuestDisk::volume).toList();
     var keys = new TreeSet<String>();
@@ -152,12 +151,12 @@ public record GuestCopy(GuestConfig saved, @Nullable String storage) {
     return sizes;
   }
 
-  /** Returns the memory of the running copy, in bytes. */
+  /** Returns the amount of memory that the copy needs while it is running, in bytes. */
   public long memory() {
     return Objects.requireNonNullElse(GuestMemory.parse(saved.value("memory")), 0L);
   }
 
-  /** Returns why no such copy can be made on a node; null if it can. */
+  /** Returns the reason why this copy can't be created on a node; null if it can. */
   public @Nullable String problem(String node, Inventory inventory) {
     String raw = rawOfHost(saved);
     if (raw != null) {
@@ -185,10 +184,7 @@ public record GuestCopy(GuestConfig saved, @Nullable String storage) {
     return null;
   }
 
-  /**
-   * A container gets an empty volume for a mount point that the backup lacks; a VM gets no volume
-   * for a missing disk.
-   */
+  /** If a disk is missing from the backup, a container gets an empty volume in its place, but a VM gets none. */
   private List<GuestDisk> disks() {
     return GuestDisk.of(saved).stream()
         .filter(disk -> disk.setting() != null)

@@ -40,7 +40,7 @@ import pivm.proxmox.GuestType;
 
 /**
  * Plans the re-creation of a guest from its manifest, at a user's request. An existing guest is
- * backed up and destroyed first. Proxmox destroys all volumes together with their guest, so the
+ * backed up and destroyed first. When Proxmox destroys a guest, it destroys all of its volumes too, so the
  * data disks are first moved to a keeper (an empty guest created for this purpose). They are moved
  * back afterwards.
  */
@@ -245,8 +245,7 @@ public final class RecreationPlanner {
   }
 
   /**
-   * The empty guest that holds the data disks; null for a container if no template file is
-   * available.
+   * Returns the operation that creates the keeper, the empty guest that holds the data disks. Returns null if the keeper must be a container and no template file is available.
    */
   private Operation.@Nullable Create keeper(
       DesiredGuest entry, Map<String, DiskSetting.Attach> kept) {
@@ -272,8 +271,8 @@ public final class RecreationPlanner {
     List<String> made = new ArrayList<>(before);
     List<Step> starts = new ArrayList<>();
     for (Step step : making) {
-      // The data disks are reattached before the start; the steps that follow the start keep their
-      // position.
+      // The data disks are reattached before the guest starts. Any steps that come after the start
+      // stay after it.
       if (step.operation() instanceof Operation.Start || !starts.isEmpty()) {
         starts.add(step);
         continue;

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * @param storage the storage for the disks; null to use their previous storages
  * @param until only backups made up to this time are considered; null to consider all
  * @param as the VMID or name of a new guest, or {@link #NEXT}; null to replace the guest
- * @param node null for the guest's node, or for one that has the backup
+ * @param node null to use the guest's own node, or a node that can read the backup
  * @param live true to start a VM while its data is being restored; otherwise null, so that the
  *     field isn't stored
  */
@@ -22,7 +22,7 @@ public record RestoreOptions(
     @Nullable String node,
     @Nullable Boolean live) {
 
-  /** Replaces the guest with its latest backup. */
+  /** The options that replace the guest with its latest backup. */
   public static final RestoreOptions LATEST = of(null, null);
 
   /**
@@ -64,7 +64,7 @@ public record RestoreOptions(
     return newVmid() != null || NEXT.equalsIgnoreCase(as) ? null : as;
   }
 
-  /** Returns the same options for a new guest. */
+  /** Returns the same options, but for restoring the backup as a new guest. */
   public RestoreOptions asCopy() {
     return new RestoreOptions(backup, storage, until, as == null ? NEXT : as, node, live);
   }

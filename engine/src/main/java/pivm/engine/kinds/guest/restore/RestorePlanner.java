@@ -37,8 +37,7 @@ import pivm.proxmox.config.GuestConfig;
 /**
  * Plans the restore of a guest from a backup, at a user's request. An existing guest is backed up
  * first, and then destroyed. If it uses HA or replication, it is overwritten instead of being
- * destroyed. Unless the restore is live, the guest is left stopped, and the memory check happens
- * when it is started.
+ * destroyed. Unless the restore is live, the guest is left stopped, and the node's free memory is only checked when the guest is started.
  */
 public record RestorePlanner(int vmid, RestoreOptions choices) {
 
@@ -86,7 +85,8 @@ public record RestorePlanner(int vmid, RestoreOptions choices) {
     boolean keepJobs =
         Objects.equals(BackupName.owner(backedUp), vmid)
             && inventory.cluster().withoutHaAndReplication(vmid);
-    // Proxmox only overwrites a guest on its own node, and HA would stop a live restore.
+    // Proxmox can only overwrite a guest on the node where it already is, and HA would stop the
+    // guest during a live restore.
     boolean overwrite =
         old != null
             && inventory.cluster().withHaOrReplication().contains(vmid)
@@ -231,7 +231,7 @@ public record RestorePlanner(int vmid, RestoreOptions choices) {
         : RestoredDisks.on(storage);
   }
 
-  /** Proxmox restores a container's disks to the storage {@code local} unless another is given. */
+  /** Proxmox restores a container's disks to the storage {@code local} unless another storage is specified. */
   private @Nullable RestoredDisks ofContainer(
       @Nullable GuestConfig saved,
       @Nullable ObservedGuest old,

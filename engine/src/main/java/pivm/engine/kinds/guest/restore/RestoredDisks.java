@@ -20,7 +20,7 @@ import pivm.proxmox.config.GuestConfig;
 
 /**
  * The target storages of a restored container's disks. By default, Proxmox puts all disks on one
- * storage. If any disk is set explicitly, all of them must be; otherwise the remaining disks get no
+ * storage. If one disk is specified explicitly, all disks must be specified; otherwise the remaining disks get no
  * volume, and their files end up on the root disk (pve-container, src/PVE/API2/LXC.pm {@code
  * create_vm}).
  *
@@ -59,7 +59,7 @@ record RestoredDisks(SortedMap<String, Setting> parameters, String note) {
   }
 
   /**
-   * Puts each disk on its current storage, or else on the one it had at the time of the backup.
+   * Puts each disk on its current storage or, failing that, on the storage it was on when the backup was made.
    *
    * @param saved the configuration in the backup
    * @param old the existing guest; null if there isn't one
@@ -110,7 +110,7 @@ record RestoredDisks(SortedMap<String, Setting> parameters, String note) {
     return new RestoredDisks(parameters, "its disks are restored: " + String.join("; ", places));
   }
 
-  /** The storage of a disk; null if it can't hold the disk any more. */
+  /** Returns a disk's storage; null if that storage can no longer hold the disk. */
   private static @Nullable String storage(
       @Nullable String disk, String key, String node, Inventory inventory) {
     DiskSetting setting = disk == null ? null : parsed(key, disk);

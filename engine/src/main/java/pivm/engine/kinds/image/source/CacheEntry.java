@@ -13,7 +13,7 @@ import pivm.proxmox.json.Json;
 import pivm.proxmox.json.JsonText;
 
 /**
- * The cached files of one URL: its metadata and the partial or complete download. Writes are not
+ * The cached files for one URL: a metadata file and the partial or complete download. Writes are not
  * synced to disk. After a reboot, complete files are therefore verified by their checksum, and
  * partial ones are discarded.
  */
@@ -47,7 +47,7 @@ final class CacheEntry {
 
   /** The complete file, verified and decompressed. */
   Path whole() {
-    // Limits the length of the name including the prefix.
+    // The length limit applies to the whole name, including the prefix.
     String end = name.substring(Math.max(0, name.length() - LONGEST_END));
     return folder.resolve(key + "-" + end);
   }

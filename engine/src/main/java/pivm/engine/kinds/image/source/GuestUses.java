@@ -17,8 +17,7 @@ import pivm.proxmox.Proxmox;
 import pivm.proxmox.json.Json;
 
 /**
- * Finds the files that the guests of a cluster use: in their current configuration, in pending
- * changes and in snapshots. If the same file is visible on several storages, it counts as used on
+ * Finds the files that a cluster's guests refer to in their current configuration, their pending changes or their snapshots. If the same file is visible on several storages, it counts as used on
  * each of them.
  */
 final class GuestUses {
@@ -47,7 +46,7 @@ final class GuestUses {
     return new ImageObservation.Uses(used, unread);
   }
 
-  /** Groups the storages that are defined on the same folder or export. */
+  /** Groups storages that point to the same directory or export. */
   private static Map<String, Set<String>> sameFiles(Proxmox proxmox) {
     Map<List<String>, Set<String>> byPlace = new HashMap<>();
     for (Json.Obj storage : proxmox.call(ApiCall.get("/storage")).objects()) {

@@ -30,7 +30,7 @@ final class ImageDeletion {
     return refused != null ? refused : WorkEnd.done(delete.volume() + " is deleted");
   }
 
-  /** Deletes a file. Returns null on success, else the reason for the failure. */
+  /** Deletes a file. Returns the reason for a failure, or null on success. */
   @Nullable WorkEnd remove(ImageOperation operation, String node, WorkContext context)
       throws InterruptedException {
     String volume = operation.volume();

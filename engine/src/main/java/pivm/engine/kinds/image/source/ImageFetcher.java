@@ -66,7 +66,7 @@ public final class ImageFetcher {
   /**
    * Downloads a file, or returns the cached one if it matches the request.
    *
-   * @param log receives a message if there is a problem, such as a retry
+   * @param log receives a message if there is a problem, for example if the download is retried
    * @throws WebException if the download fails, the file is not the expected one, or the disk is
    *     full
    * @throws InterruptedException if the thread is interrupted; the partial download is kept

@@ -30,8 +30,7 @@ import pivm.engine.observe.Observer;
 import pivm.proxmox.Proxmox;
 
 /**
- * Reads the current state for comparison with the declared images. This covers the storages, the
- * sources, and any guests that use files that are to be deleted.
+ * Reads the current state that the declared images are compared with. It reads the storages and the sources, and checks whether any guest uses a file that is due to be deleted.
  */
 public final class ImageKind implements KindObserver {
   private final DesiredImages declared;
@@ -192,7 +191,7 @@ public final class ImageKind implements KindObserver {
 
     /**
      * True if the stored file can be considered up to date without querying the source. A file
-     * without a record is left unchanged; one with a known checksum can be compared directly.
+     * without a record is left unchanged; a file whose checksum is known can be compared directly.
      */
     private boolean settled(
         ImagePlace place, String volume, DesiredImage image, OfferedFile offer) {
@@ -207,7 +206,7 @@ public final class ImageKind implements KindObserver {
       return there && (kept == null || isConclusive(kept, image, offer));
     }
 
-    /** True if the data already available is enough to detect a change at the source. */
+    /** True if PIVM already has enough information to tell whether the file has changed at its source. */
     private static boolean isConclusive(ImageRecord kept, DesiredImage image, OfferedFile offer) {
       if (kept.source() != null && offer.checksum() != null) {
         return true;

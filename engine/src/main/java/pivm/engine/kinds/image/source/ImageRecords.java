@@ -26,7 +26,7 @@ public final class ImageRecords {
     this.store = store;
   }
 
-  /** The store of the records and of the last source check. */
+  /** Returns the store that holds the records and the result of the last source check. */
   Store store() {
     return store;
   }
@@ -39,7 +39,7 @@ public final class ImageRecords {
     return document.objects().stream().map(form -> CODEC.read(EMPTY, form)).toList();
   }
 
-  /** Adds a record and replaces an older one of the same file. */
+  /** Adds a record, replacing any older record for the same file. */
   public void add(ImageRecord fresh) {
     change(records -> {
       records.removeIf(fresh::sameFile);

@@ -19,8 +19,7 @@ import pivm.proxmox.Upid;
 import pivm.proxmox.json.Json;
 
 /**
- * Determines the outcome of an interrupted transfer. An existing file only counts as PIVM's own if
- * a task or PIVM's journal proves it: another user may have created it in the meantime.
+ * Determines the outcome of an interrupted transfer. Another user may have created the file in the meantime, so PIVM only treats an existing file as its own if a task or the journal proves that PIVM created it.
  */
 final class ImageSettling {
   private static final Duration ROUNDING = Duration.ofSeconds(2);
@@ -174,7 +173,7 @@ final class ImageSettling {
   }
 
   /**
-   * Finds the latest task of an operation whose response was lost; null if there isn't one. An
+   * Finds the latest task that belongs to an operation, in case Proxmox's response was lost; null if there is no such task. An
    * upload's task runs on the node that received the upload and copies the file to the target node
    * (pve-storage, src/PVE/API2/Storage/Status.pm), so all nodes are searched.
    *
@@ -248,7 +247,7 @@ final class ImageSettling {
       if (!status.text("status", "").equals("running")) {
         return false;
       }
-      // The target only appears in the log after the checksum has been verified.
+      // The upload's target only appears in the task log after the checksum has been verified.
       context.pause(LOOK_AGAIN);
     }
   }

@@ -10,8 +10,7 @@ import pivm.engine.run.work.WorkEnd;
 
 /**
  * Uploads and deletes images. Never writes to a file name that is already in use: Proxmox
- * overwrites files without warning, and would compare a decompressed file with the checksum of its
- * archive.
+ * overwrites files without warning, and it would check a decompressed file against the checksum of the compressed one.
  */
 public final class ImageWorker implements OperationWorker {
   private final ImageDeletion deletions;

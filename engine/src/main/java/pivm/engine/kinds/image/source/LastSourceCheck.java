@@ -16,7 +16,7 @@ import pivm.proxmox.json.Json;
  *
  * @param there number of files that are as declared
  * @param missing number of files to download or update
- * @param unknown the first problem or unreadable state with its reason; empty if there isn't one
+ * @param unknown a description of the first problem, or of the first state that couldn't be read; empty if there is neither
  * @param unknowns number of these problems
  */
 public record LastSourceCheck(Instant at, int there, int missing, int unknowns, String unknown) {
@@ -63,7 +63,7 @@ public record LastSourceCheck(Instant at, int there, int missing, int unknowns, 
     try {
       store.change(DOCUMENT, _ -> CODEC.write(this));
     } catch (UncheckedIOException notKept) {
-      // Without a stored result, the state is shown as never checked.
+      // If no result is stored, the images are shown as never having been checked.
       return;
     }
   }

@@ -20,7 +20,7 @@ final class NodeDownloads {
     this.uploads = uploads;
   }
 
-  /** How a URL responds when a node requests it. */
+  /** The result of requesting a URL from a node. */
   private sealed interface UrlCheck {
     record Image() implements UrlCheck {}
 
@@ -46,8 +46,7 @@ final class NodeDownloads {
   }
 
   /**
-   * Checks the URL from the node first, since a download that fails is retried and takes a long
-   * time. If this check fails for any reason, PIVM transfers the file itself. That transfer also
+   * Checks the URL from the node first, since the node retries a failing download, which takes a long time. If this check fails for any reason, PIVM transfers the file itself. That transfer also
    * shows whether the node is reachable.
    */
   private static UrlCheck checkUrl(

@@ -63,8 +63,7 @@ final class NodeFetcher {
   }
 
   /**
-   * Reports a download's progress by parsing the output of its task. A shell command prints these
-   * lines during the download, and they appear again in the task log.
+   * Reports a download's progress by parsing the output of its task. If the download runs as a shell command, the progress lines appear both in the command's output and in the task log.
    */
   private static final class ProgressLog {
     private final WorkContext context;

@@ -6,7 +6,7 @@ import pivm.engine.kinds.image.WebAddresses;
 
 /**
  * Holds the full URLs of sources, since plans and journals only contain them with the secrets
- * removed. They are kept in memory only; a later run reads them from the manifest again.
+ * removed. The full URLs are only kept in memory; a later run reads them from the manifest again.
  */
 public final class RealAddresses {
   private final Map<String, String> real = new ConcurrentHashMap<>();

@@ -20,7 +20,7 @@ import pivm.proxmox.Proxmox;
 import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.json.Json;
 
-/** Queries any type of source for the files it offers. */
+/** Asks an image source, whatever its type, which files it offers. */
 final class SourceCatalog {
   private final SourceReader web;
   private final Proxmox proxmox;
@@ -28,13 +28,9 @@ final class SourceCatalog {
   private final @Nullable String node;
   private final Map<String, List<Json.Obj>> lists = new ConcurrentHashMap<>();
 
-  /**
-   * Provides information about stored files, which can make it unnecessary to query their source.
-   */
+  /** Provides information about stored files. With this information, it may be unnecessary to query a file's source. */
   interface Known {
-    /**
-     * True if the file is stored everywhere it is declared and the source doesn't have to be asked.
-     */
+    /** True if the file is on every storage where it is declared, and its source doesn't have to be queried. */
     boolean settled(DesiredImage image, OfferedFile offer);
   }
 

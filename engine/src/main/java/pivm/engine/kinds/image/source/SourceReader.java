@@ -12,7 +12,7 @@ import pivm.engine.model.manifest.Checksum;
 
 /** Finds files on the web. */
 final class SourceReader {
-  /** Maximum number of version folders, newest first, that are searched for a matching file. */
+  /** The maximum number of version folders to search for a matching file, starting with the newest. */
   private static final int FOLDERS = 5;
 
   private final WebClient web;
@@ -29,7 +29,7 @@ final class SourceReader {
   private record Found(OfferedFile newest, List<OfferedFile> listed) {}
 
   /**
-   * Finds the latest matching file on a page, with its checksum if one is published next to it.
+   * Finds the latest matching file on a page. The result includes the file's checksum if one is published alongside the file.
    *
    * @param page may contain {@code ${version}} as a folder
    * @param given the checksum in the manifest; null if not set
@@ -158,7 +158,7 @@ final class SourceReader {
   /**
    * Adds the size and the ETag or date reported by the server.
    *
-   * @throws WebException also if an HTTPS URL redirects to an unencrypted one and no checksum is
+   * @throws WebException if the request fails, or if an HTTPS URL redirects to an unencrypted one and no checksum is
    *     known, since a modified file would not be detected
    */
   OfferedFile described(OfferedFile file) throws WebException, InterruptedException {

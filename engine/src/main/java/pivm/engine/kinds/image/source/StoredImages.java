@@ -17,7 +17,7 @@ import pivm.proxmox.json.Json;
 
 /** Reads image files from storages and keeps PIVM's record of them. */
 final class StoredImages {
-  /** A file that hasn't grown for this long is no longer being written. */
+  /** If a file hasn't grown for this long, PIVM assumes that it is no longer being written. */
   private static final Duration STILL = Duration.ofSeconds(10);
 
   private final ImageRecords records;
@@ -81,7 +81,7 @@ final class StoredImages {
   }
 
   /**
-   * Checks that the file has arrived and records it.
+   * Checks that the file is now on the storage, and adds it to PIVM's records.
    *
    * @param fetched the uploaded file; null if the node downloaded it
    */

@@ -18,7 +18,7 @@ import pivm.engine.model.manifest.Checksum;
 final class StreamHasher implements AutoCloseable {
   static final int BUFFER = 1 << 18;
 
-  /** Enough buffers to keep reading while the JVM is still compiling the hash function. */
+  /** There are enough buffers for reading to continue while the JVM is still compiling the hash function. */
   private static final int BUFFERS = 64;
 
   private static final Piece LAST = new Piece(new byte[0], -1);
@@ -36,7 +36,7 @@ final class StreamHasher implements AutoCloseable {
 
   private final MessageDigest digest;
 
-  /** The buffer returned last is reused first, as it is still in the CPU cache. */
+  /** The most recently returned buffer is reused first, as it is still in the CPU cache. */
   private final BlockingDeque<byte[]> free = new LinkedBlockingDeque<>();
 
   private int made;

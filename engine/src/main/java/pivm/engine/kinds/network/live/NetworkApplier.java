@@ -24,7 +24,7 @@ import pivm.proxmox.Upid;
 final class NetworkApplier {
   private static final Duration PAUSE = Duration.ofSeconds(1);
 
-  /** The node may still be reloading the previous configuration. */
+  /** It may take this long for the node to finish reloading its previous configuration. */
   private static final Duration RETURN = Duration.ofMinutes(2);
 
   private static final String ARMING = "arming ";
@@ -161,7 +161,7 @@ final class NetworkApplier {
     return WorkEnd.done("active and confirmed: " + node + " is reachable over a new connection");
   }
 
-  /** Waits for a user to confirm the change, on this or another machine. */
+  /** Waits for a user to confirm the change, either on this machine or on another one. */
   private WorkEnd awaitConfirmation(NetworkOperation.Apply apply, String id, WorkContext context)
       throws InterruptedException {
     String node = apply.node();
@@ -275,7 +275,7 @@ final class NetworkApplier {
         store.forget(node);
       }
     } catch (ProxmoxException away) {
-      // The next read shows whether PIVM's changes are still pending
+      // The next read will show whether PIVM's changes are still pending.
     }
   }
 

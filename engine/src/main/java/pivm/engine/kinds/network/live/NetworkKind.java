@@ -33,7 +33,7 @@ import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.config.Subnet;
 import pivm.proxmox.json.Json;
 
-/** Reads the network of each node that has a network declaration, a few nodes at a time. */
+/** Reads the network configuration of each node that has a network declaration. A few nodes are read at a time. */
 public final class NetworkKind implements KindObserver {
   private static final int AT_ONCE = 4;
 
@@ -181,7 +181,7 @@ public final class NetworkKind implements KindObserver {
     return new HostsFile(file.text("data", ""), file.text("digest", ""));
   }
 
-  /** The nodes' addresses and their uses. */
+  /** The nodes' addresses, and what each address is used for. */
   private record Addresses(
       SortedMap<String, SortedMap<String, String>> byNode,
       SortedMap<String, SortedSet<String>> corosync,

@@ -14,7 +14,7 @@ import pivm.engine.run.work.WorkEnd;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.ProxmoxException;
 
-/** Writes interfaces as pending changes. Either all of them are written or none is. */
+/** Writes interfaces as pending changes. If any write fails, the others are reverted. */
 final class NetworkStaging {
   private final NodeNetworks networks;
   private final StagedStore store;
@@ -79,8 +79,7 @@ final class NetworkStaging {
   }
 
   /**
-   * Returns the network configuration as it is without pending changes. Reverts any pending changes
-   * that PIVM made earlier.
+   * Reverts any pending changes that PIVM made earlier, and returns the network configuration without them.
    */
   private NodeNetwork withoutOwnChanges(NetworkOperation.Stage stage)
       throws Wrong, InterruptedException {

@@ -16,7 +16,7 @@ public final class NetworkWorker implements OperationWorker {
   private final NetworkRestore returning;
 
   /**
-   * @param attendant can confirm a network change while it waits
+   * @param attendant can confirm a network change that is waiting for confirmation
    */
   public NetworkWorker(
       NodeNetworks networks,

@@ -11,9 +11,7 @@ import pivm.engine.store.Store;
 import pivm.proxmox.json.Json;
 
 /**
- * Records the pending changes that PIVM has written on each node. Without this record, PIVM could
- * neither distinguish its changes from manual edits nor know the active network while changes are
- * pending.
+ * Records the pending changes that PIVM has written on each node. Without this record, PIVM couldn't distinguish its own changes from manual edits, and wouldn't know the active configuration while changes are pending.
  */
 public final class StagedStore {
   private static final String DOCUMENT = "network";

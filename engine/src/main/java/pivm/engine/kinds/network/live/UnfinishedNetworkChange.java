@@ -10,7 +10,7 @@ import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.command.NodeShell;
 
 /**
- * A network change that still needs a decision by the user.
+ * A network change that is still waiting for the user's decision.
  *
  * @param applied true if the change is active and will be reverted unless confirmed; false if it is
  *     only pending
