@@ -96,7 +96,7 @@ class TokenSetupTest {
 
     InProcess.Result second = run(again);
     assertThat(second.exit()).isEqualTo(ExitCode.DONE);
-    assertThat(second.out()).contains("--new-token replaces it").doesNotContain("PIVM_TOKEN");
+    assertThat(second.out()).contains("use --new-token to replace the token").doesNotContain("PIVM_TOKEN");
 
     InProcess.Result replaced =
         run("setup", "--token-only", "--yes", "--password", "file:password", "--new-token");

@@ -57,7 +57,7 @@ public final class PivmRole {
     uses.put("Mapping.Use", "mapped PCI and USB devices");
     uses.put("VM.GuestAgent.Unrestricted", "services and updates inside VMs");
     uses.put(
-        "VM.Console", "running commands declared in git in containers: health, setup, updates");
+        "VM.Console", "running health checks, setups and updates in containers when a git commit requests them");
     return Collections.unmodifiableSequencedMap(uses);
   }
 

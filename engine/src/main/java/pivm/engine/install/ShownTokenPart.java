@@ -76,7 +76,7 @@ public final class ShownTokenPart implements InstallPart {
         ? new Look(State.OTHER, "the old secret stops working")
         : new Look(
             State.BARRED,
-            "it exists, and its secret can't be shown again; --new-token replaces it");
+            "it already exists, and its secret can't be shown again; use --new-token to replace the token");
   }
 
   @Override

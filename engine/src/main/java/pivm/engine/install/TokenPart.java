@@ -70,7 +70,7 @@ public final class TokenPart implements InstallPart {
       return Look.of(State.MISSING);
     }
     if (secretIsThere()) {
-      return renew ? new Look(State.OTHER, "a new one was requested") : Look.of(State.THERE);
+      return renew ? new Look(State.OTHER, "a new token was requested") : Look.of(State.THERE);
     }
     SetupRecord.Entry known = made.find(this);
     boolean neverUsed = known != null && known.progress() == SetupRecord.Progress.MAKING;
@@ -80,7 +80,7 @@ public final class TokenPart implements InstallPart {
             State.BARRED,
             "it exists, and "
                 + path
-                + " does not contain its secret; --new-token creates a new one");
+                + " does not contain its secret; use --new-token to create a new token");
   }
 
   private boolean secretIsThere() throws IOException {

@@ -193,7 +193,7 @@ public final class UnitFiles {
         switch (job.confinement()) {
           case READER ->
               List.of(
-                  "# As root, since the cluster file system and the token are root's to read.",
+                  "# Runs as root, because only root can read the cluster file system and the token.",
                   "CapabilityBoundingSet=",
                   "NoNewPrivileges=yes",
                   "ProtectSystem=strict",
@@ -206,8 +206,7 @@ public final class UnitFiles {
                   COMMON);
           case GUESTS ->
               List.of(
-                  "# As root, since only root may lock the cluster and look into containers: that"
-                      + " takes",
+                  "# Runs as root, because only root may lock the cluster and run commands in containers, which needs",
                   "# capabilities, namespaces and control groups.",
                   "NoNewPrivileges=yes",
                   "ProtectSystem=strict",
@@ -218,9 +217,8 @@ public final class UnitFiles {
                   COMMON);
           case PACKAGES ->
               List.of(
-                  "# As root and unconfined: what packages do when they are installed is not"
-                      + " foreseeable,",
-                  "# and a confined process would hand its limits on to them.");
+                  "# Runs as root without a sandbox, because package installations may need any kind of access,",
+                  "# and they would inherit the restrictions of a sandboxed process.");
         };
     return String.join("\n", lines) + "\n";
   }

@@ -62,7 +62,7 @@ public final class OutageReader {
     if (!inventory.cluster().haSeen()) {
       unread.add(
           new UnreadPart(
-              "guests that HA recovers, and nodes that it resets",
+              "which guests HA would recover and which nodes it would reset",
               "the HA resources could not be read"));
     }
     inventory.guests().values().stream()

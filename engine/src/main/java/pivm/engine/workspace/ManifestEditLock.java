@@ -63,7 +63,7 @@ public final class ManifestEditLock {
           throw new PivmException(
               ExitCode.FAILED,
               List.of(
-                  changed.file() + " is being changed repeatedly by another user or program.",
+                  changed.file() + " keeps being changed by another user or program.",
                   "Nothing was written; try again once the file has been saved."),
               changed);
         }

@@ -65,7 +65,7 @@ public record ClusterVotes(
       return "the votes could not be read";
     }
     return nodes.size() < 2
-        ? "a single node needs none"
+        ? "a single node doesn't need other votes"
         : present(node, inventory)
             + " of "
             + all()

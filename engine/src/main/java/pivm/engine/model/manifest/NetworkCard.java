@@ -109,14 +109,14 @@ public record NetworkCard(
       for (String gateway : gateways) {
         boolean same = network.isV6() == gateway.indexOf(':') >= 0;
         if (same && network.address().equals(Subnet.address(gateway))) {
-          doubts.add("uses its own address " + gateway + " as its gateway; correct one of them");
+          doubts.add("uses its own address " + gateway + " as its gateway; correct the address or the gateway");
         } else if (same && !network.holds(gateway) && !reachedOtherwise(network, gateway)) {
           doubts.add(
               "has the gateway "
                   + gateway
                   + " outside its network "
                   + network
-                  + "; correct one of them, unless there is a route to the gateway");
+                  + "; correct the address or the gateway, unless there is a route to the gateway");
         }
       }
     }

@@ -36,7 +36,7 @@ public final class PublicKey {
       return "contains a URL-encoded key; write it as it appears in the *.pub file, with spaces";
     }
     if (!text.contains(" ") && (text.contains("/") || text.endsWith(".pub"))) {
-      return "contains the path " + text + "; write the key itself, as it appears in that file";
+      return "contains the path " + text + "; write the contents of that file instead of its path";
     }
     return "contains '"
         + (text.length() > 40 ? text.substring(0, 40) + "…" : text)

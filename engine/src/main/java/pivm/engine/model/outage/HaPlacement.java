@@ -86,6 +86,6 @@ final class HaPlacement {
     }
     return preferred.isEmpty()
         ? "its strict HA rule allows no other node"
-        : "an HA rule keeps it apart from guests on " + String.join(", ", preferred);
+        : "an HA rule forbids it from sharing a node with guests that run on " + String.join(", ", preferred);
   }
 }

@@ -46,38 +46,38 @@ public final class GitKeys {
           "signers",
           new SettingType.AbsolutePath(),
           null,
-          "ssh keys that must sign commits");
+          "file with the ssh keys that are trusted to sign commits");
   public static final SettingKey KEYRING =
       new SettingKey(
           "gitops",
           "keyring",
           new SettingType.AbsolutePath(),
           null,
-          "GPG keys that must sign commits");
+          "folder with the GPG keys that are trusted to sign commits");
   public static final SettingKey CORRECT =
       new SettingKey(
           "gitops",
           "correct",
           new SettingType.Text(),
           "none",
-          "guests that are reset to git automatically: none, all, or names");
+          "guests whose manual changes are reverted automatically: none, all, or guest names");
   public static final SettingKey AFTER =
       new SettingKey(
-          "gitops", "after", new SettingType.Text(), null, "clusters that get a change first");
+          "gitops", "after", new SettingType.Text(), null, "clusters on which a commit must succeed before it is applied to this cluster");
   public static final SettingKey REST =
       new SettingKey(
           "gitops",
           "rest",
           new SettingType.Duration(),
           "1h",
-          "delay before a change reaches this cluster");
+          "time to wait after a commit has succeeded on those clusters");
   public static final SettingKey FORGE =
       new SettingKey(
           "gitops",
           "forge",
           new SettingType.Text(),
           null,
-          "the forge's address, if not https://HOST");
+          "the forge's address, if it differs from https://HOST");
   public static final SettingKey FORGE_TOKEN =
       new SettingKey(
           "gitops",

@@ -20,7 +20,7 @@ public final class NotificationKeys {
           "smtp",
           new SettingType.Text(),
           null,
-          "a mail server to use instead: smtp://USER@HOST:587 or smtps://USER@HOST");
+          "a mail server to use instead of sendmail: smtp://USER@HOST:587 or smtps://USER@HOST");
   public static final SettingKey SMTP_PASSWORD =
       new SettingKey(
           "notifications",
@@ -34,7 +34,7 @@ public final class NotificationKeys {
           "from",
           new SettingType.Text(),
           null,
-          "the sender address for that server");
+          "the sender address for mail that is sent over SMTP");
   public static final SettingKey WEBHOOK =
       new SettingKey(
           "notifications", "webhook", new SettingType.Text(), null, "the webhook's address");
@@ -51,14 +51,14 @@ public final class NotificationKeys {
           "template",
           new SettingType.Text(),
           null,
-          "the body, with {title}, {text}, {event}, {cluster}, {next}, {link}; or ntfy");
+          "'ntfy', or a template for the webhook's body that may contain {title}, {text}, {event}, {cluster}, {next} and {link}");
   public static final SettingKey EVENTS =
       new SettingKey(
           "notifications",
           "events",
           new SettingType.Text(),
           "approval blocked failed drift backup",
-          "events to report; you can add done");
+          "events to report; the event 'done' is also available");
 
   static final List<SettingKey> ALL =
       List.of(MAIL, SENDMAIL, SMTP, SMTP_PASSWORD, FROM, WEBHOOK, TOKEN, TEMPLATE, EVENTS);

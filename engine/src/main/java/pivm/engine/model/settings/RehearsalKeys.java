@@ -8,7 +8,7 @@ public final class RehearsalKeys {
           "firstVmid",
           new SettingType.Whole(100, 999_000_000),
           "990000",
-          "the lowest VMID for copies");
+          "the lowest VMID to use for rehearsal copies");
   public static final SettingKey STORAGE =
       new SettingKey(
           "rehearsal",
@@ -29,7 +29,7 @@ public final class RehearsalKeys {
           "sharePercent",
           new SettingType.Whole(1, 100),
           "15",
-          "share of guests whose backups the timer rehearses");
+          "percentage of guests whose backups are rehearsed each time the timer runs");
 
   private RehearsalKeys() {}
 }

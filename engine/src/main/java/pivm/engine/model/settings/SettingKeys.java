@@ -37,7 +37,7 @@ public final class SettingKeys {
           "via",
           new SettingType.Choice(List.of("api", "cli")),
           "api",
-          "use the API, or the node's commands");
+          "whether to use the API or to run Proxmox's commands on the node");
   public static final SettingKey FIRST_VMID =
       key(
           "proxmox",
@@ -73,7 +73,7 @@ public final class SettingKeys {
           "requireBackupBeforeDestroy",
           new SettingType.Choice(List.of("warn", "block")),
           "warn",
-          "what happens without a recent backup");
+          "what to do if a guest that is to be destroyed has no recent backup");
   public static final SettingKey RECENT_BACKUP =
       key(
           "rails",
@@ -87,7 +87,7 @@ public final class SettingKeys {
           "fallbackBackupMaxAge",
           new SettingType.Duration(),
           "24h",
-          "maximum age of a backup used instead of a snapshot");
+          "maximum age of a backup that is used in place of a snapshot");
   public static final SettingKey BACKUP_STORAGE =
       key("rails", "backupStorage", new SettingType.Text(), null, "storage for such backups");
   public static final SettingKey BLAST_SHARE =
@@ -96,14 +96,14 @@ public final class SettingKeys {
           "blastSharePercent",
           new SettingType.Whole(1, 100),
           "30",
-          "share of guests that can change without approval");
+          "percentage of guests that a run may change without approval");
   public static final SettingKey BLAST_MINIMUM =
       key(
           "rails",
           "blastMinimum",
           new SettingType.Whole(0, 10_000),
           "3",
-          "number of guests that can change without approval");
+          "number of guests that a run may always change without approval");
   public static final SettingKey MAX_FAILURES =
       key(
           "rails",
@@ -148,7 +148,7 @@ public final class SettingKeys {
           "memoryPromisedPercent",
           new SettingType.Whole(1, 1000),
           "80",
-          "allocated memory that counts as a risk");
+          "level of memory allocation that counts as a risk");
   public static final SettingKey STORAGE_LIMIT =
       key(
           "health",
@@ -188,7 +188,7 @@ public final class SettingKeys {
           "LOCK_FILE",
           new SettingType.AbsolutePath(),
           "/run/pivm/timers.lock",
-          "keeps timers from running at the same time");
+          "the lock file that keeps timers from running at the same time");
 
   public static final SettingKey SCHEDULE =
       key(
@@ -210,7 +210,7 @@ public final class SettingKeys {
           "MANIFEST",
           new SettingType.Text(),
           null,
-          "the guest manifest, or a folder");
+          "the guest manifest, or a folder that contains guest manifests");
   public static final SettingKey PARALLEL =
       key("proxmox_dsc", "PARALLEL", new SettingType.Whole(1, 64), "4", "parallel steps per node");
   public static final SettingKey GROW_FILESYSTEMS =
@@ -229,7 +229,7 @@ public final class SettingKeys {
           "realms",
           new SettingType.Text(),
           null,
-          "realms with the same users on all clusters of this manager");
+          "realms whose users are the same on every cluster that this manager manages");
 
   public static final SettingKey NETWORK_MANIFEST =
       key("proxmox_network", "MANIFEST", new SettingType.Text(), null, "the network manifest");

@@ -144,7 +144,7 @@ public sealed interface SettingType {
     public @Nullable String fault(String text) {
       return FORM.matcher(text).matches()
           ? null
-          : "secrets are not allowed here; refer to one instead: env:NAME, file:PATH or"
+          : "secrets are not allowed here; use a reference to the secret instead: env:NAME, file:PATH or"
               + " systemd:NAME";
     }
   }

@@ -57,7 +57,7 @@ final class CalendarComponent {
       int first = number(base.substring(0, dots), least, greatest);
       int last = number(base.substring(dots + 2), least, greatest);
       if (first > last) {
-        throw new IllegalArgumentException("'" + base + "' goes backwards");
+        throw new IllegalArgumentException("'" + base + "' is a range that ends before it starts");
       }
       return new Range(first, last, step, fromEnd);
     }

@@ -74,8 +74,8 @@ public final class SecretSource implements SecretReader {
     if (allowed != null && !allowed.contains(reference.toString())) {
       throw new SecretUnavailable(
           reference,
-          "the manager's settings don't allow a repository to use it",
-          "add it to gitops.secrets there");
+          "the manager's settings don't allow manifests from a repository to use it",
+          "add it to gitops.secrets in those settings");
     }
     String secret =
         switch (reference.source()) {
@@ -84,7 +84,7 @@ public final class SecretSource implements SecretReader {
           case SYSTEMD -> credential(reference);
           case AGE ->
               throw new SecretUnavailable(
-                  reference, "it is only valid for a guest's setting", "use another source here");
+                  reference, "an encrypted secret can only be used in a guest's settings", "use another source here");
         };
     String text = secret.endsWith("\n") ? secret.substring(0, secret.length() - 1) : secret;
     if (text.isEmpty()) {
@@ -136,7 +136,7 @@ public final class SecretSource implements SecretReader {
       throw new SecretUnavailable(
           reference,
           "there is no environment variable " + reference.locator(),
-          "set the variable for this command, or add it to the systemd unit with EnvironmentFile=");
+          "set the variable when you run this command, or use EnvironmentFile= to set it in the systemd unit");
     }
     return value;
   }
@@ -154,7 +154,7 @@ public final class SecretSource implements SecretReader {
       return content(
           reference,
           file,
-          "write the secret into that file, readable only by PIVM's user (mode 0600)");
+          "write the secret into that file, and make the file readable only by PIVM's user (mode 0600)");
     } catch (InvalidPathException noPath) {
       throw new SecretUnavailable(
           reference, "it is not a path", "write file: followed by a file path");

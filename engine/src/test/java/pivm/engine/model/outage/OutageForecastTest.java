@@ -227,6 +227,6 @@ final class OutageForecastTest {
     answering(
         lab, Map.of("/cluster/ha/resources", SimResponse.empty(403, "Permission check failed")));
     assertThat(lab.forecast().unread())
-        .anyMatch(one -> one.subject().contains("nodes that it resets"));
+        .anyMatch(one -> one.subject().contains("which nodes it would reset"));
   }
 }

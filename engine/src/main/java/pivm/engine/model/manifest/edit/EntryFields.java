@@ -74,7 +74,7 @@ public final class EntryFields {
       if (addition != null) {
         throw new IllegalArgumentException(
             addition
-                + ": a new guest has no value to add to; write an absolute value, without the"
+                + ": a new guest has no current value that this amount could be added to; write an absolute value, without the"
                 + " sign");
       }
     }
@@ -131,7 +131,7 @@ public final class EntryFields {
                         + String.join(", ", guests.stream().map(String::valueOf).toList())));
         throw new IllegalArgumentException(
             addition
-                + " would be added again with every plan; write "
+                + " would be added again each time the change is planned; instead, write "
                 + String.join(" and ", whole));
       }
     }

@@ -159,7 +159,7 @@ public final class GuestLikeness {
             .toList();
     if (keys.size() != 1 || keys.getFirst().isEmpty()) {
       throw new IllegalArgumentException(
-          field + " must refer to one declared guest that has ssh_keys");
+          field + " must refer to exactly one declared guest, and that guest must have ssh_keys");
     }
     return "ssh_keys=" + keys.getFirst();
   }

@@ -28,8 +28,7 @@ public final class NetworkEditor {
     String[] parts = id.split("/", 2);
     if (parts[0].isEmpty() || (parts.length == 2 && parts[1].isEmpty())) {
       throw new IllegalArgumentException(
-          "a network needs an id: NODE/INTERFACE, such as pve-1/vmbr1, or NODE for"
-              + " dns.servers");
+          "an id is required: NODE/INTERFACE (such as pve-1/vmbr1) for an interface, or NODE to set dns.servers");
     }
     return parts.length == 1
         ? setServers(text, id, fields)

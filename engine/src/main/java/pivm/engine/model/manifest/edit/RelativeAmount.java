@@ -71,7 +71,7 @@ record RelativeAmount(List<String> path, String amount) {
     try {
       number = new BigDecimal(size);
     } catch (NumberFormatException none) {
-      throw new IllegalArgumentException(this + " is not a number to add", none);
+      throw new IllegalArgumentException(this + " can't be added, because the amount is not a valid number", none);
     }
     var before = new BigDecimal(said.replace("current=", ""));
     BigDecimal sum = amount.startsWith("-") ? before.subtract(number) : before.add(number);
@@ -88,7 +88,7 @@ record RelativeAmount(List<String> path, String amount) {
           this
               + (Size.isSize(size)
                   ? ": a disk can only grow"
-                  : " is not a size to add; write +10G"));
+                  : " is not a valid size increase; write an amount such as +10G"));
     }
     long more = Size.parse(size);
     return switch (disk) {

@@ -45,13 +45,12 @@ public record ContradictionCheck(List<String> keys, String message) {
           "net",
           "name",
           Function.identity(),
-          "has the same interface name as %s, so the container won't start; give it"
-              + " another name=");
+          "has the same interface name as %s, so the container won't start; change its name= option");
       search.twice(
           "mp",
           "mp",
           ContradictionCheck::path,
-          "is mounted at the same path as %s and would hide its files; give it another mp=");
+          "is mounted at the same path as %s and would hide its files; change its mp= option");
     }
     search.volumesTwice();
     return found;

@@ -31,7 +31,7 @@ record IgnoredFields(GuestType type, KnownKeys keys, Findings findings, FieldRea
             member.value().start(),
             "ignore lists "
                 + name
-                + ", which is not compared; write fields such as memory, net0 or state");
+                + ", which PIVM never compares; list only fields such as memory, net0 or state");
       }
       ignored.add(key);
     }

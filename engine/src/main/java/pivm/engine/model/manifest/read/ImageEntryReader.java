@@ -140,7 +140,7 @@ final class ImageEntryReader {
     if (page == null) {
       found.error(
           entry.start(),
-          "url is missing; write url, or source_page and pattern to find the newest version");
+          "url is missing; either set url, or set both source_page and pattern so that PIVM finds the newest version");
       return null;
     }
     if (pattern == null) {

@@ -375,11 +375,11 @@ final class InterfaceReader {
   private void agrees(String field, String said) {
     String value = set.putIfAbsent(field, said);
     if (value != null && !value.equals(said)) {
-      findings.error(at(field), field + " is " + value + ", but the name implies " + said);
+      findings.error(at(field), field + " is " + value + ", but the interface name implies " + said);
     }
     if (field.equals("vlan-id") && (said.length() > 4 || Integer.parseInt(said) > 4094)) {
       findings.error(
-          at("iface"), "the name implies VLAN " + said + ", but valid IDs are 1 to 4094");
+          at("iface"), "the interface name implies VLAN " + said + ", but valid IDs are 1 to 4094");
     }
   }
 

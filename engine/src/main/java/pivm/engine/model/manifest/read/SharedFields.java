@@ -150,7 +150,7 @@ public record SharedFields(
             ? "there is no profile "
                 + text.value()
                 + (profiles.isEmpty()
-                    ? " in this file; write it next to guests: \"profiles\": {\""
+                    ? " in this file; define it at the top level, next to \"guests\": \"profiles\": {\""
                         + text.value()
                         + "\": {…}}"
                     : NearestName.hint(text.value(), profiles.keySet()))

@@ -22,8 +22,7 @@ public final class GuestSchema {
                       .put("pattern", "^(env|file|systemd):.+$")
                       .put(
                           "description",
-                          "Source of the secret: env:NAME, file:PATH, systemd:NAME, or age:"
-                              + " followed by the encrypted secret")
+                          "Source of the secret: env:NAME, file:PATH, systemd:NAME or age:CIPHERTEXT")
                       .build())
               .build(),
           Json.object().build(),
@@ -64,7 +63,7 @@ public final class GuestSchema {
         .put("$schema", "https://json-schema.org/draft/2020-12/schema")
         .put("title", "PIVM guest manifest")
         .put(
-            "description", "The guests of a Proxmox VE cluster: a list, or an object with defaults")
+            "description", "The guests of a Proxmox VE cluster, either as a list or as an object that contains the list and its defaults")
         .put("type", Json.array(List.of(Json.of("array"), Json.of("object"))))
         .put(
             "items",

@@ -12,7 +12,7 @@ public final class ImageFields {
   public static final SchemaFields SETTINGS =
       new SchemaFields()
           .plain(
-              "storage", storage(), false, "Storage for entries that don't set one; default: local")
+              "storage", storage(), false, "Storage to use if an entry doesn't specify a storage; default: local")
           .plain(
               "schedule",
               new FieldShape.Pattern("\\S.*", "a systemd calendar expression"),
@@ -37,7 +37,7 @@ public final class ImageFields {
               "version",
               text("a version"),
               false,
-              "Version to use instead of the newest; replaces ${version}")
+              "Version to use instead of the newest one; this value is substituted for ${version}")
           .plain(
               "filename",
               new FieldShape.Pattern("[A-Za-z0-9_.-]{1,255}", "letters, digits, dots, dashes, _"),
@@ -57,7 +57,7 @@ public final class ImageFields {
               "pattern",
               text("a regular expression"),
               false,
-              "Regular expression for file names; the newest version is used")
+              "Regular expression for file names; of the matching files, the newest version is used")
           .plain(
               "checksum",
               text("sha256:HEX"),
@@ -67,12 +67,12 @@ public final class ImageFields {
               "checksum_url",
               WEB,
               false,
-              "Address of a checksum list; default: the list published next to the image")
+              "URL of a checksum file; default: the checksum file published alongside the image")
           .plain(
               "type",
               new FieldShape.Choice(List.of("iso", "vztmpl", "import")),
               false,
-              "Content type on the storage; default: based on the file name")
+              "Content type on the storage; by default, it is derived from the file name")
           .plain(
               "node",
               new FieldShape.Names(),

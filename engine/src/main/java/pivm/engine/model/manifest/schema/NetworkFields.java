@@ -64,7 +64,7 @@ public final class NetworkFields {
               "bond_xmit_hash_policy",
               new FieldShape.Choice(List.of("layer2", "layer2+3", "layer3+4")),
               true,
-              "Hash policy of balance-xor and 802.3ad")
+              "Transmit hash policy for the bond modes balance-xor and 802.3ad")
           .plain("vlan-id", new FieldShape.Whole(1, 4094), false, "VLAN ID")
           .plain("vlan-raw-device", INTERFACE, false, "Parent interface of the VLAN")
           .plain("mtu", new FieldShape.Whole(1280, 65_520), true, "MTU, in bytes")

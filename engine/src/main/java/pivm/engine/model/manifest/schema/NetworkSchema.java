@@ -22,7 +22,7 @@ public final class NetworkSchema {
         .put("title", "PIVM network manifest")
         .put(
             "description",
-            "The nodes' networks, by node name (* for all nodes), or a list for a single node")
+            "Network configuration, keyed by node name (* for all nodes); for a single node, a plain list of interfaces is also accepted")
         .put("type", Json.array(List.of(Json.of("array"), Json.of("object"))))
         .put("items", GuestSchema.reference("interface"))
         .put(

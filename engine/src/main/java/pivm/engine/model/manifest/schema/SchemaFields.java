@@ -33,11 +33,11 @@ public final class SchemaFields {
               "sshkeys",
               new FieldShape.SshKeys(),
               VM,
-              "SSH public keys of that user: one, or a list")
+              "SSH public key of the cloud-init user, or a list of keys")
           .key("ipconfig[n]", "ipconfig[n]", VM, "IP configuration of a network device: ip=dhcp")
           .key("nameserver", "nameserver", VM, "DNS servers")
           .key("searchdomain", "searchdomain", VM, "DNS search domains")
-          .nullable("password", new FieldShape.Secret(), VM, "Password of that user, as a secret")
+          .nullable("password", new FieldShape.Secret(), VM, "Password of the cloud-init user, given as a reference to a secret")
           .key("cicustom", "cicustom", VM, "Custom cloud-init files: user=STORAGE:snippets/FILE");
 
   /** The fields of {@code ha}. */
@@ -75,8 +75,7 @@ public final class SchemaFields {
                   "[A-Za-z0-9_][A-Za-z0-9_.-]*(/[A-Za-z0-9_][A-Za-z0-9_.-]*)*",
                   "a path in the manifest folder: setup/web.sh"),
               BOTH,
-              "Script to run as root after the packages are installed; a path in the manifest"
-                  + " folder");
+              "Path of a script in the manifest folder; the script runs as root after the packages are installed");
 
   /** The fields of {@code health}. */
   public static final SchemaFields HEALTH =
@@ -88,18 +87,18 @@ public final class SchemaFields {
               new FieldShape.Pattern(
                   "(:[1-9][0-9]{0,4})?/[!-~]{0,200}", "a path: /status, :8080/status"),
               BOTH,
-              "HTTP path that must respond: /status, :8080/status")
+              "HTTP path at which the guest must respond, such as /status or :8080/status")
           .add("agent", new FieldShape.Flag(), VM, "true: the guest agent must respond")
           .add(
               "command",
               new FieldShape.Pattern("[^\\p{Cntrl}]{1,500}", "a line for /bin/sh"),
               BOTH,
-              "Command in the guest that must exit with 0")
+              "Command to run in the guest; the check passes if it exits with 0")
           .add(
               "within",
               new FieldShape.Pattern("[0-9]{1,4}[sm]", "a time: 30s, 2m"),
               BOTH,
-              "Time limit for the checks after a change; default: 1m");
+              "Time within which the guest must pass the checks after a change; default: 1m");
 
   /** The fields of an entry, in the order in which PIVM writes them. */
   public static final SchemaFields ENTRY = entry();
@@ -169,13 +168,13 @@ public final class SchemaFields {
             "storage",
             new FieldShape.RootDisk(),
             BOTH,
-            "Root disk as STORAGE:GIB: rootfs of a container, scsi0 of a VM; the disk can only be enlarged")
+            "Root disk (a container's rootfs or a VM's scsi0), written as STORAGE:GIB; the disk can be enlarged but not shrunk")
         .key("net[n]", "net[n]", BOTH, "Network device in Proxmox's format: virtio,bridge=vmbr0")
         .add(
             "state",
             new FieldShape.Choice(List.of("running", "stopped", "template", "absent")),
             BOTH,
-            "Power state; not managed if omitted")
+            "Power state; if this field is omitted, PIVM doesn't manage the power state")
         .add("options", new FieldShape.Options(), BOTH, "Other Proxmox config keys")
         .nullable("cloud_init", new FieldShape.Group(CLOUD_INIT), VM, "Cloud-init settings")
         .nullable(
@@ -207,7 +206,7 @@ public final class SchemaFields {
             "node_policy",
             new FieldShape.Choice(List.of("any", "pin", "pack")),
             BOTH,
-            "pin: running on another node counts as a difference; pack: create guests on"
+            "pin: PIVM reports a difference if the guest is not on its declared node; pack: create guests on"
                 + " the node with the most free memory, even if they all end up on the same node")
         .nullable("pool", new FieldShape.Pattern(POOL_NAME, "a pool's name"), BOTH, "Resource pool")
         .nullable(
@@ -220,13 +219,12 @@ public final class SchemaFields {
             "restart",
             new FieldShape.Choice(List.of("never", "allowed", "window")),
             BOTH,
-            "When the guest may be restarted to apply changes; window: in the maintenance window")
+            "When the guest may be restarted to apply changes; 'window' allows restarts only during the maintenance window")
         .add(
             "immovable",
             new FieldShape.Choice(List.of("ask", "shutdown", "stay", "refuse")),
             BOTH,
-            "What happens if the guest can't move when its node is emptied: shutdown (until"
-                + " the node is back), stay (keep running), or refuse (don't empty the node)")
+            "What to do if the guest can't be migrated while its node is being emptied: shutdown (shut it down until the node is back), stay (keep it running), or refuse (don't empty the node)")
         .add(
             "others",
             new FieldShape.Choice(List.of("ignore", "report", "remove")),
@@ -242,9 +240,7 @@ public final class SchemaFields {
             "snapshot",
             new FieldShape.Choice(List.of("required", "disks-only", "unavailable-accepted")),
             BOTH,
-            "How to protect changes if a snapshot isn't possible. required: a backup;"
-                + " disks-only: a backup, but only for changes to disks or secrets;"
-                + " unavailable-accepted: a backup if possible")
+            "How to protect changes if a snapshot isn't possible. required: a backup is needed first; disks-only: a backup is needed only before changes to disks or secrets; unavailable-accepted: use a backup if possible, and otherwise proceed without one")
         .add(
             "except",
             new FieldShape.Exceptions(),

@@ -10,7 +10,7 @@ public final class UpdateFields {
 
   public static final SchemaFields CONTAINERS =
       new SchemaFields()
-          .plain("schedule", CALENDAR, false, "Schedule of the timer (systemd calendar expression)")
+          .plain("schedule", CALENDAR, false, "When the update timer runs, as a systemd calendar expression")
           .plain(
               "include",
               new FieldShape.Names(),
@@ -32,8 +32,7 @@ public final class UpdateFields {
               "groups",
               new FieldShape.Names(),
               false,
-              "Groups whose guests are updated one at a time; each value has the same"
-                  + " format as include")
+              "Groups of guests; within a group, guests are updated one at a time. Each group is written in the same format as include")
           .plain(
               "stopped",
               new FieldShape.Choice(List.of("skip", "start-patch-stop")),
@@ -43,12 +42,12 @@ public final class UpdateFields {
               "parallel",
               new FieldShape.Whole(1, 64),
               false,
-              "Number of containers updated at the same time on a node")
+              "Maximum number of containers per node that are updated at the same time")
           .plain(
               "parallel_per_storage",
               new FieldShape.Whole(1, 64),
               false,
-              "Number of containers updated at the same time on a storage")
+              "Maximum number of containers per storage that are updated at the same time")
           .plain(
               "reboot",
               new FieldShape.Choice(List.of("if-required", "never")),
@@ -58,8 +57,7 @@ public final class UpdateFields {
               "health_check",
               TEXT,
               true,
-              "Command that exits with 0 if the container is healthy; runs before and after the"
-                  + " update")
+              "Command to run in the container before and after the update; the container is healthy if the command exits with 0")
           .plain(
               "try_first",
               new FieldShape.Flag(),
@@ -80,7 +78,7 @@ public final class UpdateFields {
               "lock_wait",
               new FieldShape.Whole(0, 86_400),
               false,
-              "Seconds to wait for a locked package manager")
+              "Seconds to wait for the package manager's lock to be released")
           .plain(
               "timeout",
               new FieldShape.Whole(1, 1440),
@@ -95,7 +93,7 @@ public final class UpdateFields {
 
   public static final SchemaFields HOSTS =
       new SchemaFields()
-          .plain("schedule", CALENDAR, false, "Schedule of the timer (systemd calendar expression)")
+          .plain("schedule", CALENDAR, false, "When the update timer runs, as a systemd calendar expression")
           .plain(
               "upgrade",
               new FieldShape.Choice(List.of("dist-upgrade", "security")),
@@ -127,7 +125,7 @@ public final class UpdateFields {
               "health_checks",
               new FieldShape.Names(),
               false,
-              "Commands to run on the node; they must exit with 0 if the node is healthy")
+              "Commands to run on the node; the node is healthy if all of them exit with 0")
           .plain(
               "min_free_mib",
               new FieldShape.Whole(0, 1_000_000),

@@ -171,7 +171,7 @@ class NetworkReaderTest {
           "iface": "vmbr0", "type": "bridge", "cidr": "10.0.0.2/24", "address": "10.0.0.3", "netmask": "24" | specify 10.0.0.3/24
           "iface": "vmbr0", "type": "bridge", "cidr": "10.0.0.2/255.0.255.0" | with its prefix
           "iface": "b0", "type": "bond", "slaves": "nic0" | a bond must be named bond0
-          "iface": "vmbr0.5", "type": "vlan", "vlan-id": 6 | the name implies 5
+          "iface": "vmbr0.5", "type": "vlan", "vlan-id": 6 | the interface name implies 5
           "iface": "vmbr0.5000", "type": "vlan" | valid IDs are 1 to 4094
           "iface": "mgmt", "type": "vlan", "vlan-id": 6 | vlan-raw-device is missing
           "iface": "mgmt", "type": "vlan", "vlan-raw-device": "vmbr0" | vlan-id is missing
