@@ -40,7 +40,7 @@ public record FolderPart(Path place, String path, String mode, boolean kept)
     Files.setPosixFilePermissions(place, PosixFilePermissions.fromString(mode));
   }
 
-  /** Removes the folder only if it is empty, so that other people's files are kept. */
+  /** Removes the folder only if it is empty, so that files that PIVM didn't create are kept. */
   @Override
   public String remove() throws IOException {
     try {

@@ -74,8 +74,7 @@ public record GitPart(Path place, String path, @Nullable String repository, Comm
   }
 
   /**
-   * The repository is removed together with its folder; if the folder contains other files, both
-   * are kept.
+   * The repository is removed together with its folder; if the folder contains other files, the folder and the repository are kept.
    */
   @Override
   public String remove() {

@@ -5,7 +5,7 @@ import java.io.IOException;
 /**
  * An object that set-up creates.
  *
- * <p>Checking and creating can be repeated at any time. If the process is killed while creating the
+ * <p>It is safe to check for the object, or to create it, any number of times. If the process is killed while creating the
  * object, the next check determines whether the object exists.
  */
 public interface InstallPart {
@@ -44,8 +44,7 @@ public interface InstallPart {
   }
 
   /**
-   * Returns true if the object belongs to the operator once it has been created. An uninstall only
-   * removes such an object when purging.
+   * Returns true if the object belongs to the operator once it has been created. An uninstall removes such an object only if a purge was requested.
    */
   default boolean kept() {
     return false;
@@ -57,7 +56,7 @@ public interface InstallPart {
   }
 
   /**
-   * Returns true if the object is known to have been created when PIVM was set up on another node.
+   * Returns true if the object is known to come from a PIVM set-up on another node.
    */
   default boolean fromOtherSetup() throws IOException {
     return false;
@@ -69,7 +68,7 @@ public interface InstallPart {
   void make() throws IOException;
 
   /**
-   * Removes what {@link #make} created; does nothing if it no longer exists.
+   * Removes what {@link #make} created; does nothing if the object no longer exists.
    *
    * @return the reason why it was kept, as a sentence; empty if it was removed
    */

@@ -17,7 +17,7 @@ public final class PartInstaller {
     MAKE,
     /** Create the object again, because it belongs to PIVM but isn't set up as intended. */
     CHANGE,
-    /** Record that the existing object belongs to PIVM. */
+    /** The object already exists, so only record that it belongs to PIVM. */
     CLAIM,
     NOTHING,
     LEAVE
@@ -72,8 +72,7 @@ public final class PartInstaller {
   }
 
   /**
-   * Carries out the planned actions. Each part is checked again just before its action is carried
-   * out.
+   * Carries out the planned actions. Each part is checked again immediately before its action runs.
    *
    * @param tell receives each action that changed something
    */

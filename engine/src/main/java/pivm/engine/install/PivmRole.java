@@ -7,8 +7,7 @@ import java.util.SequencedMap;
 import pivm.engine.model.manifest.DesiredImages;
 
 /**
- * The Proxmox role of PIVM's user, which has the minimum privileges that PIVM needs, plus optional
- * ones for some features.
+ * The Proxmox role for PIVM's user. The role has the minimum privileges that PIVM needs, plus optional privileges for some features.
  */
 public final class PivmRole {
   public static final String NAME = "PIVM";
@@ -62,8 +61,7 @@ public final class PivmRole {
   }
 
   /**
-   * Returns the additional privileges for the declared images. The privilege to delete images is
-   * granted on individual storages instead, because granting it for the whole cluster would also
+   * Returns the additional privileges that are needed to manage the declared images. The privilege to delete images is not included. It is granted on individual storages, because granting it for the whole cluster would also
    * allow changing storage definitions.
    */
   public static List<String> forImages(DesiredImages declared) {

@@ -10,8 +10,7 @@ import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.json.Json;
 
 /**
- * Reads and changes users, roles, tokens and access control lists, as root. For a missing object
- * Proxmox returns a generic error, so this class reads the lists instead.
+ * Reads and changes users, roles, tokens and access control lists, as root. Proxmox returns only a generic error for a missing object, so this class checks whether an object exists by listing all objects of its type.
  */
 final class ProxmoxAccess {
 

@@ -15,7 +15,7 @@ public final class RolePart implements InstallPart {
   private final String user;
 
   /**
-   * @param user the user whose comment shows if set-up on another node created the role
+   * @param user the user whose comment shows whether set-up on another node created the role
    */
   public RolePart(Proxmox root, String name, List<String> privileges, String user) {
     this.access = new ProxmoxAccess(root);

@@ -62,6 +62,6 @@ public record ScriptPart(Path place, String path, String text) implements Instal
 
   @Override
   public String remove() {
-    return ""; // The part that created the file removes it.
+    return ""; // Nothing is removed here; the file is removed by the part that created it.
   }
 }

@@ -17,8 +17,7 @@ import pivm.proxmox.json.Json;
 import pivm.proxmox.json.JsonText;
 
 /**
- * An append-only log of the objects that set-up created, with one JSON line written before each
- * object is created and one after. If an object has only the first line, set-up was interrupted,
+ * An append-only log of the objects that set-up created. One JSON line is written before each object is created, and another afterwards. If only the first line exists for an object, set-up was interrupted,
  * and the object may or may not exist.
  */
 public final class SetupRecord {
@@ -71,8 +70,7 @@ public final class SetupRecord {
   }
 
   /**
-   * An incomplete last line means that the process was killed while writing that line, and did
-   * nothing after that.
+   * An incomplete last line means that the process was killed while writing that line, so it never got as far as the next action.
    */
   private void take(String line) {
     try {

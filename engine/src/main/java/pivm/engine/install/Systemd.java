@@ -20,7 +20,7 @@ public interface Systemd {
 
   /**
    * Returns a substitute for systems without a service manager, such as another root folder or some
-   * containers. Timers then run after the next boot.
+   * containers. On such systems, timers only start at the next boot.
    */
   static Systemd none() {
     return new Systemd() {

@@ -6,7 +6,7 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 
 /**
- * An enabled timer or service, which is a link in its target's folder. It starts at the next boot,
+ * The link that enables a timer or service, placed in the folder of the unit's systemd target. The unit starts at the next boot,
  * or when it is started explicitly.
  *
  * @param units the folder of unit files

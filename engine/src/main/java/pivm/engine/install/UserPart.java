@@ -7,7 +7,7 @@ import pivm.proxmox.ApiCall;
 import pivm.proxmox.Proxmox;
 
 /**
- * The Proxmox user that owns the tokens. It has no password, so it can't log in. When set-up runs
+ * The Proxmox user that owns the tokens. The user has no password, so nobody can log in with this account. When set-up runs
  * on another node of the cluster, it reads this user's comment to find out which objects already
  * exist.
  */

@@ -30,7 +30,7 @@ final class ApiObserver implements Observer {
   private final Proxmox proxmox;
   private final boolean root;
 
-  /** Guest volumes, by VMID, that the last observation reused from an earlier observation. */
+  /** The guests' volumes, keyed by VMID, that were carried over from an earlier observation instead of being read again. */
   private volatile Map<Integer, List<VolumeUses.Use>> keptUses = Map.of();
 
   ApiObserver(Proxmox proxmox, boolean root) {
@@ -69,7 +69,7 @@ final class ApiObserver implements Observer {
 
   /**
    * Adds the configurations that are known from an earlier observation, and returns the requested
-   * guests that have to be read.
+   * guests whose configurations still have to be read.
    */
   private static List<ObservedGuest> unread(
       ObservationRequest request,

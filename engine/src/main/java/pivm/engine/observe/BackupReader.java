@@ -41,7 +41,7 @@ public final class BackupReader {
     return BackupStatus.of(seen, jobs, own(backups(seen, null, unread), seen), unread, now, zone);
   }
 
-  /** Leaves out the backups of earlier guests with the same VMIDs. */
+  /** Leaves out the backups that belong to earlier guests with the same VMIDs. */
   private List<Backup> own(List<Backup> all, Inventory seen) {
     List<Backup> fitting =
         all.stream()
@@ -65,7 +65,7 @@ public final class BackupReader {
         .toList();
   }
 
-  /** Reads the backups of one guest, the latest first. */
+  /** Reads the backups of one guest, newest first. */
   public List<Backup> of(int vmid, Inventory seen, List<UnreadPart> unread) {
     return backups(seen, vmid, unread).stream()
         .filter(one -> one.vmid() == vmid)

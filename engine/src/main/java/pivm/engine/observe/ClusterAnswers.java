@@ -17,7 +17,7 @@ import pivm.proxmox.json.Json;
 /**
  * The answers to the cluster-wide calls.
  *
- * @param given by question, without refused calls
+ * @param given the answers, keyed by question; refused calls are left out
  * @param unknown the refused calls
  */
 record ClusterAnswers(Map<ClusterQuestion, Json> given, List<UnreadPart> unknown) {
@@ -68,7 +68,7 @@ record ClusterAnswers(Map<ClusterQuestion, Json> given, List<UnreadPart> unknown
   }
 
   /**
-   * Runs a read. If Proxmox refuses it, this method records the reason instead of throwing an
+   * Runs a read request. If Proxmox refuses the request, this method records the reason instead of throwing an
    * exception.
    */
   static <T> @Nullable T tolerate(String subject, List<UnreadPart> unknown, Supplier<T> reading) {

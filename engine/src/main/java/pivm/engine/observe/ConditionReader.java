@@ -20,7 +20,7 @@ import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.json.Json;
 
 /**
- * Reads the condition of nodes: failed services, kernels that need a reboot, and running tasks. It
+ * Reads the condition of nodes: failed services, new kernels that are waiting for a reboot, and running tasks. It
  * makes two calls for each node, in parallel.
  */
 public final class ConditionReader {
@@ -84,8 +84,7 @@ public final class ConditionReader {
   }
 
   /**
-   * Returns the newest installed kernel; null if it is already running, or if either version is
-   * unknown.
+   * Returns the newest installed kernel; null if that kernel is already running, or if the installed or running version is unknown.
    */
   private @Nullable String waitingKernel(String node) {
     String running = null;

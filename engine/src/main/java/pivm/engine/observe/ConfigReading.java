@@ -4,7 +4,7 @@ import java.util.TreeMap;
 import pivm.proxmox.config.GuestConfig;
 import pivm.proxmox.json.Json;
 
-/** Adds the parts of a configuration that a single API answer lacks. */
+/** Completes a guest's configuration with the parts that require a second API call. */
 final class ConfigReading {
 
   private ConfigReading() {}

@@ -19,17 +19,16 @@ import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.json.Json;
 
 /**
- * Determines when guests were created, from their configurations and their nodes' tasks. A backup
- * that is older than the guest with its VMID belongs to an earlier guest.
+ * Determines when guests were created, from their configurations and their nodes' tasks. If a backup is older than the guest that now has its VMID, the backup belongs to an earlier guest.
  */
 public final class CreationTimes {
   private static final int MOST_TASKS = 5000;
 
   /**
-   * Reads the creation times of guests, with one call for each of their nodes.
+   * Reads the creation times of guests, with one call for each node that hosts any of them.
    *
    * @param since by VMID, the earliest creation time that is of interest
-   * @return by VMID, without the unknown ones
+   * @return the creation times by VMID; unknown times are left out
    */
   public static Map<Integer, Instant> read(
       Proxmox proxmox, Inventory seen, Map<Integer, Instant> since) {
@@ -76,9 +75,7 @@ public final class CreationTimes {
   }
 
   /**
-   * Returns a guest's creation time. A restored guest counts as created when the original guest was
-   * created, and the restore task doesn't show that time. The task of a clone has the VMID of its
-   * source (pve-container, src/PVE/API2/LXC.pm {@code clone_vm}), so it is of no use here.
+   * Returns a guest's creation time. A restored guest keeps the creation time of the original guest, which the restore task doesn't show. A clone task is logged under the source guest's VMID (pve-container, src/PVE/API2/LXC.pm {@code clone_vm}), so it is of no use here.
    *
    * @param tasks returns the guest's tasks of a type
    * @return null if unknown: each node keeps only its own tasks, for a limited time

@@ -17,9 +17,8 @@ import pivm.engine.model.inventory.VolumeUses;
 import pivm.proxmox.config.GuestConfig;
 
 /**
- * An observation whose configurations are used again, so that only guests that seem to have changed
- * are read. Proxmox has no list of changed configurations. The cluster's resource list and task
- * list show most changes, but not, for example, a different network interface of a container. The
+ * An earlier observation whose guest configurations are reused, so that PIVM only has to read the guests that seem to have changed. Proxmox has no call that lists changed configurations. The cluster's resource list and task
+ * list reveal most changes, but they miss some, such as a change to a container's network interface. The
  * earlier observation must therefore be recent, and must only be used for display, never for
  * changing a cluster.
  *
@@ -63,7 +62,7 @@ public record EarlierObservation(Inventory inventory, Duration age, SortedSet<In
     return kept;
   }
 
-  /** Returns the guest as it was observed; null if it may have changed. */
+  /** Returns the guest from the earlier observation; null if the guest may have changed since. */
   private @Nullable ObservedGuest unchanged(ObservedGuest listed, RecentTasks tasks) {
     ObservedGuest known = inventory.guest(listed.vmid());
     return known == null

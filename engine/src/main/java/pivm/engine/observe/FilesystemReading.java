@@ -153,7 +153,7 @@ final class FilesystemReading {
     return new TreeSet<>(files.users().pools().keySet());
   }
 
-  /** Returns the pool of each guest that belongs to one. */
+  /** Returns the pool of each guest that is in a pool. */
   SortedMap<Integer, String> poolOfGuests() {
     var pools = new TreeMap<Integer, String>();
     files.users().pools().forEach((name, pool) -> pool.vmids().forEach(id -> pools.put(id, name)));

@@ -20,8 +20,7 @@ import pivm.proxmox.config.GuestConfig;
 import pivm.proxmox.json.Json;
 
 /**
- * Reads the configurations of guests, with one call for each, and follows guests that migrate while
- * they are being read.
+ * Reads the configurations of guests, with one call per guest. If a guest migrates while it is being read, it is read from its new node.
  */
 final class GuestConfigReader {
 
@@ -30,7 +29,7 @@ final class GuestConfigReader {
 
   /**
    * The number of consecutive failures after which a node is no longer queried. The limit exists
-   * because each failure can take half a minute.
+   * because each failed call can take half a minute.
    */
   private static final int NODE_FAILURES = 2;
 
@@ -58,7 +57,7 @@ final class GuestConfigReader {
   private sealed interface Outcome {
     record Seen(ObservedGuest guest) implements Outcome {}
 
-    /** The guest isn't on the listed node. */
+    /** The guest isn't on the node that the resource list showed. */
     record Elsewhere(ObservedGuest guest) implements Outcome {}
 
     record Hidden(ObservedGuest guest, String reason) implements Outcome {}
@@ -96,7 +95,7 @@ final class GuestConfigReader {
   }
 
   /**
-   * Adds missing names. The cluster's resource list has no names for guests on nodes that have not
+   * Fills in missing guest names. The cluster's resource list has no names for guests on nodes that have not
    * reported their status recently. Guests that can't be read stay unchanged.
    */
   void readNames(SortedMap<Integer, ObservedGuest> guests) {

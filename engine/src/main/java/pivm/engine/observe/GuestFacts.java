@@ -9,7 +9,7 @@ import pivm.engine.model.inventory.PowerState;
 import pivm.proxmox.config.GuestConfig;
 import pivm.proxmox.json.Json;
 
-/** Replaces facts from the cluster's resource list with more accurate ones. */
+/** Replaces facts from the cluster's resource list with values from more accurate sources. */
 final class GuestFacts {
   private GuestFacts() {}
 

@@ -31,7 +31,7 @@ public record GuestFinder(Proxmox proxmox, Observer observer) {
    *
    * @param inventory includes all configurations if any search term refers to a network
    * @param nodes interfaces of nodes with a requested address: {@code pve-1 vmbr0 10.0.0.11}
-   * @param unread the reasons why other guests may match too
+   * @param unread notes about guests that could not be checked and might match too
    */
   public record Found(
       Inventory inventory,

@@ -88,7 +88,7 @@ final class GuestLookup {
         : guest;
   }
 
-  /** Returns the HA resource; null if the token lacks the permission to read it. */
+  /** Returns the HA resource; null if the token lacks the permission to read HA resources. */
   private @Nullable HaResource ha(GuestLocation location) {
     try {
       return ClusterReading.haResource(

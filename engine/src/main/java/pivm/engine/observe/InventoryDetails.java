@@ -164,7 +164,7 @@ final class InventoryDetails {
     });
   }
 
-  /** A node's own list is current; only the cluster-wide lists are delayed. */
+  /** A node's own guest list is always up to date; only the cluster-wide lists lag behind. */
   private void powers(String list, List<ObservedGuest> guests) {
     List<Json.Obj> rows = ask(ApiCall.get(list), "power state of guests in " + list, Json::objects);
     Map<Long, Json.Obj> byId = new HashMap<>();
@@ -355,7 +355,7 @@ final class InventoryDetails {
     }
   }
 
-  /** The rows of the last few minutes are often still empty. */
+  /** The statistics for the last few minutes are often still empty. */
   private static @Nullable Long newest(List<Json.Obj> rows, String name) {
     return rows.reversed().stream()
         .filter(row -> row.integer(name) != null)

@@ -146,7 +146,7 @@ public final class LoadReader {
   }
 
   /**
-   * Reads the current CPU usage of each running guest, as a share of its cores, in a single call.
+   * Makes a single call to read the current CPU usage of all running guests, each as a share of that guest's cores.
    * The result is keyed by VMID.
    */
   public Map<Integer, Double> cpus() {
@@ -196,7 +196,7 @@ public final class LoadReader {
     return new LoadSeries(points);
   }
 
-  /** Returns a container's root file system; empty if it wasn't recorded. */
+  /** Returns the usage of a container's root file system; empty if no usage was recorded. */
   private static List<FileSystemUse> root(List<Json.Obj> rows) {
     for (Json.Obj row : rows.reversed()) {
       Double used = row.decimal("disk");

@@ -14,10 +14,7 @@ import pivm.proxmox.Proxmox;
 import pivm.proxmox.ProxmoxException;
 
 /**
- * Reads a cluster from one of its nodes, as root. The first pass only reads files, except for the
- * power state of guests that are missing from the status file or that a task has changed since the
- * file was written. The API is used for data that is missing from the files or is ten seconds out
- * of date in them.
+ * Reads a cluster from one of its nodes, as root. The first pass only reads files, with one exception: a guest's power state is read over the API if the guest is missing from the status file, or if a task has changed the guest since that file was written. The API also supplies any data that the files lack, or that may be up to ten seconds out of date in the files.
  */
 final class NodeObserver implements Observer {
   private static final int LOOKS = 3;
@@ -105,7 +102,7 @@ final class NodeObserver implements Observer {
   }
 
   /**
-   * Reads everything except the power state from files. Reading files is instant, whereas a command
+   * Reads the guest from files, except for its power state. Reading files is instant, whereas running a Proxmox command
    * takes most of a second.
    */
   private @Nullable ObservedGuest look(int vmid) {

@@ -17,7 +17,7 @@ public interface Observer {
 
   /**
    * Reads the cluster. Data that is unavailable (an offline node, a list that the token may not
-   * read) is reported in {@link Inventory#unknown}; the rest is complete.
+   * read) is reported in {@link Inventory#unknown}; everything else is still read.
    *
    * @throws ProxmoxException if the connection fails: the cluster is unreachable, its certificate
    *     isn't trusted, or the login is refused
@@ -55,7 +55,7 @@ public interface Observer {
   Inventory details(Inventory inventory, PlanningNeeds needs);
 
   /**
-   * Adds the volumes that each guest in the cluster uses, including snapshots. The result also
+   * Adds the volumes that each guest in the cluster uses, including the volumes in its snapshots. The result also
    * lists the guests that can't be read.
    *
    * @throws ProxmoxException as {@link #observe}
@@ -79,8 +79,7 @@ public interface Observer {
   @Nullable GuestLocation locate(int vmid);
 
   /**
-   * Reads the current state of a guest on any node: configuration, power state, lock and HA state,
-   * but not its snapshots.
+   * Reads a guest's current configuration, power state, lock and HA state, whichever node the guest is on. Snapshots are not read.
    *
    * @return null if the guest doesn't exist
    * @throws ProxmoxException if it can't be read
@@ -96,12 +95,12 @@ public interface Observer {
     return guest(expected.vmid());
   }
 
-  /** Reads over the API with the rights of a user or token. */
+  /** Returns an observer that uses the API with the rights of a user or token. */
   static Observer over(Proxmox proxmox) {
     return new ApiObserver(proxmox, false);
   }
 
-  /** Reads over the API as root@pam (on a node, or with a ticket). */
+  /** Returns an observer that uses the API as root@pam, either locally on a node or with a login ticket. */
   static Observer overAsRoot(Proxmox proxmox) {
     return new ApiObserver(proxmox, true);
   }
@@ -112,15 +111,14 @@ public interface Observer {
   }
 
   /**
-   * Reads as root on a node, using the cluster file system where possible and the API for the rest.
+   * Returns an observer that runs as root on a node. It uses the cluster file system where possible and the API for the rest.
    */
   static Observer onNode(Path pmxcfs, Proxmox proxmox) {
     return new NodeObserver(pmxcfs, proxmox, true);
   }
 
   /**
-   * Reads as root on a node, using the cluster file system where possible. The rest is read over
-   * the API as a user or token. The access rights are those of that user, who will also run the
+   * Returns an observer that runs as root on a node and uses the cluster file system where possible. Everything else is read over the API with the credentials of a user or token. The access rights are those of that user, who will also run the
    * steps.
    */
   static Observer onNodeByToken(Path pmxcfs, Proxmox proxmox) {

@@ -42,7 +42,7 @@ public final class OutageReader {
     this.proxmox = proxmox;
   }
 
-  /** Predicts what happens if each node fails, and after a power cut. */
+  /** Predicts the effects of each single node failure, and of a power cut. */
   public static OutageForecast forecast(Proxmox proxmox, Observer observer, Inventory seen) {
     return OutageForecast.of(new OutageReader(proxmox).facts(observer, seen));
   }
@@ -174,7 +174,7 @@ public final class OutageReader {
     return replicas;
   }
 
-  /** A group of nodes for which a storage has the same content. */
+  /** A group of nodes that all see the same content on a storage. */
   private record Listing(String storage, List<String> nodes) {}
 
   private Map<String, Set<String>> images(Inventory inventory, Set<String> storages) {

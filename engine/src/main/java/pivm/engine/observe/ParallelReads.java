@@ -23,7 +23,7 @@ final class ParallelReads {
   private static final int WORTH_A_CONNECTION = 16;
 
   /**
-   * The limit for reads that may wait for a storage or another node. Such reads benefit from more
+   * The maximum number of connections for reads that may wait for a storage or another node. Such reads benefit from more
    * connections.
    */
   private static final int SLOW = 8;
@@ -45,8 +45,7 @@ final class ParallelReads {
 
   private static <T, R> List<R> map(List<T> items, int width, Function<T, R> function) {
     if (width == 1) {
-      // Runs sequentially in this thread, because the first additional thread delays the start by
-      // about ten milliseconds.
+      // The reads run sequentially in this thread, because starting the first additional thread takes about ten milliseconds.
       return inTurn(items, function);
     }
     Map<Integer, R> results = new ConcurrentSkipListMap<>();

@@ -13,8 +13,7 @@ import pivm.proxmox.json.Json;
 
 /**
  * Finds guests whose listed power state may be outdated. The resource list shows the state as of
- * pvestatd's last update, which can be ten seconds old, or older if a storage hangs. If a task has
- * changed a guest since, the guest may have stopped, or been replaced by another guest with the
+ * pvestatd's last update, which can be ten seconds old, or older if a storage hangs. If a task has run on a guest since that update, the guest may have stopped, or been replaced by another guest with the
  * same VMID.
  *
  * <p>Tasks count as recent if they are close in time to the node's newest task. This rule covers
@@ -26,7 +25,7 @@ final class RecentTasks {
   private static final long ROUNDS = 60;
 
   /**
-   * Assumed maximum duration, in seconds, of a task whose log entry was displaced by newer ones.
+   * The longest time, in seconds, that a task is assumed to run if newer entries have pushed it out of the log.
    */
   private static final long LONG_TASK = 300;
 
@@ -54,7 +53,7 @@ final class RecentTasks {
     this.all = all;
   }
 
-  /** Used if tasks can't be read: every guest may have changed. */
+  /** The fallback for when the tasks can't be read. It assumes that any guest may have changed. */
   static RecentTasks unseen() {
     return new RecentTasks(true);
   }

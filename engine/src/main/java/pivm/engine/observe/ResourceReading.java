@@ -113,7 +113,7 @@ final class ResourceReading {
   }
 
   /**
-   * For a VM with a process, Proxmox reports QEMU's state ({@code paused}, {@code prelaunch}). A VM
+   * If a VM's QEMU process exists, Proxmox reports QEMU's state ({@code paused}, {@code prelaunch}). A VM
    * uses memory in all of these states, so the VM counts as running.
    */
   static PowerState power(String status, @Nullable String lock) {

@@ -18,7 +18,7 @@ public final class SavedConfig {
    * Asks a node to extract the configuration from a backup.
    *
    * @param backup volume ID
-   * @return null if the backup contains none, or the user may not read it
+   * @return null if the backup contains no configuration, or the user isn't allowed to read the backup
    * @throws ProxmoxException if Proxmox can't be reached
    */
   public static @Nullable GuestConfig in(
@@ -36,7 +36,7 @@ public final class SavedConfig {
   /**
    * Like {@link #in}, but throws an exception with the reason if the configuration can't be read.
    *
-   * @return null if the backup contains none
+   * @return null if the backup contains no configuration
    */
   public static @Nullable GuestConfig read(
       Proxmox proxmox, String backup, GuestType type, String node) {

@@ -14,7 +14,7 @@ import pivm.proxmox.json.Json;
 public final class UserPermissions {
 
   /**
-   * Returns the rights of a user, read with the manager's own login, which needs {@code Sys.Audit}
+   * Returns the rights of a user. They are read with the manager's own login, so that login needs {@code Sys.Audit}
    * on {@code /access}. Proxmox returns rights for disabled accounts too, so the account's state is
    * checked as well.
    *

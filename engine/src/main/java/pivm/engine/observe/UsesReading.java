@@ -34,8 +34,7 @@ final class UsesReading {
   private final Inventory inventory;
 
   /**
-   * Nodes whose guests are no longer queried, mapped to the reason. They are skipped because each
-   * timeout can take half a minute.
+   * Nodes whose guests are no longer queried, mapped to the reason. They are skipped because each failed call can take half a minute to time out.
    */
   private final Map<String, String> silent = new ConcurrentHashMap<>();
 
@@ -74,7 +73,7 @@ final class UsesReading {
   }
 
   /**
-   * Proxmox omits objects from its lists if the user may not see them (pve-manager,
+   * Proxmox omits objects from its lists if the user isn't allowed to see them (pve-manager,
    * PVE/API2/Cluster.pm).
    */
   static List<UnreadPart> hidden(Inventory inventory) {
@@ -142,7 +141,7 @@ final class UsesReading {
       add(uses, subject, place, "", key, entry.text("pending", ""));
     }
     if (place.type() == GuestType.LXC) {
-      // Only this answer contains the raw LXC settings, which can mount any path.
+      // Only this API response contains the raw LXC settings, which can mount any path.
       Json.Obj config = proxmox.call(ApiCall.get(path + "/config")).asObject();
       String raw = GuestConfig.ofConfig(GuestType.LXC, config).value(GuestConfig.RAW);
       add(uses, subject, place, "", GuestConfig.RAW, raw == null ? "" : raw);
@@ -160,7 +159,7 @@ final class UsesReading {
     return uses.stream().distinct().toList();
   }
 
-  /** Adds the volumes in the value of a key. */
+  /** Adds the volumes that a config key's value refers to. */
   static void add(
       List<VolumeUses.Use> uses,
       String subject,

@@ -25,7 +25,7 @@ final class VmidClaims {
     add(vmid, claimant);
   }
 
-  /** Also includes the VMIDs of existing guests. */
+  /** Returns all VMIDs that HA or replication refers to, including those of existing guests. */
   Set<Integer> withHaOrReplication() {
     return withHaOrReplication;
   }

@@ -10,8 +10,7 @@ import java.util.Locale;
 import java.util.stream.Stream;
 
 /**
- * The stores of the clusters that this machine manages. They are separate, because VMIDs and node
- * names may be the same in several clusters.
+ * The stores of the clusters that this machine manages. Each cluster has its own store, because different clusters may use the same VMIDs and node names.
  *
  * <p>A cluster's folder is {@code clusters/<the first 16 digits of its identity>}.
  */
@@ -37,7 +36,7 @@ public final class FileStores {
             : SharedRecords.takeAlong(state, folder, identity));
   }
 
-  /** Returns the stores of all clusters with stored data. */
+  /** Returns the stores of all clusters for which data has been stored. */
   public static List<FileStore> all(Path state) {
     Path clusters = state.resolve(CLUSTERS);
     if (!Files.isDirectory(clusters)) {

@@ -13,8 +13,7 @@ import org.jspecify.annotations.Nullable;
 import pivm.proxmox.json.Json;
 
 /**
- * The store of a manager on a node. The cluster file system holds the data that a manager on
- * another node needs to take over. Everything else, including the full journals, is stored on the
+ * The store that PIVM uses when it runs on a node. The cluster file system holds the data that a manager on another node would need in order to take over. Everything else, including the full journals, is stored on the
  * node itself.
  *
  * <p>The cluster file system supports files of up to 1 MiB. It sends every write to all nodes, and
@@ -64,7 +63,7 @@ public final class NodeStore implements Store {
     return SHARED.contains(document) ? DocumentMerge.of(shared.read(document), own) : own;
   }
 
-  /** If the cluster file system doesn't have the document yet, migrates the node's copy. */
+  /** If the document isn't in the cluster file system yet, the node's local copy is migrated to it. */
   @Override
   public void change(String document, UnaryOperator<Json> change) {
     if (!SHARED.contains(document)) {
@@ -91,7 +90,7 @@ public final class NodeStore implements Store {
 
   /**
    * For a run that was started on another node, returns the extract of its journal. If this node
-   * ended the run, the extract includes the entry for its end.
+   * ended the run, the extract includes the entry that records the end of the run.
    */
   @Override
   public String journal(String name) {
@@ -144,12 +143,12 @@ public final class NodeStore implements Store {
         why);
   }
 
-  /** Writes all lines locally, and the extract to the cluster file system as well. */
+  /** Writes every line to the local journal, and also writes the journal's extract to the cluster file system. */
   private final class SharedLines implements Lines {
     private final String journal;
     private final Lines lines;
 
-    /** The extract as stored in the cluster file system, and the up-to-date extract. */
+    /** The extract as last written to the cluster file system. {@code kept} is the current extract. */
     private String known;
 
     private String kept;
@@ -170,8 +169,7 @@ public final class NodeStore implements Store {
           publish(line);
           known = kept;
         } catch (IOException unwritable) {
-          // Finished calls may remain in the extract for a while; settling them detects that they
-          // have finished.
+          // It is harmless if finished calls remain in the extract for a while, because a manager that settles the run will find that they have finished.
           if (!known.lines().toList().containsAll(kept.lines().toList())) {
             throw unwritable(journal, unwritable);
           }
@@ -184,7 +182,7 @@ public final class NodeStore implements Store {
         OwnerOnly.replace(shared.runFile(journal), kept);
         return;
       }
-      // Managers that started the run or tried to settle it have a journal without an end.
+      // Other managers that started the run or tried to settle it still have a journal in which the run hasn't ended.
       if (Files.deleteIfExists(takenOver(journal))) {
         OwnerOnly.replace(endedElsewhere(journal), line + "\n");
       }

@@ -26,19 +26,18 @@ import pivm.proxmox.GuestType;
 import pivm.proxmox.json.Json;
 
 /**
- * Converts records to JSON and back. Each component becomes a member with the same name, unless its
- * value is null. A component can be a string, number, boolean, enum, record or any type with a
+ * Converts records to JSON and back. Each record component becomes a JSON member with the same name; components that are null are omitted. A component can be a string, number, boolean, enum, record or any type with a
  * {@link Spelling}. It can also be a list, sorted set or map of these types.
  *
  * @param names of members that differ from their component: by {@code component}, or by {@code
  *     Record.component}
  * @param flat records whose members are written among those of the record that contains them
- * @param spellings for types with a text of their own; the first one counts
+ * @param spellings for types that have their own text representation; if several match, the first one is used
  */
 public record RecordCodec(
     Map<String, String> names, Set<Class<?>> flat, List<Spelling<?>> spellings) {
 
-  /** The codec for stored documents. Variants are derived from it. */
+  /** The codec for stored documents. Other codecs are derived from this one. */
   public static final RecordCodec COMMON =
       new RecordCodec(
           Map.of(),
@@ -49,7 +48,7 @@ public record RecordCodec(
               Spelling.text(Path.class, Path::of),
               Spelling.word(GuestType.class, GuestType::apiName)));
 
-  /** Caches the reflection data of each record type, which is slow to look up. */
+  /** Caches the reflection data of each record type, because looking that data up is slow. */
   private static final ClassValue<Shape> SHAPES =
       new ClassValue<>() {
         @Override
@@ -123,7 +122,7 @@ public record RecordCodec(
     }
   }
 
-  /** Returns a copy with other names for some members. */
+  /** Returns a copy that uses different names for some JSON members. */
   public RecordCodec withNames(Map<String, String> more) {
     var all = new HashMap<>(names);
     all.putAll(more);
@@ -225,7 +224,7 @@ public record RecordCodec(
     }
   }
 
-  /** Reads a list of records; empty if there is none. */
+  /** Reads a list of records; returns an empty list if the JSON value is missing. */
   public <T extends Record> List<T> list(Class<T> type, Json json) {
     return json.objects().stream().map(form -> read(type, form)).toList();
   }
@@ -243,8 +242,7 @@ public record RecordCodec(
   }
 
   /**
-   * Reads a value of a supported type. Elements of lists and sets that are read as null are left
-   * out.
+   * Reads a value of a supported type. If an element of a list or set is read as null, that element is left out.
    *
    * @throws IllegalArgumentException if the JSON doesn't fit the type
    */

@@ -77,7 +77,7 @@ final class RunLock implements Store.Held {
             : ": systemctl stop " + unit(holder));
   }
 
-  /** Returns the systemd service of a process; null if it wasn't started by one. */
+  /** Returns the systemd service of a process; null if the process wasn't started by a service. */
   private static @Nullable String unit(String holder) {
     Matcher process = PROCESS.matcher(holder);
     try {

@@ -15,8 +15,7 @@ import pivm.proxmox.json.JsonText;
 
 /**
  * Migrates data from versions that kept the state of all clusters together. Each cluster gets a
- * copy of the data, except for the runs that name another cluster. This way no hold is lost; an
- * unnecessary hold ends when the guest's manifest entry next changes.
+ * copy of the data, except for the runs that name another cluster. This ensures that no hold is lost. If a cluster inherits a hold that it doesn't need, the hold ends when the guest's manifest entry next changes.
  */
 final class SharedRecords {
   private static final String RUNS = "runs";
@@ -45,8 +44,7 @@ final class SharedRecords {
   /**
    * Copies the data to a cluster's new folder.
    *
-   * @return the new folder; or the old one if a run of an earlier version is in progress or nothing
-   *     can be written, so that its data stays in use
+   * @return the new folder. If a run of an earlier version is in progress or nothing can be written, the old folder is returned instead, so that its data stays in use
    */
   static Path takeAlong(Path state, Path folder, String cluster) {
     try (var _ = new FileStore(state).lock("upgrade of its records")) {
@@ -79,7 +77,7 @@ final class SharedRecords {
     }
   }
 
-  /** Returns the cluster in the first line of a journal; null if there is none. */
+  /** Returns the cluster that the first line of a journal names; null if that line names no cluster. */
   private static @Nullable String cluster(String journal) {
     try {
       return JsonText.read(journal.lines().findFirst().orElse("{}")).asObject().text("cluster");

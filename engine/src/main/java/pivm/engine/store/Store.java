@@ -24,7 +24,7 @@ public interface Store {
   Json read(String document);
 
   /**
-   * Changes a document atomically, even if the power fails. Concurrent changes are applied one
+   * Changes a document atomically, so that even a power failure can't leave it half written. Concurrent changes are applied one
    * after the other, and none is lost.
    *
    * @param change receives the result of {@link #read}; nothing is written if it returns an equal
@@ -42,7 +42,7 @@ public interface Store {
   Lines append(String journal);
 
   /**
-   * Acquires the lock that allows only one run at a time. It is released when closed, or when the
+   * Acquires the lock that allows only one run at a time. The lock is released when it is closed, or when the
    * process ends for any reason.
    *
    * @param what a description for other users: {@code apply}
@@ -52,14 +52,14 @@ public interface Store {
 
   /**
    * Returns the current holder, such as {@code process 12, apply}; null if the lock is free.
-   * Doesn't acquire the lock, so it never delays a run.
+   * This method doesn't acquire the lock, so it never delays a run.
    */
   @Nullable String holder();
 
   /** A local folder for large files that can be downloaded again. */
   Path downloads();
 
-  /** Returns the part that is kept on this machine, and can be written without quorum. */
+  /** Returns the part of the store that is kept on this machine and can therefore be written without quorum. */
   default Store local() {
     return this;
   }

@@ -30,8 +30,7 @@ public final class UrgentStore implements Store {
   }
 
   /**
-   * The node's local copy of a document is read as well, and the next change shares its content
-   * with the cluster again.
+   * Falls back to the node's local copy if the shared document can't be written. Later reads include that copy, and the next successful change writes its content to the cluster file system.
    */
   @Override
   public void change(String document, UnaryOperator<Json> change) {

@@ -5,7 +5,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A JSON value with its position in the text: from {@code start}, inclusive, to {@code end},
- * exclusive. Comments, commas and white space are between the values.
+ * exclusive. Comments, commas and white space lie in the gaps between the values.
  */
 public sealed interface JsonTree {
 
@@ -40,7 +40,7 @@ public sealed interface JsonTree {
       return value.end();
     }
 
-    /** Returns a copy with another value. */
+    /** Returns a copy with the value replaced. */
     public Member with(JsonTree other) {
       return other.equals(value) ? this : new Member(start, nameEnd, name, other);
     }

@@ -115,7 +115,7 @@ public final class JsonTreeReader {
       case START_OBJECT -> object(start);
       case START_ARRAY -> array(start);
       case VALUE_STRING -> {
-        // Jackson detects a missing closing quote only when the text is read.
+        // Jackson detects a missing closing quote only when the string's value is requested.
         String content = parser.getString();
         yield new JsonTree.Text(start, stringEnd(start), content);
       }

@@ -7,9 +7,7 @@ import pivm.proxmox.json.Json;
 import pivm.proxmox.json.JsonText;
 
 /**
- * Formats manifests: two spaces per level, one line for each field of an entry, short values on one
- * line, and no trailing commas. Preserves order, spelling, comments and single blank lines. Short
- * entries that are on one line stay on one line.
+ * Formats manifests. Each level is indented by two spaces, each field of an entry gets its own line, short values stay on one line, and trailing commas are removed. Preserves order, spelling, comments and single blank lines. A short entry that is already on a single line is not split.
  */
 public final class ManifestFormatter {
   private static final int WIDTH = 100;

@@ -80,7 +80,7 @@ public final class TextEdit {
         parent.start() + 1, parent.end() - 1, gap + newline + inner + shown + newline + outer);
   }
 
-  /** Inserts text after an item, with a comma on the correct side. */
+  /** Inserts text after an item, and adds the separating comma before or after the text, as needed. */
   private String after(
       JsonTree parent, List<Item> items, int anchor, String shown, String inner, boolean ownLine) {
     boolean last = anchor == items.size() - 1;
@@ -143,7 +143,7 @@ public final class TextEdit {
     return lineEnds(Math.max(end, trailingEnd(after)));
   }
 
-  /** Returns true if only white space follows on the line. */
+  /** Returns true if the rest of the line contains only white space. */
   private boolean lineEnds(int at) {
     return text.substring(at, contentEnd(at)).isBlank() && contentEnd(at) < text.length();
   }

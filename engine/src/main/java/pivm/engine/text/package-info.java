@@ -1,7 +1,5 @@
 /**
- * Reads, formats and edits JSON with comments and trailing commas. Keeps the position of each
- * value, so that an edit leaves the rest of the text unchanged. This package doesn't depend on what
- * the JSON means.
+ * Reads, formats and edits JSON with comments and trailing commas. It records the position of each value, so that an edit leaves the rest of the text unchanged. This package knows nothing about the meaning of the JSON.
  */
 @NullMarked
 package pivm.engine.text;

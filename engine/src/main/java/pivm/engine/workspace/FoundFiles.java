@@ -12,7 +12,7 @@ import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.workspace.secret.FileTrust;
 
 /**
- * Settings and manifests that PIVM finds in the current folder. These files determine how guests
+ * Checks the settings and manifests that PIVM finds in the current folder. These files determine how guests
  * are changed and which server receives the token, so they are only used if no other user can write
  * to them. Files named by an option or variable are trusted.
  *
@@ -44,7 +44,7 @@ record FoundFiles(Workspace site, boolean ownTree) {
                 .map(key -> site.environment().get(key.variable())))
         .filter(path -> path != null && !path.isEmpty())
         .forEach(path -> named.add(site.directory().resolve(path)));
-    // A user who can write PIVM's own folder controls PIVM anyway.
+    // A user who can write to PIVM's own folder already controls PIVM.
     boolean own = ownTree && file.startsWith(site.home());
     if (own && new FileTrust(named).flaw(site.home()) != null) {
       return null;

@@ -33,7 +33,7 @@ public final class GuestManifests {
   }
 
   /**
-   * @throws PivmException if a named file does not exist, or another user can write it
+   * @throws PivmException if a named file does not exist, or another user can write to it
    */
   public static GuestManifests of(Workspace site) {
     return new GuestManifests(site);
@@ -80,7 +80,7 @@ public final class GuestManifests {
   }
 
   /**
-   * Returns the file for new entries.
+   * Returns the file to which new entries are added.
    *
    * @throws PivmException if it is a part of PIVM's sources and declares no guests yet
    */
@@ -96,7 +96,7 @@ public final class GuestManifests {
     return first();
   }
 
-  /** Returns the file for new entries, even if {@link #main} refuses to write to it. */
+  /** Returns the file to which new entries would be added, even if {@link #main} would reject that file. */
   public Path first() {
     for (Path file : files()) {
       if (file.endsWith(FILE)) {
@@ -124,12 +124,12 @@ public final class GuestManifests {
     return edits.stream().map(edit -> edit.plainest(inherited)).toList();
   }
 
-  /** Reads all files, with all errors and warnings. */
+  /** Reads all files and collects their errors and warnings. */
   public ReadManifest<DesiredState> read(KnownKeys keys) {
     return manifest.read(keys);
   }
 
-  /** Returns the VMIDs that the files seem to contain, without parsing them. */
+  /** Scans the files for VMIDs without parsing the files, so the result is only approximate. */
   public SortedSet<Integer> named() {
     var named = new TreeSet<Integer>();
     files().forEach(file -> named.addAll(NamedGuests.in(ManifestFile.text(site, file))));

@@ -10,8 +10,7 @@ import pivm.engine.PivmException;
 import pivm.engine.store.OwnerOnly;
 
 /**
- * Ensures that manifests are edited one after the other. Text editors don't use this lock, so a
- * file that has changed since it was read is read again.
+ * Ensures that manifests are edited one after the other. Text editors don't use this lock, so PIVM checks whether a file has changed since it was read, and if so reads it again.
  */
 public final class ManifestEditLock {
   private static final int TRIES = 5;
@@ -20,8 +19,7 @@ public final class ManifestEditLock {
   private static final Object TURN = new Object();
 
   /**
-   * Reads and edits manifests, and replaces them using {@link SafeFile#replace}. It may be run more
-   * than once.
+   * An action that reads and edits manifests, and then saves them with {@link SafeFile#replace}. The action may be run more than once.
    */
   @FunctionalInterface
   public interface Edit<T extends @Nullable Object> {
@@ -42,8 +40,7 @@ public final class ManifestEditLock {
   }
 
   /**
-   * Returns null if the lock file can't be created. In that case, conflicts are only prevented by
-   * checking whether a file has changed.
+   * Returns null if the lock file can't be created. In that case, the only protection against conflicts is the check of whether a file has changed.
    */
   private static @Nullable FileChannel open(Path state) {
     try {

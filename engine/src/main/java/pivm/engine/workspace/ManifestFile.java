@@ -17,9 +17,7 @@ import pivm.engine.model.manifest.read.ReadManifest;
 import pivm.engine.model.manifest.schema.KnownKeys;
 
 /**
- * The manifest of one kind of resource in a workspace: a single file, or several for guests. PIVM
- * looks for the manifest's location first in the options, then in the settings, and finally in the
- * manifest folder. A file is only read if no other user can write to it.
+ * The manifest of one kind of resource in a workspace: usually a single file, although guests can be declared in several files. PIVM uses the location from the command line options if there is one, then the location from the settings, and otherwise looks in the manifest folder. A file is only read if no other user can write to it.
  */
 public final class ManifestFile<T> {
   private static final List<String> EXTENSIONS = List.of(".json", ".yaml", ".yml");
@@ -30,7 +28,7 @@ public final class ManifestFile<T> {
   private boolean alone = true;
 
   /**
-   * Declared resources with the text that they were read from.
+   * The declared resources, together with the text that they were read from.
    *
    * @param sources null if the result depends on more than this text, such as a script
    */
@@ -45,7 +43,7 @@ public final class ManifestFile<T> {
   /**
    * Finds the manifest of a kind, for commands that use several kinds.
    *
-   * @throws PivmException if a named file doesn't exist, or another user can write it
+   * @throws PivmException if a named file doesn't exist, or another user can write to it
    */
   public static <T> ManifestFile<T> of(Workspace site, ResourceKind<T> kind) {
     return new ManifestFile<>(site, kind, new ManifestSearch(site, kind, false).files());
@@ -55,17 +53,16 @@ public final class ManifestFile<T> {
    * Finds the manifest of a kind, for commands that only use that kind. In this case, {@code
    * --manifest} names the file.
    *
-   * @throws PivmException if a named file doesn't exist, or another user can write it
+   * @throws PivmException if a named file doesn't exist, or another user can write to it
    */
   public static <T> ManifestFile<T> alone(Workspace site, ResourceKind<T> kind) {
     return new ManifestFile<>(site, kind, new ManifestSearch(site, kind, true).files());
   }
 
   /**
-   * Finds the manifests of all kinds. If {@code --manifest} names a file or folder, only the
-   * manifests in it are returned.
+   * Finds the manifests of all kinds. If {@code --manifest} names a file or folder, only the manifests in that file or folder are returned.
    *
-   * @throws PivmException if a named file does not exist, or another user can write it
+   * @throws PivmException if a named file does not exist, or another user can write to it
    */
   public static List<ManifestFile<?>> all(Workspace site) {
     List<ManifestFile<?>> all = new ArrayList<>();
@@ -79,7 +76,7 @@ public final class ManifestFile<T> {
     return new ManifestFile<>(site, kind, new ManifestSearch(site, kind, false).inNamed());
   }
 
-  /** Finds a file by its path, as JSON or YAML; null if there is none. */
+  /** Finds the file at the given path, with either a JSON or a YAML extension; returns null if neither exists. */
   static @Nullable Path find(Path json) {
     for (String extension : EXTENSIONS) {
       Path file = json.resolveSibling(stem(json) + extension);
@@ -162,7 +159,7 @@ public final class ManifestFile<T> {
   }
 
   /**
-   * Passes warnings on.
+   * Shows the warnings among the findings to the user.
    *
    * @throws PivmException if there are errors; the message lists them all
    */

@@ -16,14 +16,14 @@ import pivm.engine.model.settings.SettingKey;
 import pivm.engine.model.settings.SettingKeys;
 
 /**
- * Finds the files of a kind's manifest.
+ * Finds the manifest files for one kind of resource.
  *
  * @param alone true if the command is only about this kind
  */
 record ManifestSearch(Workspace site, ResourceKind<?> kind, boolean alone) {
   private static final String OPTION = "--manifest";
 
-  /** Settings files declare nothing, and can be in the same folder. */
+  /** Settings files may be in the same folder as the manifests, but they don't declare any resources. */
   private static final String SETTINGS = "variables";
 
   /** Returns the files that a command uses. */
@@ -34,7 +34,7 @@ record ManifestSearch(Workspace site, ResourceKind<?> kind, boolean alone) {
       return named(named);
     }
     List<Path> found = byOption();
-    // Without its manifest, an update would include guests or nodes that are excluded there.
+    // If an update ran without its manifest, it would include the guests or nodes that the manifest excludes.
     return found == null || (found.isEmpty() && !kind.planned()) ? elsewhere() : found;
   }
 
@@ -81,7 +81,7 @@ record ManifestSearch(Workspace site, ResourceKind<?> kind, boolean alone) {
         return List.of(file);
       }
     }
-    // This setting names the manifest of guests. The other manifests are in the same manifest
+    // This setting names the guest manifest. The other manifests are in the same manifest
     // folder.
     Path tree = Workspace.treeAbove(place);
     return guests
@@ -112,8 +112,7 @@ record ManifestSearch(Workspace site, ResourceKind<?> kind, boolean alone) {
   }
 
   /**
-   * If a file's kind isn't clear from its content, the file belongs to the requested kind if only
-   * one was requested, and to guests otherwise.
+   * If a file's content doesn't reveal its kind and only one kind was requested, the file is assumed to be of that kind. If several kinds were requested, it is assumed to be a guest manifest.
    */
   private boolean isMine(Path file) {
     ResourceKind<?> found = recognized(file);
@@ -150,7 +149,7 @@ record ManifestSearch(Workspace site, ResourceKind<?> kind, boolean alone) {
             .noneMatch(other -> isOf(other, file));
   }
 
-  /** A guest manifest may have an ordinary name such as {@code pools.json}. */
+  /** A guest manifest may have a name that suggests another kind, such as {@code pools.json}. */
   private boolean isOf(ResourceKind<?> other, Path file) {
     return !ResourceKinds.COLLECTIONS.contains(other)
         || other.equals(ResourceKinds.recognize("", ManifestFile.text(site, file)));

@@ -77,8 +77,7 @@ public final class SafeFile {
         move(fresh, file);
         OwnerOnly.sync(folder);
       } else {
-        // Only the file's owner could replace it with one that has the same permissions, so it is
-        // overwritten.
+        // Only the file's owner could create a replacement with the same ownership and permissions, so the file is overwritten in place instead.
         fill(file, text);
       }
     } finally {

@@ -5,8 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * The scripts that guests run at their first start. They are in the same manifest folder, and are
- * only read if no other user can write them.
+ * The scripts that guests run at their first start. A script must be in the same manifest folder as the guest's manifest, and is only read if no other user can write to it.
  */
 public final class SetupScripts {
   /** A larger file is probably not a script. */
@@ -26,8 +25,7 @@ public final class SetupScripts {
   }
 
   /**
-   * Returns the scripts that a manifest can refer to: those in its manifest folder, or else in its
-   * own folder.
+   * Returns the scripts that a manifest can refer to: those in the enclosing manifest folder or, if there is no such folder, those in the folder that contains the file.
    */
   static SetupScripts beside(Workspace site, Path manifest) {
     Path parent = manifest.toAbsolutePath().getParent();
@@ -40,15 +38,14 @@ public final class SetupScripts {
    * Returns the text of a script.
    *
    * @throws IOException if it can't be read; the message is part of a sentence
-   * @throws pivm.engine.PivmException if another user can write it
+   * @throws pivm.engine.PivmException if another user can write to it
    */
   public String text(String script) throws IOException {
     Path file = folder.resolve(script);
     if (!Files.isRegularFile(file)) {
       throw new IOException("there is no file " + site.relative(file));
     }
-    // Rejects links to other folders. Otherwise, any file that root can read could be run and
-    // logged in a guest.
+    // Rejects links to other folders. Otherwise, any file that root can read could be run as a script in a guest and end up in a log.
     if (!file.toRealPath().startsWith(folder.toRealPath())) {
       throw new IOException(site.relative(file) + " is outside the manifest folder");
     }

@@ -61,12 +61,12 @@ public final class Workspace {
     return new Workspace(folder, home, shipped, environment, other, remarks);
   }
 
-  /** Returns a workspace in another folder, with another environment and other options. */
+  /** Returns a workspace with the given folder, environment and options. */
   public Workspace with(Path folder, Map<String, String> surroundings, Map<String, String> others) {
     return new Workspace(folder, home, shipped, surroundings, others, remarks);
   }
 
-  /** Returns a workspace with the same settings and the manifests of another folder. */
+  /** Returns a workspace that has the same settings but takes its manifests from another folder. */
   public Workspace reading(Path manifests) {
     var other = new HashMap<>(options);
     other.put("--manifest", manifests.toString());
@@ -141,8 +141,7 @@ public final class Workspace {
   }
 
   /**
-   * Returns the default manifest folder: the one that contains the current folder, else the
-   * installed one, else PIVM's own.
+   * Returns the default manifest folder. This is the manifest folder that contains the current folder, if there is one. Otherwise it is the installed manifest folder or, failing that, PIVM's own folder.
    */
   public Path manifests() {
     Path tree = tree();
@@ -164,7 +163,7 @@ public final class Workspace {
         && manifests().equals(home);
   }
 
-  /** Returns the manifest folder that contains a folder; null if there is none. */
+  /** Returns the manifest folder that contains the given folder; null if there is none. */
   public static @Nullable Path treeAbove(Path place) {
     for (Path folder = place; folder != null; folder = folder.getParent()) {
       if (isManifestFolder(folder)) {
@@ -191,7 +190,7 @@ public final class Workspace {
     return path.startsWith(folder) ? folder.relativize(path).toString() : path.toString();
   }
 
-  /** The user's home folder; the current folder if there is none. */
+  /** The user's home folder, or the current folder if the user has no home folder. */
   Path userHome() {
     String path = environment.getOrDefault("HOME", "");
     return path.isEmpty() ? directory : Path.of(path);
@@ -200,7 +199,7 @@ public final class Workspace {
   /**
    * Returns a file that this workspace has found, after checking its permissions.
    *
-   * @throws pivm.engine.PivmException if another user can write it
+   * @throws pivm.engine.PivmException if another user can write to it
    */
   public Path trusted(Path file) {
     return new FoundFiles(this, home.equals(shipped)).trusted(file);

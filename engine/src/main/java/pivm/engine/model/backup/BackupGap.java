@@ -8,7 +8,7 @@ public enum BackupGap {
   FAILED_REHEARSAL,
   /** No enabled job includes it. */
   NO_JOB,
-  /** The guest's last backup is older than its job allows. */
+  /** The guest's last backup is older than it should be, given the job's schedule. */
   OVERDUE,
   /** A job includes the guest, but no backup exists. */
   NO_BACKUP_YET,

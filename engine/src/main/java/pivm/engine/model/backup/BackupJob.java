@@ -16,7 +16,7 @@ import pivm.engine.text.calendar.CalendarExpression;
  *
  * @param schedule a calendar event of Proxmox: {@code 21:00}, {@code sat 02:00}; empty if unknown
  * @param storage where the backups go; empty if it is the node's default
- * @param excluded the guests that the job backs up, each mapped to the disks that are left out
+ * @param excluded the guests that the job backs up, each mapped to those of its disks that the job leaves out
  */
 public record BackupJob(
     String id,
@@ -65,7 +65,7 @@ public record BackupJob(
     }
   }
 
-  /** In Proxmox, a time without a colon is in minutes ({@code *}{@code /15}). */
+  /** In Proxmox, a time without a colon specifies only the minutes ({@code *}{@code /15}). */
   private String calendar() {
     int last = schedule.lastIndexOf(' ') + 1;
     String time = schedule.substring(last);

@@ -37,10 +37,10 @@ public record BackupStatus(
   }
 
   /**
-   * Compares backups and jobs.
+   * Determines each guest's backup status from its backups and the backup jobs.
    *
    * @param jobs null if they could not be read
-   * @param backups all that could be read
+   * @param backups all backups that could be read
    * @param zone the time zone in which the jobs are scheduled
    */
   public static BackupStatus of(
@@ -64,7 +64,7 @@ public record BackupStatus(
     return new BackupStatus(guests, jobs, unread);
   }
 
-  /** Returns true if Proxmox lists a guest's backups for this user rather than hiding them. */
+  /** Returns true if Proxmox shows a guest's backups to this user. */
   public static boolean isListed(Inventory seen, int vmid) {
     return seen.rights().has("/vms/" + vmid, "VM.Backup")
         || seen.storages().values().stream()
@@ -77,7 +77,7 @@ public record BackupStatus(
   }
 
   /**
-   * @param listed true if all of its backups are known
+   * @param listed true if all of the guest's backups are known
    */
   private static GuestBackup of(
       ObservedGuest guest,
@@ -100,7 +100,7 @@ public record BackupStatus(
                 .orElse(null);
     State state;
     if (!listed && (last == null || missed != null)) {
-      // There may be a newer one.
+      // A newer backup may exist that could not be listed.
       state = State.UNKNOWN;
     } else if (last == null) {
       state = own.isEmpty() ? State.NOT_BACKED_UP : State.NO_BACKUP_YET;
@@ -119,7 +119,7 @@ public record BackupStatus(
         null);
   }
 
-  /** Returns the disks that all of the guest's jobs leave out. */
+  /** Returns the disks that are excluded from every one of the guest's backup jobs. */
   private static List<String> excluded(int vmid, List<BackupJob> jobs) {
     if (jobs.isEmpty()) {
       return List.of();
@@ -137,8 +137,7 @@ public record BackupStatus(
   }
 
   /**
-   * Returns the part of the status that the user is allowed to read in Proxmox; the rest is
-   * reported as unknown.
+   * Restricts the status to what the user is allowed to read in Proxmox. Everything else is reported as unknown.
    */
   public BackupStatus seenBy(AccessRights rights, Instant now, ZoneId zone) {
     var visible = new TreeMap<>(guests);
@@ -185,7 +184,7 @@ public record BackupStatus(
     return guests.values().stream().filter(one -> one.state() == state).toList();
   }
 
-  /** Returns true if every guest has a recent backup, and everything could be read. */
+  /** Returns true if every guest has a recent backup and all the data could be read. */
   public boolean complete() {
     return unread.isEmpty() && in(State.CURRENT).size() == guests.size();
   }

@@ -12,7 +12,7 @@ import pivm.engine.model.inventory.ObservedGuest;
  * @param jobs the enabled jobs that back it up
  * @param excluded disks that no job backs up
  * @param missed when a newer backup should have been made; null if the last one is recent enough
- * @param rehearsal the last one; null if none is recorded
+ * @param rehearsal the last rehearsal; null if none is recorded
  */
 public record GuestBackup(
     ObservedGuest guest,
@@ -41,7 +41,7 @@ public record GuestBackup(
     NOT_BACKED_UP,
     /** A job includes the guest, but there is no backup yet. */
     NO_BACKUP_YET,
-    /** The last backup is older than the schedule allows. */
+    /** The last backup is older than it should be, given the job's schedule. */
     OVERDUE,
     /** The guest has a backup, but no job makes new ones. */
     NO_JOB,

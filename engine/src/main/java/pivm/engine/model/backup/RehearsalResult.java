@@ -12,10 +12,9 @@ import pivm.engine.model.inventory.ObservedGuest;
  * @param backup the backup's volume
  * @param restoring the time that the restore took
  * @param starting the time from the copy's start until its checks ended
- * @param reason why the backup isn't proven, as part of a sentence; for a proven backup, the result
- *     of a trial, or empty
+ * @param reason a sentence fragment that says why the backup failed to pass; if the backup passed, the result of the changes tried on the copy, or an empty string
  * @param output the last lines of the failed task, or of the guest; untrusted text
- * @param proven when a rehearsal last proved a backup of this guest; null if none has
+ * @param proven when a backup of this guest last passed a rehearsal; null if none ever has
  * @param copy null in the records of earlier versions
  */
 public record RehearsalResult(
@@ -34,7 +33,7 @@ public record RehearsalResult(
   public enum Outcome {
     /** The copy passed the guest's health check. */
     CAME_BACK,
-    /** The copy started, but no health check is declared or could be run. */
+    /** The copy started, but either the guest has no health check or the check couldn't be run. */
     STARTED,
     /** The backup couldn't be restored, or the copy didn't start or isn't healthy. */
     FAILED
@@ -86,7 +85,7 @@ public record RehearsalResult(
   }
 
   /**
-   * Keeps the time of the last successful rehearsal if this rehearsal failed to prove the backup.
+   * Keeps the time of the last successful rehearsal if this rehearsal was not successful.
    */
   public RehearsalResult after(@Nullable RehearsalResult earlier) {
     Instant last =

@@ -5,20 +5,20 @@ import pivm.engine.model.inventory.GuestIdentity;
 import pivm.engine.model.inventory.ObservedGuest;
 
 /**
- * The copy in a rehearsal, and the guest that it was copied from.
+ * Identifies the temporary copy used in a rehearsal, and the original guest.
  *
  * @param identity the original's {@link GuestIdentity}
  * @param name the original's name
  * @param vmid the copy's VMID
  * @param ended the phase in which the rehearsal ended
- * @param lacking the disks and mount points whose data the backup lacks
+ * @param lacking the disks and mount points whose data is not in the backup
  */
 public record RehearsedCopy(
     String identity, String name, int vmid, String node, CopyPhase ended, List<String> lacking) {
 
   /** The phases of a rehearsal, in the order in which they run. */
   public enum CopyPhase {
-    /** The guests that this guest depends on are restored. */
+    /** The phase in which the guest's dependencies are restored. */
     NEEDS,
     RESTORE,
     START,

@@ -23,7 +23,7 @@ public record AccessRights(
     inherited = Collections.unmodifiableSortedMap(new TreeMap<>(inherited));
   }
 
-  /** Creates permissions that are all inherited by lower paths. */
+  /** Creates permissions in which every privilege propagates to the paths below it. */
   public AccessRights(boolean everything, SortedMap<String, SortedSet<String>> byPath) {
     this(everything, byPath, byPath);
   }
@@ -40,7 +40,7 @@ public record AccessRights(
     return everything || on(path).contains(privilege);
   }
 
-  /** Returns true if the user can read but not change anything, as with the role PVEAuditor. */
+  /** Returns true if the user has read-only access, as with the role PVEAuditor. */
   public boolean onlyLook() {
     return !everything
         && byPath.values().stream().anyMatch(own -> !own.isEmpty())
@@ -60,10 +60,10 @@ public record AccessRights(
   }
 
   /**
-   * Returns a copy that accounts for paths on which the user has no privileges. Proxmox doesn't
+   * Returns a copy that explicitly lists the paths on which the user has no privileges. Proxmox doesn't
    * list such paths, so they would otherwise appear to inherit from their parent.
    *
-   * @param paths all paths with their own permissions
+   * @param paths all paths that have their own permission entries
    */
   public AccessRights knowing(Collection<String> paths) {
     var here = new TreeMap<>(byPath);

@@ -22,7 +22,7 @@ public record BackupSelection(
     Set<String> listed,
     @Nullable String node) {
 
-  /** Reads the selection from a job's fields; null for a field that isn't set. */
+  /** Reads the selection from a job's fields. Pass null for any field that isn't set. */
   public static BackupSelection of(Function<String, @Nullable String> job) {
     boolean all = BooleanText.isOn(job.apply("all")) && job.apply("pool") == null;
     String listed = Objects.requireNonNullElse(job.apply(all ? "exclude" : "vmid"), "");
@@ -40,7 +40,7 @@ public record BackupSelection(
     return covers(guest.vmid(), guest.pool(), guest.node());
   }
 
-  /** True if the job backs up a guest in this pool and on this node. */
+  /** True if the job would back up a guest that is in the given pool and on the given node. */
   public boolean covers(int vmid, @Nullable String inPool, String onNode) {
     boolean chosen =
         pool != null ? pool.equals(inPool) : all != listed.contains(Integer.toString(vmid));

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param name null for a standalone node
  * @param version of Proxmox VE, such as {@code 9.2.11}; empty if unknown
  * @param quorate null if unknown
- * @param claims unused VMIDs that replication, HA or backup jobs refer to, with the reason
+ * @param claims unused VMIDs that replication, HA or backup jobs still refer to, each with a description of the reference
  * @param haRules by name
  * @param forbiddenTags true if datacenter settings prevent the user from setting arbitrary tags
  * @param haSeen true if the HA configuration could be read
@@ -35,7 +35,7 @@ public record Cluster(
     Set<Integer> withHaOrReplication) {
   /**
    * The name prefix of the resource pool that marks a node as out of service. PIVM reads the pools
-   * whenever it observes the cluster, so every manager of the cluster sees the mark.
+   * whenever it observes the cluster, so every manager of the cluster sees that the node is out of service.
    */
   public static final String MAINTENANCE_POOL = "pivm-maintenance-";
 
@@ -73,7 +73,7 @@ public record Cluster(
         .toList();
   }
 
-  /** Returns a copy with one more pool. */
+  /** Returns a copy with the given pool added. */
   public Cluster withPool(String pool) {
     var more = new TreeSet<>(pools);
     more.add(pool);
@@ -110,7 +110,7 @@ public record Cluster(
         && backupJobs.stream().noneMatch(job -> job.covers(guest.vmid(), pool, guest.node()));
   }
 
-  /** Returns the names of the HA rules for a service ID. */
+  /** Returns the names of the HA rules that apply to the given service ID. */
   public SortedSet<String> haRulesOf(String service) {
     var names = new TreeSet<String>();
     haRules.forEach((rule, read) -> {

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param cluster its name; null for a standalone node
  * @param quorate null if unknown
- * @param guestsTotal without templates
+ * @param guestsTotal the number of guests, excluding templates
  * @param risks sorted by node and cause
  */
 public record ClusterHealth(
@@ -60,7 +60,7 @@ public record ClusterHealth(
     return !risks.isEmpty();
   }
 
-  /** Returns the nodes with at least one risk, sorted. */
+  /** Returns a sorted list of the nodes that have at least one risk. */
   public List<String> nodesAtRisk() {
     return risks.stream()
         .map(Risk::node)

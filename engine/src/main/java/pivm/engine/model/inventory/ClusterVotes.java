@@ -19,7 +19,7 @@ public record ClusterVotes(
 
   /**
    * Adds a QDevice. For an odd number of nodes, Proxmox uses the algorithm "last man standing", and
-   * the device has one vote fewer than all nodes together; for an even number, the device has one
+   * the device has one vote fewer than the total number of node votes; for an even number, the device has one
    * vote (pve-cluster, src/PVE/CLI/pvecm.pm; pve-docs, pvecm.adoc).
    */
   public ClusterVotes with(String algorithm, boolean votes) {
@@ -38,7 +38,7 @@ public record ClusterVotes(
     return algorithm == null || device > 0 || !known ? this : with(algorithm, false);
   }
 
-  /** True if the other nodes are known to keep quorum without this one. */
+  /** True if the other nodes are known to keep quorum without the given node. */
   public boolean without(String node, Inventory inventory) {
     if (!known) {
       return inventory.nodes().size() < 2;

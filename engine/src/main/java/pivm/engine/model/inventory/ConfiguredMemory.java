@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 public final class ConfiguredMemory {
   private static final long MIB = 1L << 20;
 
-  /** Proxmox's default for both guest types, in bytes. */
+  /** Proxmox's default memory size for both guest types, in bytes. */
   public static final long DEFAULT = 512 * MIB;
 
   /**

@@ -16,7 +16,7 @@ public final class DiskKeeper {
     return PREFIX + vmid;
   }
 
-  /** Returns the guest whose disks the temporary guest holds; 0 for any other guest. */
+  /** Returns the VMID of the guest whose disks a temporary guest holds, or 0 if the given guest isn't such a temporary guest. */
   public static int ward(ObservedGuest guest) {
     String name = guest.name();
     return name.startsWith(PREFIX) && name.matches(PREFIX + "\\d{3,9}")
@@ -32,7 +32,7 @@ public final class DiskKeeper {
         + vmid;
   }
 
-  /** Returns the temporary guest with the disks of a guest; null if there is none. */
+  /** Returns the temporary guest that holds the given guest's disks; null if there is none. */
   public static @Nullable ObservedGuest of(int vmid, Inventory inventory) {
     return inventory.guests().values().stream()
         .filter(guest -> guest.name().equals(name(vmid)))

@@ -52,8 +52,7 @@ public record FileSystemUse(
   }
 
   /**
-   * Returns {@link #growCommands} as a script that also works when the disk is full: growpart needs
-   * temporary files, and Linux may not have noticed the new size yet.
+   * Returns {@link #growCommands} as a script that also works when the disk is full, even though growpart needs temporary files. The script first rescans the disks, because Linux may not have noticed the new size yet.
    */
   public String growScript() {
     return "export TMPDIR=/run PATH=$PATH:/usr/sbin:/sbin\n"

@@ -15,7 +15,7 @@ public final class GuestAgent {
     return options(config) != null;
   }
 
-  /** Returns the agent's options; null if it is disabled. */
+  /** Returns the agent's options; null if the agent is disabled. */
   public static @Nullable PropertyString options(GuestConfig config) {
     GuestKey key = GuestKeys.of(GuestType.QEMU).find("agent");
     String text = config.value("agent");

@@ -3,7 +3,7 @@ package pivm.engine.model.inventory;
 import java.time.Duration;
 
 /**
- * The limits above which the health check reports a risk. Shares are 0 to 1.
+ * The limits above which the health check reports a risk. Shares are fractions between 0 and 1.
  *
  * @param cpu CPU usage of a node
  * @param memoryUsed share of a node's memory in use
@@ -14,7 +14,7 @@ import java.time.Duration;
 public record HealthLimits(
     double cpu, double memoryUsed, double memoryPromised, double storage, Duration task) {
 
-  /** The limit for committed memory is the same as in the memory rail. */
+  /** The limit for committed memory is the same one that the memory rail uses. */
   public static HealthLimits defaults() {
     return new HealthLimits(0.80, 0.90, 0.80, 0.90, Duration.ofHours(12));
   }

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param guests by VMID, from all nodes, of both types, managed or not
  * @param unknown parts that could not be read; anything that depends on them is reported as
  *     unknown, not as missing
- * @param uses volumes used by each guest; null if not read, as this is only needed when volumes are
+ * @param uses volumes used by each guest; null if they weren't read; they are only needed when volumes are
  *     removed
  */
 public record Inventory(
@@ -81,7 +81,7 @@ public record Inventory(
     return new Inventory(cluster, nodes, guests, storages, rights, unknown, read);
   }
 
-  /** Returns true if the node exists and is online, so that its data is current. */
+  /** Returns true if the node exists and is online, which means that its data is current. */
   public boolean online(String name) {
     Node node = nodes.get(name);
     return node != null && node.online();

@@ -51,7 +51,7 @@ public record Node(
   }
 
   /**
-   * Returns how much of the used memory, in bytes, the ZFS ARC releases on demand. If the ARC's
+   * Returns how many bytes of the used memory the ZFS ARC would release on demand. If the ARC's
    * current or minimum size is unknown, the result is 0 and the whole ARC counts as used.
    */
   public long reclaimable() {

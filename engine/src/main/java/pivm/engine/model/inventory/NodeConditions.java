@@ -29,7 +29,7 @@ public record NodeConditions(
     unknown = List.copyOf(unknown);
   }
 
-  /** Returns an empty result, used if nothing was read. */
+  /** Returns an empty result, for use when the nodes' conditions weren't read. */
   public static NodeConditions none() {
     return new NodeConditions(new TreeMap<>(), new TreeMap<>(), List.of(), List.of());
   }

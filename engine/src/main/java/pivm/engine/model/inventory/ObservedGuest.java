@@ -15,7 +15,7 @@ import pivm.proxmox.config.GuestConfig;
  * @param lock the operation that locks the guest ({@code backup}, {@code migrate}, …), or null
  * @param maxMemory configured memory in bytes; 0 if unknown
  * @param uptime in seconds; 0 if stopped or unknown
- * @param config null if not read, as for guests that are in no manifest
+ * @param config null if not read, which is the case for guests that aren't in any manifest
  * @param snapshots null if not read; without the entry {@code current} that Proxmox adds
  * @param root the root file system of a running container; null if not known, as for VMs
  */
@@ -88,7 +88,7 @@ public record ObservedGuest(
     return running() && root != null && root.full();
   }
 
-  /** Returns true if HA starts and stops the guest, even when a user requests the start or stop. */
+  /** Returns true if HA manages the guest's power state, so that even a user's start and stop requests go through HA. */
   public boolean byHa() {
     return ha != null && !ha.ignores();
   }
@@ -102,8 +102,7 @@ public record ObservedGuest(
   }
 
   /**
-   * Returns true if the creation of the guest has not finished or was interrupted. Missing settings
-   * are then not differences, and the guest must not be changed. The lock normally shows this
+   * Returns true if the creation of the guest has not finished or was interrupted. In that case, missing settings don't count as differences, and the guest must not be changed. The lock normally shows this
    * state. If a container was unlocked so that it could be deleted, PIVM recognizes this state by
    * the missing root disk, which Proxmox writes last (pve-container, src/PVE/API2/LXC.pm {@code
    * create_vm}, {@code clone_vm}).
@@ -122,7 +121,7 @@ public record ObservedGuest(
     return tags.contains(REHEARSAL_TAG) && tags.containsAll(rehearsalTags(vmid));
   }
 
-  /** Returns the tags of a rehearsal's copy. */
+  /** Returns the tags that mark a guest as a rehearsal copy. */
   public static List<String> rehearsalTags(int vmid) {
     return List.of("pivm-copy-" + vmid, REHEARSAL_TAG);
   }

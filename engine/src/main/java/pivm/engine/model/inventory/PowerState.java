@@ -6,6 +6,6 @@ public enum PowerState {
   STOPPED,
   /** Stopped with its memory saved to disk ({@code lock: suspended}). */
   SUSPENDED,
-  /** The node is offline, or the source contains no status. */
+  /** The node is offline, or the data that was read contains no power state. */
   UNKNOWN
 }

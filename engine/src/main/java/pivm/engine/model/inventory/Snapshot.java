@@ -37,7 +37,7 @@ public record Snapshot(
     this(name, taken, description, parent, withMemory, state, new TreeMap<>());
   }
 
-  /** Returns a copy with the CD-ROM drives in the given configuration. */
+  /** Returns a copy whose CD-ROM drives are taken from the given configuration. */
   public Snapshot withConfig(SortedMap<String, String> values) {
     var found = new TreeMap<>(values);
     found.values().removeIf(value -> !value.contains("media=cdrom"));

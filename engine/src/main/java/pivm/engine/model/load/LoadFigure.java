@@ -1,8 +1,7 @@
 package pivm.engine.model.load;
 
 /**
- * A metric recorded for a guest or node. Pressures are the share of time in which at least one
- * process waits (PSI "some"); Proxmox has recorded them since version 9.
+ * A metric recorded for a guest or node. A pressure metric is the share of time during which at least one process is waiting for a resource (PSI "some"). Proxmox has recorded pressure metrics since version 9.
  */
 public enum LoadFigure {
   DISK_WAIT("pressureiosome", 0.1),
@@ -31,12 +30,12 @@ public enum LoadFigure {
     this.unusual = unusual;
   }
 
-  /** The name in Proxmox's statistics (pve-cluster, src/pmxcfs/status.c). */
+  /** The metric's name in Proxmox's statistics (pve-cluster, src/pmxcfs/status.c). */
   public String field() {
     return field;
   }
 
-  /** True if Proxmox records a percentage instead of a share. */
+  /** True if Proxmox records a percentage instead of a fraction between 0 and 1. */
   public boolean percentage() {
     return field.startsWith("pressure");
   }

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param share the latest share of time spent waiting, or of the cores in use; for a shortage that
  *     has ended, the average share
- * @param until null if it continues
+ * @param until null if the shortage is ongoing
  * @param earlier true if the shortage began before the earliest statistics
  */
 public record Shortage(

@@ -16,7 +16,7 @@ import pivm.proxmox.GuestType;
  * @param place the start of the entry
  * @param hostname null if not declared (only with {@link Origin.Existing})
  * @param settings by Proxmox config key ({@code memory}, {@code net0}, {@code rootfs}, {@code
- *     tags}, …): everything that is compared, and secrets, which are only written. Disks are in the
+ *     tags}, …): all values that are compared, plus secrets, which are written but never compared. Disks are in the
  *     manifest's form, {@code STORAGE:SIZE[,options]}, which {@link DiskSetting} reads. The host
  *     name is not included
  * @param shortDisk true if the root disk is declared as {@code STORAGE:SIZE} only, which leaves its
@@ -30,9 +30,9 @@ import pivm.proxmox.GuestType;
  * @param cloudInitDrive true if a VM must have a cloud-init drive
  * @param node the node to create it on; null to choose one
  * @param nodePolicy how {@code node} applies to an existing guest, and how a new guest is placed
- * @param pool null if not declared, empty if it must be in none
+ * @param pool null if not declared, empty if the guest must not be in a pool
  * @param ha null if not declared, {@link HighAvailability#NONE} if HA must not manage it
- * @param immovable what happens to it if its node is emptied and it can't move
+ * @param immovable what to do with the guest if it can't be migrated while its node is being emptied
  * @param others how to treat config keys that the entry does not name
  * @param ignored config keys, and {@code hostname}, {@code state}, {@code node}, {@code pool} and
  *     {@code ha}, that are only used at creation
@@ -72,7 +72,7 @@ public record DesiredGuest(
     NamedBackupJob backupJob) {
   private static final Place NOWHERE = new Place("", 0, 0);
 
-  /** The declared power state, or existence, of a guest. */
+  /** The declared state of a guest: its power state, or whether it should exist. */
   public enum Power {
     RUNNING,
     STOPPED,
@@ -90,7 +90,7 @@ public record DesiredGuest(
     WINDOW
   }
 
-  /** The way to handle a guest that can't move when its node is emptied. */
+  /** The action to take if a guest can't be migrated while its node is being emptied. */
   public enum Immovable implements RecordText.Added {
     ASK,
     /** The guest is shut down, and started again when the node is back. */
@@ -110,7 +110,7 @@ public record DesiredGuest(
   public enum BackedUp implements RecordText.Added {
     ALL,
     /**
-     * Only changes to disks. Only changes to disks or secrets need a backup; other changes can be
+     * Only changes to disks or secrets need a backup; other changes can be
      * reverted without one.
      */
     DISKS;
@@ -137,17 +137,17 @@ public record DesiredGuest(
     ignored = Collections.unmodifiableSortedSet(new TreeSet<>(ignored));
   }
 
-  /** The meaning of {@code node} in an entry. */
+  /** Determines how the {@code node} field of an entry is interpreted. */
   public enum NodePolicy {
     /** The guest can be on any node; new guests are spread over the nodes. */
     ANY,
-    /** Running on another node counts as a difference. */
+    /** PIVM reports a difference if the guest is not on its declared node. */
     PIN,
-    /** New guests go to the node with the most free memory, regardless of other new guests. */
+    /** New guests go to the node with the most free memory, even if they all end up on the same node. */
     PACK
   }
 
-  /** True if running on another node counts as a difference. */
+  /** True if PIVM reports a difference when the guest is not on its declared node. */
   public boolean pinned() {
     return nodePolicy == NodePolicy.PIN;
   }
@@ -159,7 +159,7 @@ public record DesiredGuest(
     return at(other.place, other.doubts).equals(other);
   }
 
-  /** Returns all declared values as text, regardless of the entry's position in the file. */
+  /** Returns all declared values as text. The text doesn't depend on the entry's position in the file. */
   public String text() {
     return RecordText.of(at(NOWHERE, new TreeMap<>()));
   }
@@ -195,7 +195,7 @@ public record DesiredGuest(
   }
 
   /**
-   * Returns the warnings about values that are new since the earlier version of the entry.
+   * Returns the warnings about values that the earlier version of the entry didn't contain.
    *
    * @param before null if there was no earlier entry
    */
@@ -252,7 +252,7 @@ public record DesiredGuest(
         backupJob);
   }
 
-  /** Returns a copy with another setup. */
+  /** Returns a copy with the setup replaced. */
   public DesiredGuest withSetup(GuestSetup other) {
     return new DesiredGuest(
         place,
@@ -283,7 +283,7 @@ public record DesiredGuest(
         backupJob);
   }
 
-  /** The name in messages: {@code lxc 210 proxy-01}. */
+  /** The guest's name as shown in messages: {@code lxc 210 proxy-01}. */
   public String subject() {
     return type.manifestName() + " " + vmid + (hostname == null ? "" : " " + hostname);
   }

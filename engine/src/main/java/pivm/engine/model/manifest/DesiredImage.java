@@ -9,12 +9,12 @@ import org.jspecify.annotations.Nullable;
  * @param os the name that users give it; entries with the same name are versions of the same image
  * @param version null for the latest version, or if not declared
  * @param filename the file name on the storage; null to use the source's file name
- * @param checksum of the source's file, before it is unpacked; null if not declared
- * @param checksumUrl a list of checksums; null if not declared
+ * @param checksum of the file as downloaded, before it is unpacked; null if not declared
+ * @param checksumUrl the URL of a checksum file; null if not declared
  * @param content {@code iso}, {@code vztmpl} or {@code import}; null to derive it from the file
  *     name
  * @param nodes the nodes that need it; empty for every node with the storage
- * @param storage null for the default of the manifest
+ * @param storage null for the manifest's default storage
  * @param keep the number of versions to keep
  */
 public record DesiredImage(

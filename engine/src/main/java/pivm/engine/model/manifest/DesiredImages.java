@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The declared images.
  *
- * @param storage storage for entries that don't set one; null for PIVM's own setting
+ * @param storage storage to use if an entry doesn't specify a storage; null for PIVM's own setting
  * @param schedule a systemd calendar expression; null for the default
  * @param deletesObsolete true if the manifest allows deleting obsolete images
  * @param strict true if files that PIVM didn't download can be obsolete too

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param absent true if it must be removed
  * @param set settings by Proxmox's own names, with flags as {@code 0} and {@code 1} and lists
  *     separated by blanks
- * @param unset settings that must not be set
+ * @param unset settings that must be absent
  */
 public record DesiredInterface(
     Place place,

@@ -67,7 +67,7 @@ public final class DiskText {
     }
   }
 
-  /** Collects the options and returns the part that names the volume. */
+  /** Collects the options and returns the part of the text that names the volume. */
   private String split() {
     String file = null;
     for (String part : text.split(",", -1)) {
@@ -176,7 +176,7 @@ public final class DiskText {
     return new DiskSetting.Allocate(storage, bytes, options);
   }
 
-  /** Returns the storage in {@code STORAGE} or {@code STORAGE:}; null for other texts. */
+  /** Returns the storage in {@code STORAGE} or {@code STORAGE:}; null if the text has any other form. */
   private static @Nullable String bareStorage(String file) {
     String id = file.endsWith(":") ? file.substring(0, file.length() - 1) : file;
     return isStorageId(id) ? id : null;
@@ -238,7 +238,7 @@ public final class DiskText {
     return bytes == null ? "" : Size.text(bytes);
   }
 
-  /** Returns a size in the format of config files, where a plain number is in bytes. */
+  /** Returns a size in the format of config files, in which a number without a unit means bytes. */
   static String configSize(long bytes) {
     if (bytes % Size.KIB != 0) {
       return Long.toString(bytes);

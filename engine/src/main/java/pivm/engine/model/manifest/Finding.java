@@ -8,7 +8,7 @@ package pivm.engine.model.manifest;
  */
 public record Finding(Severity severity, Place place, String subject, String message) {
 
-  /** The severity of a finding. A manifest with warnings can be used. */
+  /** The severity of a finding. A manifest that has only warnings can still be used. */
   public enum Severity {
     ERROR,
     WARNING
@@ -18,7 +18,7 @@ public record Finding(Severity severity, Place place, String subject, String mes
     return severity == Severity.ERROR;
   }
 
-  /** An error that isn't in a file, such as one in a variable, has no line number. */
+  /** An error has no line number if it doesn't come from a file, for example if it comes from a variable. */
   @Override
   public String toString() {
     return (place.line() == 0 ? place.file() : place)

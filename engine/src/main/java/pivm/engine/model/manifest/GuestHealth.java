@@ -4,13 +4,13 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The health check of a guest. All declared parts must succeed.
+ * The health check of a guest. The guest is healthy only if every declared check succeeds.
  *
  * @param tcp a port that must accept connections; null for none
  * @param http a page that must be served, {@code :8080/status}; null for none
  * @param agent true if a VM's guest agent must answer
- * @param command a command in the guest that must exit with 0; null for none
- * @param within time limit after a change
+ * @param command a command to run in the guest, which passes if it exits with 0; null for none
+ * @param within the time within which the guest must pass after a change
  */
 public record GuestHealth(
     @Nullable Integer tcp,

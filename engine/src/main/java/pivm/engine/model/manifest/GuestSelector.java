@@ -7,8 +7,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Selects guests: by VMID, range of VMIDs, {@code tag:NAME}, {@code pool:NAME}, {@code node:NAME},
- * or a pattern for names, optionally with {@code name:} in front.
+ * Selects guests by VMID, VMID range, {@code tag:NAME}, {@code pool:NAME}, {@code node:NAME} or name pattern. A name pattern may be prefixed with {@code name:}.
  */
 public sealed interface GuestSelector {
   Pattern VMID = Pattern.compile("[1-9]\\d{2,8}");
@@ -63,7 +62,7 @@ public sealed interface GuestSelector {
     int colon = word.indexOf(':');
     String rest = word.substring(colon + 1);
     return switch (colon < 0 ? "" : word.substring(0, colon)) {
-      // Proxmox keeps tags in lower case.
+      // Proxmox stores tags in lower case.
       case "tag" -> new Tag(rest.toLowerCase(Locale.ROOT));
       case "pool" -> new Pool(rest);
       case "node" -> new Node(rest);
@@ -87,7 +86,7 @@ public sealed interface GuestSelector {
   /**
    * True if the selector matches the guest.
    *
-   * @param pool null if the guest is in none
+   * @param pool null if the guest is not in a pool
    * @param node null if not known
    */
   default boolean selects(

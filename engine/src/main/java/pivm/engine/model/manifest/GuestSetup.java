@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param packages as the guest's package manager names them
  * @param script its path in the manifest folder; null for none
- * @param digest of the script's text; empty if it has not been read, or can't be
+ * @param digest of the script's text; empty if the script has not been read or is unreadable
  */
 public record GuestSetup(List<String> packages, @Nullable String script, String digest) {
   public GuestSetup {

@@ -4,7 +4,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The declared HA settings of a guest; null fields are not managed.
+ * The declared HA settings of a guest; PIVM doesn't manage a setting whose field is null.
  *
  * @param state {@code started}, {@code stopped}, {@code disabled} or {@code ignored}
  * @param rules names of HA rules that must include this guest

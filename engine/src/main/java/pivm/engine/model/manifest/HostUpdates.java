@@ -10,7 +10,7 @@ import java.util.List;
  * @param rebootSaid true if the manifest sets {@code reboot}, which approves restarts
  * @param hold packages that are not upgraded
  * @param window true to start only in the maintenance window
- * @param healthChecks commands on the node that exit with 0 if it is healthy
+ * @param healthChecks commands to run on the node; it is healthy if they exit with 0
  * @param minFreeMib free space required on {@code /}; {@code /boot} needs a quarter of that
  * @param timeout time limit in minutes that applies separately to the upgrade, the drain and the
  *     restart
@@ -49,7 +49,7 @@ public record HostUpdates(
     }
   }
 
-  /** The way to handle a node's guests before the node restarts. */
+  /** The action to take for a node's guests before the node restarts. */
   public enum Drain {
     HA_MAINTENANCE("ha-maintenance"),
     MIGRATE("migrate"),

@@ -7,17 +7,17 @@ public sealed interface ImageSource {
   record Address(String url) implements ImageSource {}
 
   /**
-   * The latest matching file on a web page.
+   * The latest matching file that a web page links to.
    *
    * @param page may contain {@code ${version}} as a folder; the latest folder is used
    * @param pattern a regular expression for the whole file name
    */
   record Page(String page, String pattern) implements ImageSource {}
 
-  /** A container template in Proxmox's list. */
+  /** A container template from Proxmox's template catalog. */
   record Template(String name) implements ImageSource {}
 
-  /** The latest matching container template in Proxmox's list. */
+  /** The latest matching container template in Proxmox's template catalog. */
   record Templates(String pattern) implements ImageSource {}
 
   /** A container image in a registry, {@code REGISTRY/REPOSITORY:TAG}. */

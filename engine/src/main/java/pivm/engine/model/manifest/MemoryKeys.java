@@ -9,7 +9,7 @@ import java.util.Set;
 public final class MemoryKeys {
   private static final Set<String> KEYS = Set.of("memory", "swap", "balloon");
 
-  /** Parts of other keys that hold an amount of memory. */
+  /** Sub-properties that hold an amount of memory within the value of another config key. */
   private static final Map<String, String> PARTS = Map.of("vga", "memory", "ivshmem", "size");
 
   private MemoryKeys() {}

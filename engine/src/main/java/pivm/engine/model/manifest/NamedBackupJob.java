@@ -3,7 +3,7 @@ package pivm.engine.model.manifest;
 /**
  * The backup job that a guest's entry names.
  *
- * @param id empty if the entry names none
+ * @param id empty if the entry doesn't name a job
  */
 public record NamedBackupJob(String id) implements RecordText.Added {
   public static final NamedBackupJob NONE = new NamedBackupJob("");

@@ -100,8 +100,7 @@ public record NetworkCard(
   }
 
   /**
-   * Returns warnings about the card's own addresses, each phrased to complete a sentence that
-   * starts with the card's key.
+   * Returns warnings about the card's own addresses, each worded so that it can follow the card's key in a sentence.
    */
   public List<String> doubts() {
     List<String> doubts = new ArrayList<>();
@@ -124,8 +123,7 @@ public record NetworkCard(
   }
 
   /**
-   * If the network consists of a single address, a gateway outside it is valid. Every IPv6 card
-   * also has a link-local network.
+   * A gateway outside the network is valid if the network has only one or two addresses. A link-local gateway is valid too, because every IPv6 card has a link-local network.
    */
   private static boolean reachedOtherwise(Subnet network, String gateway) {
     return network.prefix() >= (network.isV6() ? 127 : 31)

@@ -13,8 +13,7 @@ public final class NewGuestNotes {
   private NewGuestNotes() {}
 
   /**
-   * Returns a note if the guest has neither a key nor a password; null if it has one or doesn't
-   * need it.
+   * Returns a note if the guest has neither a key nor a password; null if the guest has a login or doesn't need one.
    */
   public static @Nullable String login(DesiredGuest guest) {
     if (guest.setup() != null && guest.setup().script() != null) {
@@ -30,7 +29,7 @@ public final class NewGuestNotes {
           has(guest, "sshkeys") || has(guest, "cipassword") || has(guest, "cicustom")
               ? null
               : MISSING + "you won't be able to log in to it";
-      // A clone keeps the logins of its source, and an installer asks for one.
+      // A clone keeps the logins of its source, and an OS installer asks the user to create a login.
       case Origin.Clone _, Origin.Iso _, Origin.Blank _, Origin.Existing _ -> null;
     };
   }
@@ -50,7 +49,7 @@ public final class NewGuestNotes {
     return note.startsWith(MISSING) || note.startsWith(STORAGE);
   }
 
-  /** Returns a note without the VMID, so that the notes of similar guests can be combined. */
+  /** Removes the VMID from a note, so that the notes of similar guests can be combined. */
   public static String ofSeveral(String note) {
     return note.startsWith(MISSING)
         ? note.replaceFirst("log in with 'pivm guest console \\d+'", "use pivm guest console")

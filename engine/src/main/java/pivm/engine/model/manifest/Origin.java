@@ -19,7 +19,7 @@ public sealed interface Origin {
    */
   record Clone(int source, boolean linked) implements Origin {}
 
-  /** An adopted guest, which must exist and is never created. */
+  /** An adopted guest. The guest must already exist, because PIVM never creates it. */
   record Existing() implements Origin {}
 
   /** A VM with an empty disk and no installation medium. */

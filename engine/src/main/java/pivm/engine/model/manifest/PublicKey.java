@@ -19,10 +19,9 @@ public final class PublicKey {
   private PublicKey() {}
 
   /**
-   * Checks a line with a public key.
+   * Checks that a line contains a valid public key.
    *
-   * @return the reason why Proxmox would refuse it, with a valid form; null for a key or an empty
-   *     line
+   * @return the reason why Proxmox would refuse the line, and what to write instead; null if the line is a valid key or is empty
    */
   public static @Nullable String problem(String line) {
     String text = line.strip();

@@ -10,20 +10,17 @@ import pivm.proxmox.json.Json;
 import pivm.proxmox.json.JsonText;
 
 /**
- * Converts a record to text with all its components, so that two texts are equal only if the
- * records are equal. Components that were added later can be omitted as long as their value matches
+ * Converts a record, including all its components, to text. Two records produce the same text only if they are equal. Components that were added later can be omitted as long as their value matches
  * the earlier behavior; see {@link Added}.
  */
 final class RecordText {
 
   /**
-   * A component that earlier records did not have. It can be omitted, so that stored texts still
-   * match.
+   * A component that earlier records did not have. It can be omitted from the text, so that texts stored by earlier versions still match.
    */
   interface Added {
     /**
-     * True if the component has the value that was implied before it was added, in which case it is
-     * omitted.
+     * True if the component's value matches the behavior from before the component was added. Such a value is omitted from the text.
      */
     boolean asBefore();
   }

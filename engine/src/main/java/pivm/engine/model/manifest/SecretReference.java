@@ -5,7 +5,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The location of a secret. The secret is only read by the step that sends it.
  *
- * @param locator the variable, path or credential name; for an encrypted secret its text in Base64
+ * @param locator the variable, path or credential name; for an encrypted secret, the ciphertext in Base64
  */
 public record SecretReference(Source source, String locator) {
 
@@ -13,7 +13,7 @@ public record SecretReference(Source source, String locator) {
   public enum Source {
     /** An environment variable. */
     ENV("env"),
-    /** A file that only contains the secret. One line break at its end is ignored. */
+    /** A file that contains nothing but the secret. A single trailing line break is ignored. */
     FILE("file"),
     /** A systemd credential of the running unit. */
     SYSTEMD("systemd"),
@@ -47,14 +47,14 @@ public record SecretReference(Source source, String locator) {
   }
 
   /**
-   * Returns the text for users. Ciphertext is long and means nothing to a reader, so it isn't
+   * Returns the reference as it is shown to users. Ciphertext is long and means nothing to a reader, so it isn't
    * shown.
    */
   public String shown() {
     return source == Source.AGE ? "encrypted" : toString();
   }
 
-  /** Returns the format used in manifests: {@code env:NAME}. */
+  /** Returns the reference as it is written in manifests: {@code env:NAME}. */
   @Override
   public String toString() {
     return source.word() + ":" + locator;

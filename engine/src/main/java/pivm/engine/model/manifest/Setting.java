@@ -16,7 +16,7 @@ public sealed interface Setting {
   /** The key must not be set. */
   record Unset() implements Setting {}
 
-  /** Returns the values by key, without secrets and unset keys. */
+  /** Returns the values by key, omitting secrets and keys that must not be set. */
   static SortedMap<String, String> values(Map<String, Setting> settings) {
     var values = new TreeMap<String, String>();
     settings.forEach((key, setting) -> {

@@ -53,8 +53,7 @@ public final class StartOrder {
   private void add(DesiredGuest guest) {
     for (String name : guest.needs().names()) {
       SortedSet<Integer> named = named(name);
-      // A rule that all guests need the name servers doesn't make the name servers depend on each
-      // other.
+      // If the defaults or a profile say that every guest needs the name servers, the name servers themselves are exempt, so that they don't depend on each other.
       if (guest.needs().shared() && named.contains(guest.vmid())) {
         continue;
       }
@@ -69,7 +68,7 @@ public final class StartOrder {
     return name.strip().toLowerCase(Locale.ROOT);
   }
 
-  /** Returns the declared guests that a value of {@code needs} names. */
+  /** Returns the declared guests that a value in {@code needs} refers to. */
   public SortedSet<Integer> named(String name) {
     Matcher vmids = VMIDS.matcher(name.strip());
     if (vmids.matches()) {
@@ -82,7 +81,7 @@ public final class StartOrder {
     return new TreeSet<>(byName.getOrDefault(fold(name), new TreeSet<>()));
   }
 
-  /** True if no guest needs another one. */
+  /** True if no guest depends on any other guest. */
   public boolean isEmpty() {
     return needs.isEmpty();
   }
@@ -97,7 +96,7 @@ public final class StartOrder {
     return reached(vmid, neededBy);
   }
 
-  /** Returns the guests together with all guests they need. */
+  /** Returns the given guests together with all the guests that they depend on. */
   public SortedSet<Integer> closure(Collection<Integer> vmids) {
     var all = new TreeSet<>(vmids);
     vmids.forEach(vmid -> all.addAll(needs(vmid)));
@@ -118,8 +117,7 @@ public final class StartOrder {
   }
 
   /**
-   * Sorts guests into groups that start one after the other. The guests of a group don't need each
-   * other. Guests that form a cycle come last, although a valid manifest has no cycles.
+   * Sorts guests into groups that start one after the other. Guests in the same group don't depend on each other. Guests that form a cycle come last, although a valid manifest has no cycles.
    */
   public List<SortedSet<Integer>> waves(Collection<Integer> vmids) {
     var left = new TreeMap<Integer, SortedSet<Integer>>();

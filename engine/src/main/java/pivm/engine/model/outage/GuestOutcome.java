@@ -8,7 +8,7 @@ import pivm.engine.model.inventory.ObservedGuest;
  * The predicted state of a guest after an outage.
  *
  * @param node the node on which Proxmox starts it, or tries to; null if it doesn't try
- * @param reason the cause in words; empty if it just starts
+ * @param reason a description of the cause; empty if the guest starts normally
  * @param dataFrom for a guest that starts from a replica, the time of its last replication
  */
 public record GuestOutcome(
@@ -64,7 +64,7 @@ public record GuestOutcome(
     return new GuestOutcome(guest, Fate.UNKNOWN, null, Cause.UNREAD, reason, null);
   }
 
-  /** Returns true if the guest takes memory on {@link #node}, or may do so. */
+  /** Returns true if the guest will or may use memory on {@link #node}. */
   boolean takesMemory() {
     return node != null && fate != Fate.STAYS_DOWN;
   }

@@ -13,7 +13,7 @@ import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.plan.OperationCalls;
 
 /**
- * Chooses nodes like Proxmox's HA manager, which doesn't look at storages, devices or free memory
+ * Chooses nodes in the same way as Proxmox's HA manager, which doesn't consider storages, devices or free memory
  * (pve-ha-manager, src/PVE/HA/Manager.pm {@code select_service_node}).
  */
 final class HaPlacement {
@@ -24,7 +24,7 @@ final class HaPlacement {
   private final Map<String, Double> load = new HashMap<>();
 
   /**
-   * @param nodes the nodes that can get guests
+   * @param nodes the nodes on which guests can be placed
    * @param weight the load that a guest adds to a node
    */
   HaPlacement(
@@ -56,7 +56,7 @@ final class HaPlacement {
 
   /**
    * @param tried nodes on which the guest has failed to start
-   * @return null if the rules leave no node
+   * @return null if the HA rules exclude every node
    */
   @Nullable String choose(ObservedGuest guest, Collection<String> tried) {
     String service = service(guest);

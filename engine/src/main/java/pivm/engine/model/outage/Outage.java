@@ -9,12 +9,12 @@ import pivm.engine.model.outage.GuestOutcome.Cause;
 import pivm.engine.model.outage.GuestOutcome.Fate;
 
 /**
- * The predicted result of one outage.
+ * The predicted result of a single outage.
  *
  * @param node the node that fails; null for a power cut, after which all nodes that are online now
  *     come back
  * @param quorate true if the cluster has quorum afterwards; null if unknown
- * @param votes the votes in a sentence; empty for a power cut and for a single node
+ * @param votes a sentence that describes the votes; empty for a power cut and for a single node
  * @param fenced other nodes that reset themselves because quorum is lost
  * @param estimated true if HA may choose other nodes than predicted
  * @param guests the guests that go down, and guests that are stopped now but would start; worst
@@ -42,7 +42,7 @@ public record Outage(
     return guests.stream().filter(one -> one.fate() == fate).toList();
   }
 
-  /** Returns true if quorum is lost, or a guest stays down or doesn't fit. */
+  /** Returns true if quorum is lost, or if any guest stays down or doesn't fit in its node's memory. */
   public boolean harmful() {
     return Boolean.FALSE.equals(quorate)
         || !with(Fate.STAYS_DOWN).isEmpty()
@@ -54,7 +54,7 @@ public record Outage(
   }
 
   /**
-   * Returns the guests that are configured to come back but wouldn't. A guest without HA or {@code
+   * Returns the guests that are configured to restart after an outage but would fail to do so. A guest without HA or {@code
    * onboot} stays down by design.
    */
   public List<GuestOutcome> letDown() {

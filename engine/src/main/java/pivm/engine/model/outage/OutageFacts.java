@@ -10,7 +10,7 @@ import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.UnreadPart;
 
 /**
- * The state of a cluster that determines where its guests can start.
+ * The facts about a cluster that determine on which nodes its guests can start.
  *
  * @param inventory with the guests' configurations and the nodes' bridges
  * @param ha null if the state of the HA manager could not be read
@@ -36,8 +36,8 @@ public record OutageFacts(
    * @param master the node on which it runs; null if there is none
    * @param byCount true for the scheduler {@code basic}, which counts guests; the others weigh CPU
    *     and memory
-   * @param disarmed true if it recovers nothing
-   * @param maintenance nodes that get no guests
+   * @param disarmed true if HA is disarmed and doesn't recover any guests
+   * @param maintenance nodes in maintenance mode, on which HA places no guests
    * @param failed service IDs in the state {@code error}, which it leaves alone
    * @param droppedRules rules that it ignores because they contradict each other
    */
@@ -52,7 +52,7 @@ public record OutageFacts(
         new HaManager(null, true, false, Set.of(), Set.of(), Set.of());
   }
 
-  /** Returns the key of a storage on a node in {@link #images}. */
+  /** Returns the key under which {@link #images} lists the given storage and node. */
   public static String place(String storage, String node) {
     return storage + "@" + node;
   }

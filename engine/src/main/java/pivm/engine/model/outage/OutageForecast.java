@@ -9,10 +9,10 @@ import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.UnreadPart;
 
 /**
- * The predicted results of all single outages.
+ * The predicted results of each possible outage, considered one at a time.
  *
  * @param nodes the failure of each node that is online, by name
- * @param unread information that could change the prediction
+ * @param unread information that could not be read and might change the prediction
  */
 public record OutageForecast(List<Outage> nodes, Outage powerCut, List<UnreadPart> unread) {
   public OutageForecast {

@@ -41,7 +41,7 @@ final class OutagePrediction {
           "suspended");
 
   /**
-   * Proxmox removes the first of these locks at boot, and the other locks don't prevent a start.
+   * Locks that don't prevent a start at boot: Proxmox removes the {@code backup} lock, and starts the guest despite the other two.
    */
   private static final Set<String> BOOT_LOCKS = Set.of("backup", "mounted", "suspended");
 
@@ -136,7 +136,7 @@ final class OutagePrediction {
         : GuestOutcome.unknown(guest, "the HA resources could not be read");
   }
 
-  /** Returns the reason why HA doesn't start a guest that it manages; null if HA starts it. */
+  /** Returns the reason why HA would not start an HA-managed guest; null if HA would start the guest. */
   private @Nullable GuestOutcome notStartedByHa(ObservedGuest guest) {
     HaResource resource = Objects.requireNonNull(guest.ha());
     if (!resource.keepsRunning()) {
@@ -226,7 +226,7 @@ final class OutagePrediction {
             .filter(node -> !node.equals(lost) && !manager.maintenance().contains(node))
             .toList();
     var placement = new HaPlacement(affinity, nodes, this::weight);
-    // Proxmox VE 9.0 only counts HA-managed guests.
+    // In Proxmox VE 9.0, the scheduler only counts HA-managed guests.
     boolean all = !inventory.cluster().version().startsWith("9.0.");
     for (ObservedGuest guest : guests) {
       if (guest.byHa() ? isKeptRunning(guest) || hasFailed(guest) : all && guest.running()) {
@@ -268,7 +268,7 @@ final class OutagePrediction {
         null, quorate, "", List.of(), false, servers.follow(memory.check(outcomes, true)));
   }
 
-  /** HA starts its guests independently of the boot order, so the prediction counts them last. */
+  /** HA starts its guests independently of the boot order, so the prediction places the HA guests after all the others. */
   private List<ObservedGuest> inBootOrder() {
     return guests.stream()
         .filter(guest -> inventory.online(guest.node()))

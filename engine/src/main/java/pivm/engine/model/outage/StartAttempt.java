@@ -128,7 +128,7 @@ final class StartAttempt {
     }
   }
 
-  /** Proxmox only lists the bridges that the user may see. */
+  /** Proxmox only lists the bridges that the user is allowed to see. */
   private void bridge(Item item) {
     Node host = facts.inventory().node(node);
     Set<String> bridges = host == null ? null : host.bridges();

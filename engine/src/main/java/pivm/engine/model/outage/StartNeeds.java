@@ -16,8 +16,7 @@ import pivm.proxmox.schema.GuestKey;
 import pivm.proxmox.schema.GuestKeys;
 
 /**
- * The resources that a node must provide for a guest to start, with the guest's pending changes
- * applied.
+ * The resources that a node must provide before a guest can start on it. The guest's pending changes are taken into account.
  *
  * @param cpus the virtual CPUs of a VM; 0 for a container, which starts with fewer CPUs if
  *     necessary
@@ -34,7 +33,7 @@ public record StartNeeds(List<Item> items, int cpus) {
     ISO,
     BRIDGE,
     MAPPING,
-    /** A device or path, under the name that it has on the guest's own node. */
+    /** A device or path, identified by its name on the guest's current node. */
     HOST_DEVICE
   }
 

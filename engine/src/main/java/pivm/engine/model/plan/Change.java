@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param reason a fixed word: {@code declared}, {@code drift}, {@code absent}, {@code power},
  *     {@code pinned}, {@code pending}, {@code undeclared}
  * @param notes information for the user, such as the reason for choosing a node, or how to log in
- * @param momentary the notes that change on their own, such as an uptime. An approval doesn't
+ * @param momentary the notes whose text changes over time, such as one that shows the uptime. An approval doesn't
  *     depend on them
  */
 public record Change(
@@ -53,14 +53,14 @@ public record Change(
     return notes.stream().filter(note -> !momentary.contains(note)).toList();
   }
 
-  /** Returns a copy with another field. */
+  /** Returns a copy with the given field added. */
   public Change with(FieldChange field) {
     List<FieldChange> all = Stream.concat(fields.stream(), Stream.of(field)).toList();
     return new Change(kind, subject, vmid, node, action, reason, all, notes, momentary);
   }
 
   /**
-   * Returns the change as a sentence for the run's record, without long values: {@code change vm
+   * Describes the change in a sentence for the run's record, omitting long values: {@code change vm
    * 203 db-01: cores 2 → 4}.
    */
   public String sentence() {
@@ -76,7 +76,7 @@ public record Change(
   }
 
   /**
-   * Returns the fields to show next to their values in the entry. An undeclared key with a pending
+   * Returns the fields that should be displayed alongside the values in the manifest entry. An undeclared key with a pending
    * change appears in {@link #fields} twice: once as undeclared, and once as a change that a
    * restart applies. The new value of that change doesn't come from the entry.
    */
@@ -87,8 +87,7 @@ public record Change(
   }
 
   /**
-   * For a field that reports an undeclared key, returns that key's pending change; null if there is
-   * none.
+   * For a field that reports an undeclared key, returns that key's pending change; null if no change is pending.
    */
   public @Nullable FieldChange pendingOf(FieldChange reported) {
     return fields.stream().filter(one -> isPendingValue(one, reported)).findFirst().orElse(null);
@@ -101,19 +100,19 @@ public record Change(
         && (field.path().equals(reported.path()) || field.path().startsWith(reported.path() + "."));
   }
 
-  /** True if a difference from the entry is reported but not corrected. */
+  /** True if the object differs from its entry in a way that PIVM reports but doesn't correct. */
   public boolean reports() {
     return fields.stream().anyMatch(field -> field.effect() == ChangeEffect.REPORTED);
   }
 
   /**
-   * True if all differences are of a kind that PIVM never corrects, so that no action is needed.
+   * True if all differences are of a kind that PIVM never corrects, in which case there is nothing to do.
    */
   public boolean isLeft() {
     return !fields.isEmpty() && fields.stream().allMatch(FieldChange::isLeft);
   }
 
-  /** Returns the fields that differ from the entry and are never changed: {@code node}. */
+  /** Returns the fields that differ from the entry but that PIVM never corrects: {@code node}. */
   public List<String> left() {
     return fields.stream().filter(FieldChange::isLeft).map(FieldChange::path).toList();
   }

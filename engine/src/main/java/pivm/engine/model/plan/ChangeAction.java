@@ -13,14 +13,13 @@ public enum ChangeAction {
   MIGRATE("migrate", "→"),
   TEMPLATE("template", "#"),
   /**
-   * The change is pending in Proxmox until a restart, which the manifest doesn't allow. Nothing can
-   * be done yet.
+   * The change is pending in Proxmox and needs a restart, but the manifest doesn't allow restarts. PIVM can't do anything about it yet.
    */
   PENDING("pending", "…"),
   /** The object exists but isn't declared, so it is only reported. */
   REPORT("report", "?"),
   /**
-   * The guest is declared but no longer exists. Its entry can't restore its data, so a user has to
+   * The guest is declared but no longer exists. Re-creating it from its entry wouldn't bring back its data, so a user has to
    * decide what to do.
    */
   GONE("gone", "x");
@@ -38,7 +37,7 @@ public enum ChangeAction {
     return word;
   }
 
-  /** Returns the action with the given name. Unknown words mean a change. */
+  /** Returns the action with the given name. An unknown name is treated as an ordinary change. */
   public static ChangeAction of(String word) {
     return Stream.of(values())
         .filter(action -> action.word.equals(word))
@@ -46,7 +45,7 @@ public enum ChangeAction {
         .orElse(CHANGE);
   }
 
-  /** Returns the sign shown in front of the change. */
+  /** Returns the symbol that precedes the change in a plan. */
   public String sign() {
     return sign;
   }

@@ -9,9 +9,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * The earlier declarations of guests. An entry describes a declared key completely, but older
- * entries may omit parts that should stay. A part that is missing in the entry is therefore removed
- * only if the entry is known to be complete, or if it contained the part before.
+ * The earlier declarations of guests. An entry is meant to give the complete value of each key that it declares, but older entries may omit parts of a value that should be kept. A part that is missing from the entry is therefore removed from the guest only if the entry is known to be complete, or if the entry contained the part before.
  *
  * @param whole guests that PIVM created or imported under this rule, or for which a user has
  *     approved the rule
@@ -35,7 +33,7 @@ public record DeclaredBefore(
     this(whole, parts, new TreeMap<>());
   }
 
-  /** Creates a record in which the entries of these guests are complete. */
+  /** Creates a record that marks the entries of the given guests as complete. */
   public static DeclaredBefore whole(Integer... vmids) {
     return new DeclaredBefore(new TreeSet<>(List.of(vmids)), new TreeMap<>());
   }
@@ -58,14 +56,13 @@ public record DeclaredBefore(
   }
 
   /**
-   * True if the declared guest had this name, so that a different name in the entry renames the
-   * guest.
+   * True if the guest and its entry previously shared this name. In that case, a different name in the entry means that the guest is to be renamed.
    */
   public boolean isNamed(int vmid, String name) {
     return name.equalsIgnoreCase(names.get(vmid));
   }
 
-  /** True if the entry contained the part when it was last applied. */
+  /** True if the given part was in the entry the last time the entry was applied. */
   public boolean named(int vmid, String part) {
     SortedSet<String> known = parts.get(vmid);
     return known != null && known.contains(part);

@@ -28,17 +28,16 @@ public record DestructiveAction(Kind kind, String words, boolean obvious) {
     DELETE_VOLUME(false),
     DETACH(false),
     TEMPLATE(false),
-    /** A guest leaves its pool, and as a result no backup job includes it any longer. */
+    /** A guest leaves its pool, and as a result is no longer included in any backup job. */
     LEAVE_BACKUP_JOB(false),
     DELETE_IMAGE(true),
     APPLY_NETWORK(false),
     /**
-     * Removes an object of the cluster's configuration, or changes it so that something is lost.
+     * An object in the cluster's configuration is removed, or is changed in a way that loses something.
      */
     WITHDRAW_OBJECT(false),
     /**
-     * Any other change to such an object. Such a change affects all guests, so assistants need
-     * approval.
+     * Any other change to an object in the cluster's configuration. Such changes affect all guests, so they need approval if an assistant requests them.
      */
     CONFIGURE_CLUSTER(false),
     REBOOT_NODE(true),
@@ -47,7 +46,7 @@ public record DestructiveAction(Kind kind, String words, boolean obvious) {
      * that comes from an assistant.
      */
     RUN_SCRIPT(true),
-    /** The action is approved only by a manifest, which an assistant may have written. */
+    /** The only approval for the action comes from a manifest, and an assistant may have written that manifest. */
     AGREED_BY_MANIFEST(true);
 
     private final boolean standing;
@@ -73,8 +72,7 @@ public record DestructiveAction(Kind kind, String words, boolean obvious) {
   }
 
   /**
-   * Returns the action to use when an assistant requests something that only a manifest has
-   * approved.
+   * Returns the action that a person must approve when an assistant requests something whose only approval comes from a manifest.
    */
   public static DestructiveAction agreedByManifest(String words) {
     return new DestructiveAction(Kind.AGREED_BY_MANIFEST, words);

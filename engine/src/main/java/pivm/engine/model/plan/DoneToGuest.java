@@ -11,7 +11,7 @@ import pivm.proxmox.GuestType;
 /**
  * The changes that a run made to a guest, read from its journal.
  *
- * @param name of the guest if the run created it with one; otherwise empty
+ * @param name the guest's name if the run created the guest and named it; otherwise empty
  * @param destroyed true if the run destroyed the guest, even if it then re-created it
  * @param restarted true if the run restarted the guest or shut it down temporarily
  * @param fields by path, with the values before the first and after the last step
@@ -43,7 +43,7 @@ public record DoneToGuest(
     return !Objects.equals(field.from(), field.to()) && !field.path().endsWith(".size");
   }
 
-  /** Returns the opposite changes: from the values after the run to those before it. */
+  /** Returns the inverse changes, which restore the values that the fields had before the run. */
   public DoneToGuest reversed() {
     var back = new TreeMap<String, FieldChange>();
     fields.forEach((path, one) ->

@@ -2,7 +2,7 @@ package pivm.engine.model.plan;
 
 import pivm.proxmox.GuestType;
 
-/** Determines the operations at which a guest's downtime starts and ends. */
+/** Determines which operations start a guest's downtime and which ones end it. */
 public final class Downtime {
 
   public static boolean begins(Operation operation) {

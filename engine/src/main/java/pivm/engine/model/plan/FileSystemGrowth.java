@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 import pivm.proxmox.GuestType;
 
 /**
- * Enlarges the last partition of a running VM's disk and its file system, through the guest agent.
+ * Uses the guest agent to enlarge the last partition on a running VM's disk, and the file system on that partition.
  *
  * @param disk the config key of the disk that has grown
  */

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.model.manifest.GuestHealth;
 import pivm.proxmox.GuestType;
 
-/** Waits until a guest passes its health checks. Changes nothing. */
+/** Waits until a guest passes its health checks. This operation doesn't change anything. */
 public record HealthOperation(GuestType type, int vmid, GuestHealth health) implements Work {
   public static final ObjectKind KIND =
       new ObjectKind("health", "health check", "guest", ObjectKind.Made.CREATED, false);

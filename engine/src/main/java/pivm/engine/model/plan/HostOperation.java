@@ -6,7 +6,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.plan.WorkDescription.Trait;
 
-/** An operation of a node's update. */
+/** An operation that is part of updating a node. */
 public sealed interface HostOperation extends Work {
   ObjectKind KIND = new ObjectKind("hosts", "node", "host_updates", ObjectKind.Made.CREATED, true);
 
@@ -112,7 +112,7 @@ public sealed interface HostOperation extends Work {
   }
 
   /**
-   * Saves {@code /etc}, the cluster's database and the list of packages on the node itself.
+   * Backs up {@code /etc}, the cluster's database and the package list to the node's own disk.
    *
    * @param ahead the remaining nodes of the run, starting with this one
    * @param windowed true if it may only start in the maintenance window
@@ -155,7 +155,7 @@ public sealed interface HostOperation extends Work {
    *
    * @param mode the word of {@link pivm.engine.model.manifest.HostUpdates.Drain}
    * @param always true if the node restarts in any case
-   * @param agreed the consent in the manifest; null if there is none
+   * @param agreed the manifest setting that approves the action; null if there is none
    * @param timeout in minutes
    * @param windowed true if it may only start in the maintenance window
    * @param shutDown guests that are shut down instead of moved; null for none, as in the journals
@@ -200,7 +200,7 @@ public sealed interface HostOperation extends Work {
       };
     }
 
-    /** Omits the default of {@code shutDown}, because stored approvals are bound to this text. */
+    /** Omits {@code shutDown} if it has its default value, because stored approvals are bound to this text. */
     @Override
     public String toString() {
       return "Drain[node=%s, mode=%s, always=%s, agreed=%s, timeout=%s, windowed=%s%s]"
@@ -223,8 +223,8 @@ public sealed interface HostOperation extends Work {
    * Restarts the node if required, and waits until it is online, healthy and part of the quorum.
    *
    * @param always true if it restarts in any case
-   * @param agreed the consent in the manifest; null if there is none
-   * @param healthChecks commands on the node that exit with 0 if it is healthy
+   * @param agreed the manifest setting that approves the restart; null if there is none
+   * @param healthChecks commands to run on the node; it is healthy if they exit with 0
    * @param timeout in minutes
    * @param windowed true if it may only start in the maintenance window; a drained node restarts in
    *     any case
@@ -260,7 +260,7 @@ public sealed interface HostOperation extends Work {
    * Brings the node's guests back once the node has restarted and is healthy.
    *
    * @param mode the word of {@link pivm.engine.model.manifest.HostUpdates.Drain}
-   * @param healthChecks commands on the node that exit with 0 if it is healthy
+   * @param healthChecks commands to run on the node; it is healthy if they exit with 0
    * @param timeout time limit in minutes
    */
   record Undrain(String node, String mode, List<String> healthChecks, int timeout)

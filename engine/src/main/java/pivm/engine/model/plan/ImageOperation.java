@@ -81,8 +81,8 @@ public sealed interface ImageOperation extends Work {
   }
 
   /**
-   * From pve-storage (src/PVE/API2/Storage/Status.pm, src/PVE/API2/Storage/Content.pm). The
-   * privilege for internet access is only checked if PIVM can't download the file itself; for other
+   * The required privileges are taken from pve-storage (src/PVE/API2/Storage/Status.pm, src/PVE/API2/Storage/Content.pm). The
+   * privilege for internet access is only checked here if PIVM can't download the file itself; for other
    * downloads, the planner has already checked the privilege.
    */
   @Override
@@ -112,8 +112,7 @@ public sealed interface ImageOperation extends Work {
    *
    * @param os the name in its entry
    * @param version empty if unknown
-   * @param address a URL without secrets, a registry reference, or the name of a template in
-   *     Proxmox's list
+   * @param address a URL without secrets, a registry reference, or the name of a template in Proxmox's template catalog
    * @param checksum {@code sha256:…}, of the file at the source; null if unknown
    * @param packed the compression at the source: {@code gz}, {@code xz}, {@code zst}, {@code bz2};
    *     empty for none
@@ -170,7 +169,7 @@ public sealed interface ImageOperation extends Work {
     }
   }
 
-  /** The node downloads a template from Proxmox's list. */
+  /** The node downloads a template from Proxmox's template catalog. */
   record Template(String storage, String filename, Origin origin) implements Fetch {
     @Override
     public String content() {
@@ -205,7 +204,7 @@ public sealed interface ImageOperation extends Work {
   }
 
   /**
-   * Downloads the file to PIVM, verifies and unpacks it, and uploads it.
+   * PIVM itself downloads, verifies and unpacks the file, and then uploads it to the storage.
    *
    * @param replaces true to delete the existing file first, since the source's content has changed
    * @param agreed true if the manifest approves this

@@ -45,8 +45,7 @@ public record IncomingImages(List<File> files, SortedMap<String, String> awaited
   }
 
   /**
-   * Finds the images that a config value refers to, and returns the steps that download them to a
-   * node.
+   * Finds the images that a config value refers to, and returns the steps that download those images to the given node.
    */
   public SortedSet<String> steps(String text, String node) {
     var steps = new TreeSet<String>();
@@ -59,8 +58,7 @@ public record IncomingImages(List<File> files, SortedMap<String, String> awaited
   }
 
   /**
-   * Adds the images to the storage listings in the inventory. Listings that were not read stay
-   * unread.
+   * Adds the images to the storage listings in the inventory. A storage whose content wasn't read is left unchanged.
    */
   Inventory in(Inventory inventory) {
     if (files.isEmpty()) {

@@ -22,7 +22,7 @@ public sealed interface MaintenanceOperation extends Work {
 
   String node();
 
-  /** Returns the id of the step that empties a node, or brings it back. */
+  /** Returns the id of the step that empties a node, or returns it to service. */
   static String stepId(String node, boolean returns) {
     return "node/" + node + (returns ? "/bring-back" : "/empty");
   }
@@ -89,7 +89,7 @@ public sealed interface MaintenanceOperation extends Work {
   /**
    * Marks the node as out of service, and moves or shuts down its running guests.
    *
-   * @param targets by VMID, the planned node of each guest that moves
+   * @param targets by VMID, the node to which each guest is to be moved
    * @param shutDown guests that are shut down until the node is back
    * @param stay guests that keep running on the node
    * @param parallel the number of guests that move at the same time
@@ -115,8 +115,7 @@ public sealed interface MaintenanceOperation extends Work {
     }
 
     /**
-     * The target nodes vary with the free memory, so an approval doesn't depend on which nodes are
-     * chosen.
+     * The choice of target nodes changes with their free memory, so the target nodes are not part of the approval.
      */
     @Override
     public String approved() {
@@ -171,7 +170,7 @@ public sealed interface MaintenanceOperation extends Work {
   }
 
   /**
-   * Brings back the guests that were moved off the node, and puts it back into service.
+   * Brings back the guests that were moved off the node, and puts the node back into service.
    *
    * @param sources by VMID, the present node of each guest that returns
    * @param start guests that are started again

@@ -13,15 +13,15 @@ import pivm.engine.model.manifest.StartOrder;
 
 /**
  * Orders the steps of a plan by the {@code needs} of its guests: a guest starts after the guests
- * that it needs, and shuts down before them. No step is added.
+ * that it needs, and shuts down before them. Only the order changes; no steps are added.
  */
 public final class NeedsOrdering {
   private final StartOrder order;
 
-  /** The last step that brings each guest up. */
+  /** For each guest, the last of the steps that bring it up. */
   private final Map<Integer, String> up = new HashMap<>();
 
-  /** The first step that shuts each guest down. */
+  /** For each guest, the first of the steps that shut it down. */
   private final Map<Integer, String> down = new HashMap<>();
 
   private final Map<String, List<String>> followers = new HashMap<>();
@@ -43,7 +43,7 @@ public final class NeedsOrdering {
   }
 
   /**
-   * Returns the plan in dependency order, or unchanged if none of its guests depend on each other.
+   * Returns the plan with its steps in dependency order. The plan is returned unchanged if none of its guests depend on each other.
    */
   public static Plan of(Plan plan, StartOrder order) {
     if (order.isEmpty()) {
@@ -79,7 +79,7 @@ public final class NeedsOrdering {
     if (first.isEmpty()) {
       return step;
     }
-    // Orderings that the plan can't do without, such as freeing memory first, take priority.
+    // An order that the plan itself requires, such as freeing memory first, takes priority over the order from "needs".
     first.removeAll(waitingFor(step.id()));
     first.forEach(before -> follow(before, step.id()));
     first.addAll(step.after());

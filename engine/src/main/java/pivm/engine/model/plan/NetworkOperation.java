@@ -81,7 +81,7 @@ public sealed interface NetworkOperation extends Work {
   }
 
   /**
-   * Writes interfaces as pending changes, which are not active yet.
+   * Writes the interface configuration as pending changes, without activating them.
    *
    * @param calls in an order that Proxmox accepts; empty to remove pending changes that PIVM wrote
    *     earlier

@@ -18,7 +18,7 @@ import pivm.proxmox.command.NodeCommand;
 /**
  * Creates, changes or removes an object of the cluster's configuration, such as a storage.
  *
- * @param call without secrets and digest, which are added when it is sent
+ * @param call the API call without its secrets and digest, which are added when the call is sent
  * @param values the fields that it writes, in their normal form
  * @param basis fingerprint of the object when the plan was made; empty if it didn't exist
  * @param risks the consequences that a person has to approve
@@ -34,7 +34,7 @@ public record ObjectOperation(
     List<Risk> risks)
     implements Work {
 
-  /** The name in journals. This name must never change, because existing journals contain it. */
+  /** The operation's name in journals. This name must never change, because existing journals contain it. */
   static final Map<String, Class<? extends Record>> JOURNAL_WORDS =
       Map.of("write-object", ObjectOperation.class);
 
@@ -103,7 +103,7 @@ public record ObjectOperation(
     return needs;
   }
 
-  /** A manifest can't approve a removal or a risky change, so a commit can't approve one either. */
+  /** Removals and risky changes can't be approved in a manifest, so a commit doesn't count as approval of them either. */
   @Override
   public @Nullable String consent() {
     return null;

@@ -19,7 +19,7 @@ import pivm.proxmox.config.PropertyString;
 import pivm.proxmox.schema.GuestKey;
 import pivm.proxmox.schema.GuestKeys;
 
-/** The operation of a step: a single call for a guest, or {@link Work}. */
+/** The operation of a step: either a single API call for a guest, or a {@link Work}. */
 public sealed interface Operation permits Operation.Call, Work {
 
   /** Returns the guest's VMID; 0 for an operation on a node. */
@@ -38,7 +38,7 @@ public sealed interface Operation permits Operation.Call, Work {
     return this instanceof Destroy || (this instanceof Create create && create.overwrites());
   }
 
-  /** True if the guest is off afterwards. */
+  /** True if the guest is powered off after this operation. */
   default boolean stopsGuest() {
     return this instanceof Shutdown || this instanceof Stop;
   }
@@ -80,8 +80,7 @@ public sealed interface Operation permits Operation.Call, Work {
     GuestType type();
 
     /**
-     * True if the call is sent to the guest's current node, false if it always goes to the planned
-     * node.
+     * True if the call is sent to whichever node the guest is on at the time; false if the call always goes to the node named in the plan.
      */
     default boolean followsGuest() {
       return true;
@@ -246,9 +245,7 @@ public sealed interface Operation permits Operation.Call, Work {
   record Rollback(GuestType type, int vmid, String name) implements Call {}
 
   /**
-   * Creates a compressed backup and keeps all older ones. The new backup is protected, so that it
-   * doesn't count towards the storage's retention settings, which could delete older backups or
-   * refuse the new one.
+   * Creates a compressed backup and keeps all older ones. The new backup is protected, so that the storage's retention settings don't count it. Otherwise, Proxmox could delete older backups or refuse to create the new one.
    *
    * @param mode {@code snapshot}, {@code suspend} or {@code stop}
    */
@@ -273,7 +270,7 @@ public sealed interface Operation permits Operation.Call, Work {
   /**
    * Shuts the guest down.
    *
-   * @param timeoutSeconds time after which this fails; the guest is not forcibly powered off
+   * @param timeoutSeconds time after which the shutdown fails; the guest is not forcibly powered off
    */
   record Shutdown(GuestType type, int vmid, int timeoutSeconds) implements Call {}
 
@@ -290,7 +287,7 @@ public sealed interface Operation permits Operation.Call, Work {
   record ConvertToTemplate(GuestType type, int vmid) implements Call {}
 
   /**
-   * Destroys the guest with its volumes, and removes it from jobs and HA.
+   * Destroys the guest and its volumes, and removes it from jobs and HA.
    *
    * @param keepJobs true to leave its VMID in backup jobs, which Proxmox refuses for a guest with
    *     HA or replication; otherwise null, so that the field isn't stored
@@ -308,7 +305,7 @@ public sealed interface Operation permits Operation.Call, Work {
       return keepJobs == null;
     }
 
-    /** Omits the default of {@code keepJobs}, because stored approvals are bound to this text. */
+    /** Omits {@code keepJobs} if it has its default value, because stored approvals are bound to this text. */
     @Override
     public String toString() {
       return "Destroy[type=" + type + ", vmid=" + vmid + (purges() ? "]" : ", keepJobs=true]");
@@ -326,12 +323,12 @@ public sealed interface Operation permits Operation.Call, Work {
    */
   record SetHa(GuestType type, int vmid, HighAvailability ha, boolean exists) implements Call {
 
-    /** True if HA then starts the guest. New services are {@code started} by default. */
+    /** True if HA starts the guest as a result of this operation. New HA resources are {@code started} by default. */
     public boolean starts() {
       return ha.state() == null ? !exists : List.of("started", "enabled").contains(ha.state());
     }
 
-    /** True if HA then shuts the guest down. */
+    /** True if HA shuts the guest down as a result of this operation. */
     public boolean stops() {
       return ha.state() != null && List.of("stopped", "disabled").contains(ha.state());
     }

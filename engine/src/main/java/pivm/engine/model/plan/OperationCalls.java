@@ -123,8 +123,7 @@ public final class OperationCalls {
   }
 
   /**
-   * Changing a VM's config runs as a task, because it may allocate disks. Containers have no
-   * equivalent call.
+   * A VM's config is changed in a task, because the change may allocate disks. Proxmox has no such asynchronous call for containers.
    */
   private ApiCall configure(String guest, Operation.Configure configure, @Nullable String digest) {
     String path = guest + "/config";
@@ -216,7 +215,7 @@ public final class OperationCalls {
     return flag ? call.with(name, true) : call;
   }
 
-  /** Proxmox rounds a size in bytes, so the largest exact unit is used. */
+  /** Proxmox rounds sizes that are given in bytes, so the size is sent in the largest unit that represents it exactly. */
   private static String resizeText(long bytes) {
     String[] units = {"", "K", "M", "G", "T"};
     int unit = 0;

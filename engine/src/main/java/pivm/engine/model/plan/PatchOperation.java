@@ -34,16 +34,15 @@ public sealed interface PatchOperation extends Work {
           RebootVmIfRequired.class);
 
   /**
-   * The time allowed for a container to shut down if its upgrade requires a restart. The restart is
-   * a single Proxmox call, since PIVM itself may run in the container.
+   * The time allowed for a container to shut down when it is restarted after an upgrade. The restart is a single Proxmox call, because PIVM may be running in that container and couldn't send a separate start call.
    */
   int RESTART_SECONDS = 180;
 
   /**
    * The settings for a container's update.
    *
-   * @param healthCheck a command in the container that exits with 0 if it is healthy; null for none
-   * @param rollback true to roll back to the snapshot of this run after a failure
+   * @param healthCheck a command to run in the container, which is healthy if the command exits with 0; null for none
+   * @param rollback true to roll back to this run's snapshot after a failure
    * @param unprotected true to allow updates without a snapshot or backup
    * @param lockWait seconds to wait for a locked package manager
    * @param timeout for the upgrade, in minutes
@@ -168,7 +167,7 @@ public sealed interface PatchOperation extends Work {
     /** The package manager's name: {@code apt}. */
     String manager();
 
-    /** True if the guest is stopped: it is started for the upgrade and shut down again. */
+    /** True if the guest is stopped, in which case it is started for the upgrade and shut down afterwards. */
     boolean starts();
 
     @Override
@@ -211,7 +210,7 @@ public sealed interface PatchOperation extends Work {
   /** The restart of a container. */
   record RebootIfRequired(int vmid, Terms terms) implements Restarting {}
 
-  /** The upgrade of a VM, through its guest agent. */
+  /** Upgrades a VM's packages through its guest agent. */
   record UpgradeVm(int vmid, String manager, boolean starts, Terms terms) implements Upgrading {
     @Override
     public GuestType type() {

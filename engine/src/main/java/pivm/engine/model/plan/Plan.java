@@ -43,12 +43,12 @@ public record Plan(
     basis = Collections.unmodifiableSortedMap(new TreeMap<>(basis));
   }
 
-  /** True if there is nothing to do, and no obstacle. */
+  /** True if the plan has nothing to do and contains no obstacles. */
   public boolean isEmpty() {
     return steps.isEmpty() && obstacles.isEmpty();
   }
 
-  /** Returns a copy with other steps. */
+  /** Returns a copy with the steps replaced. */
   public Plan withSteps(List<Step> others) {
     return new Plan(id, changes, others, obstacles, foreign, unknown, coverage, basis);
   }
@@ -58,14 +58,13 @@ public record Plan(
     return new Plan(id, changes, steps, obstacles, foreign, unseen, coverage, basis);
   }
 
-  /** Returns a copy for a selection of guests, without the list of undeclared guests. */
+  /** Returns a copy that omits the list of undeclared guests, for use when only some guests were selected. */
   public Plan ofSome() {
     return new Plan(id, changes, steps, obstacles, List.of(), unknown, coverage, basis);
   }
 
   /**
-   * Returns a copy without some steps. If one of a guest's steps is left out, the whole guest is
-   * left out, along with all dependent steps. Each omission gets an obstacle that explains it.
+   * Returns a copy without the given steps. If one of a guest's steps is left out, so are the guest's other steps and all steps that depend on them. For each omission, an obstacle is added that explains the reason.
    *
    * @param others guests to leave out without an obstacle
    */
@@ -155,12 +154,12 @@ public record Plan(
     return new Obstacle(vmid, subject, "it depends on " + step + ", which is left out");
   }
 
-  /** Returns a copy for a command about one guest, without the list of undeclared guests. */
+  /** Returns a copy that omits the list of undeclared guests, for use by commands that act on a single guest. */
   public Plan asked() {
     return new Plan(id, changes, steps, obstacles, List.of(), unknown, Coverage.ASKED, basis);
   }
 
-  /** Returns a copy with another coverage. */
+  /** Returns a copy with the coverage replaced. */
   public Plan covering(Coverage other) {
     return new Plan(id, changes, steps, obstacles, foreign, unknown, other, basis);
   }

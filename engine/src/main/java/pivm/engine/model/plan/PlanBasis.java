@@ -1,7 +1,7 @@
 package pivm.engine.model.plan;
 
 /**
- * The state of a guest on which a plan is based. If that state has changed, the plan is stale.
+ * The state that a guest was in when a plan was made. If that state has changed, the plan is stale.
  *
  * @param meaning hash of the guest's config and pending changes, without the keys that snapshots
  *     and locks add; {@code absent} if the guest doesn't exist
@@ -12,7 +12,7 @@ public record PlanBasis(int vmid, String meaning, String node, String power) {
   public static final String ABSENT = "absent";
 
   /**
-   * Returns the text for the plan's id. This text must not change, because ids must stay valid
+   * Returns the text that is hashed into the plan's id. This text must not change, because ids must stay valid
    * after PIVM is updated.
    */
   String idText() {

@@ -6,10 +6,10 @@ import java.util.TreeSet;
 import pivm.engine.model.settings.RailPolicy;
 
 /**
- * The inputs of a plan in addition to the manifests and the cluster.
+ * The inputs that planning needs besides the manifests and the cluster's state.
  *
  * @param windowOpen true if the maintenance window is open now
- * @param shutdownTimeoutSeconds time after which a shutdown has failed
+ * @param shutdownTimeoutSeconds time after which a shutdown counts as failed
  * @param incoming images that other parts of the same plan provide
  * @param before earlier declarations of the guests
  * @param setups guests that PIVM created and whose setup has not started

@@ -37,7 +37,7 @@ public final class Planner {
     return plan(fragments(desired, inventory, options), declares(desired, inventory), inventory);
   }
 
-  /** Plans all kinds with the first inventory. */
+  /** Drafts a plan for all kinds, using only the first inventory. */
   public Draft draft(DesiredState desired, Inventory inventory, PlanOptions options) {
     List<KindPlanner.Fragment> fragments = fragments(desired, inventory, options);
     PlanningNeeds needs = PlanningNeeds.nothing();
@@ -75,8 +75,7 @@ public final class Planner {
       KindPlanner.Fragment fragment = planned.get(kind);
       drafts.add(fragment == null ? kind.plan(desired, then, building) : fragment);
     }
-    // Each kind is listed after the kinds that it refers to; removals in those kinds wait for its
-    // steps.
+    // Each kind is listed after the kinds that it refers to; an object that is referred to is removed only after the steps of the referring kind.
     for (int i = kinds.size() - 1; i >= 0; i--) {
       drafts.set(i, kinds.get(i).revise(drafts.get(i), then, stepsBesides(i, drafts)));
     }
@@ -91,7 +90,7 @@ public final class Planner {
         .toList();
   }
 
-  /** Makes one kind's steps wait for the steps of other kinds that they depend on. */
+  /** Adds dependencies to one kind's steps, so that each of them waits for any steps it needs from other kinds. */
   private KindPlanner.Fragment waiting(int kind, List<KindPlanner.Fragment> fragments) {
     List<Step> steps = new ArrayList<>();
     for (Step step : fragments.get(kind).steps()) {
@@ -189,7 +188,7 @@ public final class Planner {
         plans.stream().map(Plan::id).toList());
   }
 
-  /** Returns a plan with a new id and different dependencies between its steps. */
+  /** Returns a copy of a plan in which the dependencies between the steps are replaced. The copy gets a new id. */
   static Plan reordered(Plan plan, List<Step> steps) {
     List<Step> ordered = ordered(steps);
     return new Plan(

@@ -32,7 +32,7 @@ public sealed interface PowerOperation extends Work {
           "cluster-guest-on", GuestOn.class,
           "end-cluster-start", EndStart.class);
 
-  /** The name of the cluster, or of its only node. */
+  /** The cluster's name, or the node's name for a standalone node. */
   String cluster();
 
   @Override
@@ -99,7 +99,7 @@ public sealed interface PowerOperation extends Work {
         needed.add(RequiredPrivileges.on("/vms", "see all guests", "VM.Audit"));
         needed.add(RequiredPrivileges.on("/", "see the state of HA", "Sys.Audit"));
         needed.add(RequiredPrivileges.on("/vms", "shut guests down", "VM.PowerMgmt"));
-        // Don't start anything that can't be finished.
+        // This privilege is checked now, so that PIVM doesn't begin a shutdown that it can't finish.
         needed.add(RequiredPrivileges.on("/nodes", "power nodes off", "Sys.PowerMgmt"));
         yield needed;
       }
@@ -158,8 +158,8 @@ public sealed interface PowerOperation extends Work {
    * @param guests the running guests
    * @param nodes the online nodes
    * @param ceph true if the cluster has Ceph
-   * @param noout true if Ceph's flag is going to be set
-   * @param unattended true if the user has approved it in the command
+   * @param noout true if Ceph's {@code noout} flag is going to be set
+   * @param unattended true if the user approved the shutdown on the command line
    */
   record BeginShutdown(
       String cluster,
@@ -176,17 +176,17 @@ public sealed interface PowerOperation extends Work {
       implements PowerOperation {}
 
   /**
-   * Sets Ceph's flag and powers off the nodes. Both happen in a single step, because there would be
+   * Sets Ceph's {@code noout} flag and powers off the nodes. Both happen in a single step, because there would be
    * no quorum left to start a second step.
    *
    * @param first nodes that are sent the shutdown command at the same time
-   * @param last nodes that PIVM depends on, in their order
+   * @param last nodes that PIVM depends on, in the order in which they are powered off
    * @param ha true if HA has to release its watchdogs first
    */
   record NodesOff(String cluster, List<String> first, List<String> last, boolean ha, boolean noout)
       implements PowerOperation {}
 
-  /** Waits until Ceph serves all its data. */
+  /** Waits until all of Ceph's data is available. */
   record AwaitCeph(String cluster) implements PowerOperation {}
 
   /**
@@ -200,9 +200,9 @@ public sealed interface PowerOperation extends Work {
       implements PowerOperation {}
 
   /**
-   * Arms HA and unsets Ceph's flag.
+   * Finishes starting the cluster: re-arms HA and clears Ceph's {@code noout} flag.
    *
-   * @param open the guests that stay on record, unless this run has started them
+   * @param open the guests that remain recorded as still to be started, unless this run has started them
    */
   record EndStart(String cluster, boolean arm, boolean noout, List<Integer> open)
       implements PowerOperation {}

@@ -43,7 +43,7 @@ public sealed interface RehearsalOperation extends Work {
     return null;
   }
 
-  /** Proxmox has no call that runs a command in a container, or creates a temporary bridge. */
+  /** Proxmox has no API call for running a command in a container or for creating a temporary bridge. */
   @Override
   default boolean needsShell() {
     return true;
@@ -55,7 +55,7 @@ public sealed interface RehearsalOperation extends Work {
    * @param copy the VMID of its copy
    * @param backup the backup's volume
    * @param health null if none is declared
-   * @param needed true if later guests need it, so that its copy stays until the end
+   * @param needed true if guests that are rehearsed later depend on it, in which case its copy is kept until the end
    * @param trial changes to try on its copy; null for none
    */
   record Member(
@@ -96,7 +96,7 @@ public sealed interface RehearsalOperation extends Work {
   /**
    * Restores, starts, checks and removes copies of guests, in this order.
    *
-   * @param storage for the copies' disks; null for the storages in the backups
+   * @param storage for the copies' disks; null to use the storages that the backups name
    */
   record Rehearse(List<Member> members, @Nullable String storage) implements RehearsalOperation {
     public Rehearse {

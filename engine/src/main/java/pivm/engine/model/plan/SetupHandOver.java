@@ -11,7 +11,7 @@ import pivm.proxmox.GuestType;
  *
  * @param storage for the temporary file
  * @param script its path in the manifest folder; null for none
- * @param digest of the planned script's text; no other script is used
+ * @param digest of the planned script's text; a script with a different digest is not used
  */
 public record SetupHandOver(
     int vmid, String storage, List<String> packages, @Nullable String script, String digest)
@@ -31,7 +31,7 @@ public record SetupHandOver(
     return new WorkDescription("preparing its first start", "", List.of(), null, Set.of());
   }
 
-  /** Needs no privileges of its own; privileges are checked for the setup step that follows. */
+  /** This step lists no privileges, because they are checked as part of the setup step that follows it. */
   @Override
   public List<RequiredPrivileges> privileges(String node, boolean byCommit) {
     return List.of();

@@ -5,7 +5,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import pivm.proxmox.GuestType;
 
-/** Removes the remains of an interrupted setup from a VM's configuration. */
+/** Removes the {@code cicustom} setting that an interrupted setup left in a VM's configuration. */
 public record SetupTakeBack(int vmid) implements Work {
 
   @Override

@@ -9,7 +9,7 @@ import java.util.TreeSet;
  *
  * @param id unique in the plan and descriptive: {@code 210/create}
  * @param after ids of the steps that must succeed first
- * @param node the guest's expected node; if the guest has moved, the step follows it
+ * @param node the guest's expected node; if the guest has moved, the step runs on its new node
  * @param effect on the running guest
  * @param memory additional memory allocated on the node, in bytes; negative if it is released
  * @param lanes resources that it shares with other steps, such as a template or storage. Steps that
@@ -40,12 +40,12 @@ public record Step(
     return operation.vmid() != 0;
   }
 
-  /** Returns a copy for another node. */
+  /** Returns a copy that runs on the given node. */
   public Step on(String other) {
     return new Step(id, after, operation, other, effect, memory, lanes);
   }
 
-  /** Returns a copy with another operation. */
+  /** Returns a copy with the operation replaced. */
   public Step with(Operation other) {
     return new Step(id, after, other, node, effect, memory, lanes);
   }
@@ -70,7 +70,7 @@ public record Step(
         .orElse(0);
   }
 
-  /** True if a lane only marks the step's stage and doesn't limit concurrency. */
+  /** True if the given lane merely records the step's stage and doesn't limit concurrency. */
   public static boolean isStage(String lane) {
     return lane.startsWith(STAGE);
   }

@@ -8,16 +8,16 @@ public enum StepStatus {
   DONE,
   /** Proxmox reported an error or refused the call. */
   FAILED,
-  /** Not sent: the guest has changed since planning, or a safety rail blocked the step. */
+  /** The step wasn't sent, because the guest has changed since planning, or because a safety rail blocked the step. */
   REFUSED,
-  /** Not sent: a step that it depends on failed, or a safety rail blocked it in the review. */
+  /** The step wasn't sent, because it depends on a step that failed, or because a safety rail blocked it during the review. */
   SKIPPED,
-  /** Not sent: the run stopped first. */
+  /** The step wasn't sent, because the run stopped before reaching it. */
   CANCELLED,
-  /** Sent, but the result is unknown; the next run tries to determine it. */
+  /** The step was sent, but its result is unknown. The next run tries to determine the result. */
   UNSETTLED;
 
-  /** The name in journals and JSON. */
+  /** The name of this status in journals and JSON output. */
   public String word() {
     return name().toLowerCase(Locale.ROOT);
   }

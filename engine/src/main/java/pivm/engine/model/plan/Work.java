@@ -8,7 +8,7 @@ import pivm.proxmox.GuestType;
 
 /**
  * An operation that isn't a single API call, such as downloading and uploading a file, changing a
- * network with an automatic rollback, or upgrading packages. It is executed by a worker.
+ * network with an automatic rollback, or upgrading packages. A worker executes the operation.
  */
 public sealed interface Work extends Operation
     permits FileSystemGrowth,
@@ -30,7 +30,7 @@ public sealed interface Work extends Operation
   WorkDescription description();
 
   /**
-   * Returns the required privileges, from the permissions in Proxmox VE 9.2's API schema.
+   * Returns the required privileges, as specified in Proxmox VE 9.2's API schema.
    *
    * @param node that executes it
    * @param byCommit true if a commit requested the operation. The operation then also needs the
@@ -48,7 +48,7 @@ public sealed interface Work extends Operation
     return description().traits().contains(trait);
   }
 
-  /** The required type of the guest. */
+  /** The type that the guest must have for this operation. */
   default GuestType type() {
     return GuestType.LXC;
   }
@@ -57,8 +57,8 @@ public sealed interface Work extends Operation
   String subject();
 
   /**
-   * Returns a phrase that describes the manifest's permission: {@code its manifest says obsolete:
-   * delete}; null if a user has to approve it.
+   * Returns a phrase that says how the manifest approves the operation: {@code its manifest says obsolete:
+   * delete}; null if a user has to approve the operation.
    */
   @Nullable String consent();
 
@@ -70,10 +70,10 @@ public sealed interface Work extends Operation
     return false;
   }
 
-  /** The equivalent commands on the node, one per line, without secrets. */
+  /** Returns the shell commands that would do the same on the node, one per line. They contain no secrets. */
   List<String> commands(String node);
 
-  /** Returns the operations of all kinds by their names in journals. */
+  /** Returns the operation types of all kinds, keyed by the names that journals use for them. */
   static Map<String, Class<? extends Record>> journalWords() {
     var words = new HashMap<String, Class<? extends Record>>();
     words.putAll(FileSystemGrowth.JOURNAL_WORDS);

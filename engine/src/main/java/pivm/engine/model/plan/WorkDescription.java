@@ -8,8 +8,7 @@ import org.jspecify.annotations.Nullable;
  * The properties of {@link Work} that are needed by plans, safety rails, reports and undo.
  *
  * @param running the current action, shown after the object's name: {@code downloading}
- * @param done the result, shown after the object's name: {@code downloaded}; empty if other steps
- *     say more
+ * @param done the result, shown after the object's name: {@code downloaded}; empty if other steps report the result better
  * @param destroys destructive actions, which a user or a manifest has to approve
  * @param remainder how to revert it manually, since {@code pivm undo} only restores guests; null if
  *     it leaves nothing to revert
@@ -29,17 +28,17 @@ public record WorkDescription(
   public enum Trait {
     RESTARTS_NODE,
     RESTARTS_GUEST,
-    /** The work only switches things off, which Proxmox allows without quorum. */
+    /** The work only shuts down guests or nodes, which Proxmox allows without quorum. */
     WITHOUT_QUORUM,
     /** The guest is stopped, and only started for the duration of the work. */
     STARTS_GUEST,
     /** The work changes data that is included in a snapshot or backup. */
     CHANGES_GUEST,
-    /** A manifest schedules the work and limits the number of guests. */
+    /** The work is scheduled by a manifest, which also limits how many guests it affects. */
     MAINTENANCE,
     /** The manifest allows the work even if no snapshot or backup protects the guest. */
     UNPROTECTED,
-    /** The work only tests something, so its failure is no reason to stop the rest of the run. */
+    /** The work only tests something, so its failure doesn't stop the rest of the run. */
     ONLY_TESTS
   }
 }

@@ -1,4 +1,4 @@
-/** Planning: typed changes, and the ordered steps for them. Pure. */
+/** Plans, which consist of typed changes and the ordered steps that apply those changes. This package does no I/O. */
 @NullMarked
 package pivm.engine.model.plan;
 

@@ -9,12 +9,12 @@ import org.jspecify.annotations.Nullable;
  * @param ramHeadroomPercent 20 to 90
  * @param requireBackupBeforeDestroy true to block the destruction of a guest without a recent
  *     backup, false to only report it
- * @param fallbackBackupMaxAge maximum age of a PIVM backup that replaces a snapshot
+ * @param fallbackBackupMaxAge maximum age of a PIVM backup that is used in place of a snapshot
  * @param backupStorage storage for fallback backups; null for the one with the most free space
  * @param blastSharePercent share of the managed guests that a run may restart or change without
  *     approval
- * @param blastMinimum number of guests that is always allowed, regardless of the share
- * @param maxFailures number of number of failed steps after which a run stops
+ * @param blastMinimum number of guests that a run may always change, regardless of the share
+ * @param maxFailures number of failed steps after which a run stops
  * @param lockWait time limit for waiting until a guest is unlocked
  */
 public record RailPolicy(
@@ -33,13 +33,13 @@ public record RailPolicy(
 
   /** The calculation of committed memory. */
   public enum RamBasis {
-    /** The larger of the memory in use and the configured memory of running guests. */
+    /** Counts either the memory in use or the configured memory of the running guests, whichever is larger. */
     COMMITTED,
     /** Only the memory in use. */
     USED
   }
 
-  /** The way to treat guests that aren't in any manifest. */
+  /** The policy for guests that aren't in any manifest. */
   public enum Foreign {
     IGNORE,
     WARN,

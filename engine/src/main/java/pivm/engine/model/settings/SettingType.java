@@ -9,7 +9,7 @@ import pivm.engine.text.calendar.CalendarExpression;
 /** The type of a setting's value. */
 public sealed interface SettingType {
 
-  /** Returns the reason why a value is invalid, as the end of a sentence; null if it is valid. */
+  /** Returns the reason why a value is invalid, as a sentence fragment; null if the value is valid. */
   @Nullable String fault(String text);
 
   /** Any non-empty text. */
@@ -30,7 +30,7 @@ public sealed interface SettingType {
           return null;
         }
       } catch (NumberFormatException notANumber) {
-        // handled below: the message is the same
+        // This case is handled below, with the same message.
       }
       return "it must be a whole number from " + least + " to " + most;
     }
@@ -109,7 +109,7 @@ public sealed interface SettingType {
     }
   }
 
-  /** The address of the Proxmox API, or of several nodes in one cluster. */
+  /** The address of the Proxmox API, or the addresses of several nodes in the same cluster. */
   record Endpoint() implements SettingType {
     private static final Pattern FORM =
         severalOf("https://([A-Za-z0-9.-]+|\\[[0-9A-Fa-f:.]+])(:[0-9]{1,5})?/?");

@@ -1,6 +1,5 @@
 /**
- * Reads settings from {@code variables.json}, the environment and the command line, and keeps the
- * origin of each value. Pure.
+ * Reads settings from {@code variables.json}, the environment and the command line, and records where each value came from. This package does no I/O.
  */
 @NullMarked
 package pivm.engine.model.settings;

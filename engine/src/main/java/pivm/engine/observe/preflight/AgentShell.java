@@ -26,8 +26,7 @@ public final class AgentShell {
   public record Result(long exitCode, String output, String errors) {}
 
   /**
-   * Runs a script. The command is a single word and receives the script on standard input, because
-   * a form can't contain a list of arguments.
+   * Runs a script. The command is a single word and receives the script on standard input, because a form-encoded API request can't contain a list of arguments.
    *
    * @param guest its API path
    * @throws IOException if it could not be run; the message is from Proxmox
@@ -49,7 +48,7 @@ public final class AgentShell {
     for (Duration waited = Duration.ZERO; waited.compareTo(limit) < 0; ) {
       Json.Obj status = ask(ApiCall.get(agent + "/exec-status").with("pid", pid));
       if (status.flag("exited")) {
-        // A process that was killed has a signal instead of an exit code.
+        // For a process that was killed, the agent reports a signal instead of an exit code.
         long code =
             status.integer(
                 "exitcode", status.has("signal") ? 128 + status.integer("signal", 0) : 0);

@@ -6,7 +6,7 @@ import java.util.List;
 import pivm.proxmox.command.NodeShell;
 
 /**
- * Runs scripts in containers. Proxmox has no API call for this, so it requires a shell on the node.
+ * Runs scripts in containers. Proxmox has no API call for this, so a shell on the container's node is required.
  */
 @FunctionalInterface
 public interface ContainerShell {
@@ -31,14 +31,14 @@ public interface ContainerShell {
     }
   }
 
-  /** Used if no node has a shell. */
+  /** The implementation to use if PIVM has no shell on any node. */
   static ContainerShell none() {
     return (node, _, _) -> {
       throw new Unavailable("no shell on " + node);
     };
   }
 
-  /** Uses the root shells of the containers' nodes. */
+  /** Returns an implementation that uses a root shell on each container's node. */
   static ContainerShell over(NodeShell nodes) {
     return (node, vmid, script) -> {
       List<String> command =

@@ -51,7 +51,7 @@ public record GuestRoles(@Nullable String repository, Surroundings around) {
     /** The MAC addresses of its network cards, in lower case. */
     Set<String> cards();
 
-    /** Returns the ARP entries of this machine and of a node: MAC addresses by IP address. */
+    /** Returns the combined ARP tables of this machine and the given node, as a map from IP address to MAC address. */
     Map<String, String> neighbours(String node);
 
     /**

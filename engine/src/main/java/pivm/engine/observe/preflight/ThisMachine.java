@@ -21,7 +21,7 @@ import java.util.concurrent.TimeoutException;
 import pivm.proxmox.command.NodeShell;
 
 /**
- * Reads the network information of the machine on which PIVM runs, and of nodes with a shell. Each
+ * Reads the network information of the machine on which PIVM runs, and of nodes on which PIVM has a shell. Each
  * source is read only once, even if a plan restarts many guests.
  */
 public final class ThisMachine implements GuestRoles.Surroundings {
@@ -51,7 +51,7 @@ public final class ThisMachine implements GuestRoles.Surroundings {
         }
       }
     } catch (SocketException unreadable) {
-      // The IP addresses may still identify the machine.
+      // Even without its MAC addresses, this machine may still be recognized by its IP addresses.
     }
     return cards;
   }
@@ -66,7 +66,7 @@ public final class ThisMachine implements GuestRoles.Surroundings {
     try {
       read(Files.readString(Path.of(TABLE)), all);
     } catch (IOException notLinux) {
-      // The node's table may be sufficient.
+      // This machine has no readable ARP table, but the node's ARP table may be sufficient.
     }
     try {
       if (nodes.reaches(node)) {

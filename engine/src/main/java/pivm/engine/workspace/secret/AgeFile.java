@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Encrypts and decrypts files in the format of {@code age} (age-encryption.org/v1). Supports X25519
- * keys and files of a single chunk, which is sufficient for secrets.
+ * keys and files that consist of a single chunk; that is sufficient for secrets.
  */
 public final class AgeFile {
   private static final String FIRST = "age-encryption.org/v1";
@@ -100,7 +100,7 @@ public final class AgeFile {
         Cipher.DECRYPT_MODE, payload, last(), Arrays.copyOfRange(file, body, file.length));
   }
 
-  /** Returns the position of the binary part. */
+  /** Returns the position at which the header ends and the binary payload begins. */
   private static int headerEnd(byte[] file) {
     String text = new String(file, StandardCharsets.ISO_8859_1);
     int mark = text.indexOf("\n" + END + " ");
@@ -182,7 +182,7 @@ public final class AgeFile {
     }
   }
 
-  /** The nonce of the first chunk, which is also the last one. */
+  /** The nonce for the file's only chunk, which is marked as both the first and the last. */
   private static byte[] last() {
     byte[] nonce = new byte[12];
     nonce[11] = 1;

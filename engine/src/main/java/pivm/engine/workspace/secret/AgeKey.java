@@ -36,7 +36,7 @@ public final class AgeKey {
   }
 
   /**
-   * Parses {@code AGE-SECRET-KEY-1…}, even if it is in a file with comments.
+   * Parses {@code AGE-SECRET-KEY-1…}, which may be part of a key file that also contains comments.
    *
    * @return null if there is no key
    */

@@ -45,7 +45,7 @@ public final class SecretSource implements SecretReader {
   }
 
   /**
-   * Returns a copy that allows only the listed secret references; it is used for manifests from a
+   * Returns a copy that allows only the listed secret references; such a copy is used for manifests from a
    * repository.
    *
    * @param references allowed references such as {@code env:WEB_PASSWORD}
@@ -65,7 +65,7 @@ public final class SecretSource implements SecretReader {
   }
 
   /**
-   * Reads a secret and removes one line break at its end.
+   * Reads a secret and removes a single trailing line break.
    *
    * @throws SecretUnavailable if it doesn't exist or is invalid
    */

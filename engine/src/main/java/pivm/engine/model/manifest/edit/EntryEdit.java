@@ -40,7 +40,7 @@ public record EntryEdit(int vmid, List<String> path, @Nullable Json value) {
    * Returns the simplest equivalent edit: values that profiles and defaults already define are
    * omitted.
    *
-   * @param inherited the declared guests without this field in their entries
+   * @param inherited the guests as they would be declared if their entries omitted this field
    */
   public EntryEdit plainest(DesiredState inherited) {
     DesiredGuest guest = path.isEmpty() ? null : inherited.guest(vmid);

@@ -20,8 +20,7 @@ import pivm.proxmox.json.Json;
 import pivm.proxmox.schema.GuestKeys;
 
 /**
- * Applies fields as users type them: {@code memory=2048} sets a value, {@code memory=+256} adds to
- * the declared one, {@code net0.tag=20} sets a part, and {@code memory=} removes the field.
+ * Applies field assignments in the form in which users type them: {@code memory=2048} sets a value, {@code memory=+256} adds to the declared value, {@code net0.tag=20} sets part of a value, and {@code memory=} removes the field.
  */
 public final class EntryFields {
 
@@ -66,7 +65,7 @@ public final class EntryFields {
   /**
    * Rejects relative amounts for a guest that isn't declared yet.
    *
-   * @throws IllegalArgumentException if there is one
+   * @throws IllegalArgumentException if a field is a relative amount
    */
   public static void requireWhole(List<String> fields) {
     for (String field : fields) {
@@ -175,7 +174,7 @@ public final class EntryFields {
 
   /**
    * Returns all field names: {@code memory}, {@code cloud_init.user}, {@code options.onboot}.
-   * Numbered fields are listed with their first number.
+   * A numbered field is listed only once, with its lowest number.
    */
   public static SortedSet<String> names() {
     var names = new TreeSet<String>();
@@ -228,7 +227,7 @@ public final class EntryFields {
     return json(size ? MemoryKeys.inMib(path.getLast(), value) : value);
   }
 
-  /** Converts numbers and booleans; everything else is text. */
+  /** Converts the text to a JSON number or boolean if possible, and otherwise to a string. */
   private static Json json(String value) {
     if (value.matches("0|[1-9][0-9]{0,14}")) {
       return new Json.Num(value);

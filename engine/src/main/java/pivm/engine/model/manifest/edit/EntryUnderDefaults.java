@@ -26,8 +26,7 @@ import pivm.proxmox.json.Json;
 import pivm.proxmox.json.JsonText;
 
 /**
- * Adapts entries to the defaults of a file: values that equal a default are omitted, and unwanted
- * defaults are reset.
+ * Adapts entries to the defaults of a file: values that equal a default are omitted, and defaults that shouldn't apply to the guest are overridden.
  */
 public final class EntryUnderDefaults {
 
@@ -75,7 +74,7 @@ public final class EntryUnderDefaults {
   }
 
   /**
-   * Rewrites an entry so that it keeps its meaning under these defaults.
+   * Rewrites an entry so that it still means the same when these defaults are applied to it.
    *
    * @param whole all settings of the guest; the entry may contain fewer
    */
@@ -115,8 +114,7 @@ public final class EntryUnderDefaults {
   }
 
   /**
-   * These fields create a cloud-init drive, and so does the {@code cloud_init} group itself unless
-   * it is disabled.
+   * Each of these fields causes a cloud-init drive to be created. So does the {@code cloud_init} group itself, unless it is disabled.
    */
   private static void impliedDrive(Map<String, JsonTree.Member> fields) {
     JsonTree.Member group = fields.get("cloud_init");
@@ -153,8 +151,7 @@ public final class EntryUnderDefaults {
   }
 
   /**
-   * Collects all declared values, indexed by config key where there is one, because the same key
-   * can be declared in several places.
+   * Collects all declared values. Values that have a config key are indexed by that key, because the same key can be declared in several places.
    */
   private static Map<String, FieldValue> said(Iterable<JsonTree.Member> fields, GuestType type) {
     var said = new LinkedHashMap<String, FieldValue>();
@@ -220,7 +217,7 @@ public final class EntryUnderDefaults {
         : List.of(value.what());
   }
 
-  /** The members of an entry while it is edited. */
+  /** The members of an entry that is being edited. */
   private static final class Members {
     private final SequencedMap<String, Json> members;
 
@@ -229,8 +226,7 @@ public final class EntryUnderDefaults {
     }
 
     /**
-     * Sets the value at a path; null removes the value, and also its group if the group is left
-     * empty.
+     * Sets the value at a path. Passing null removes the value, and also removes the enclosing group if that group becomes empty.
      */
     void put(List<String> path, @Nullable Json value) {
       String name = path.getFirst();

@@ -11,7 +11,7 @@ import pivm.proxmox.config.PropertyString;
 import pivm.proxmox.schema.GuestKey;
 import pivm.proxmox.schema.GuestKeys;
 
-/** Sets one part of a field that Proxmox writes as a list of parts: {@code net0.tag=20}. */
+/** Sets one property of a field whose value is a Proxmox property string: {@code net0.tag=20}. */
 final class FieldPart {
   private static final Pattern PART =
       Pattern.compile("(net\\d+|options\\.\\w+|cloud_init\\.ipconfig\\d+)\\.([\\w-]+)=(.*)");

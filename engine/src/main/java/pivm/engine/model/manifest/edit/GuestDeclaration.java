@@ -10,7 +10,7 @@ import pivm.engine.model.manifest.row.VmidRange;
 import pivm.engine.text.JsonTree;
 
 /**
- * The part of a manifest that declares a guest: its own entry, or an exception in a range.
+ * The part of a manifest that declares a guest: either the guest's own entry, or its exception within a range of guests.
  *
  * @param index of the entry
  */
@@ -45,12 +45,12 @@ record GuestDeclaration(JsonTree.Obj entry, int index, VmidRange vmids, int vmid
     return own == null ? null : own.value();
   }
 
-  /** True if the entry also declares other guests, or has an exception for this one. */
+  /** True if the entry also declares other guests, or has an exception for this guest. */
   boolean shared() {
     return vmids.isRow() || exception() != null;
   }
 
-  /** Returns the guests in the entry. */
+  /** Returns the guests that the entry declares. */
   Set<Integer> guests() {
     var guests = new TreeSet<Integer>();
     vmids.vmids().forEach(guests::add);
@@ -63,7 +63,7 @@ record GuestDeclaration(JsonTree.Obj entry, int index, VmidRange vmids, int vmid
     return guests;
   }
 
-  /** Returns the path of a field that applies only to this guest. */
+  /** Returns the path at which a field must be written so that it applies only to this guest. */
   List<String> path(List<String> field) {
     if (!shared()) {
       return field;

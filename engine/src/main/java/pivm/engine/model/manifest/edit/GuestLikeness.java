@@ -25,7 +25,7 @@ import pivm.proxmox.schema.GuestKey;
 import pivm.proxmox.schema.GuestKeys;
 
 /**
- * The fields for a new guest that is modelled on a declared one. Data, passwords, values that must
+ * The fields for a new guest that is modelled on a declared guest. Data, passwords, values that must
  * be unique, and settings that give access to the node are not copied.
  */
 public final class GuestLikeness {
@@ -46,7 +46,7 @@ public final class GuestLikeness {
           "tags",
           "timezone");
 
-  /** Returns the fields as users type them, by name. */
+  /** Returns the fields, keyed by name, with their values in the form in which users type them. */
   public static SequencedMap<String, String> of(DesiredGuest model) {
     SequencedMap<String, String> fields = new LinkedHashMap<>();
     fields.put("type", model.type().manifestName());
@@ -124,7 +124,7 @@ public final class GuestLikeness {
     return card.print();
   }
 
-  /** Returns the public keys in an entry, one on each line; empty if it has none. */
+  /** Returns the public keys in an entry, one per line; empty if the entry has no keys. */
   public static String keys(DesiredGuest guest) {
     if (guest.creation().get("ssh-public-keys") instanceof Setting.Value(String lines)) {
       return lines.strip();
@@ -134,7 +134,7 @@ public final class GuestLikeness {
         : "";
   }
 
-  /** Returns true if a field takes the keys of another guest: {@code ssh_keys=from:web-1}. */
+  /** Returns true if a field copies the SSH keys of another guest: {@code ssh_keys=from:web-1}. */
   public static boolean takesKeys(String field) {
     return field.startsWith(FROM);
   }

@@ -9,7 +9,7 @@ import pivm.engine.text.JsonTreeReader;
 import pivm.engine.text.TextEdit;
 
 /**
- * Edits the text of an image manifest and preserves the rest. All methods throw {@code
+ * Edits the text of an image manifest without touching the parts that don't change. All methods throw {@code
  * IllegalArgumentException} if the text or a field is invalid.
  */
 public final class ImageEditor {

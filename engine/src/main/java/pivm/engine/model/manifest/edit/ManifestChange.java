@@ -8,7 +8,7 @@ import java.util.TreeSet;
 import pivm.proxmox.json.Json;
 
 /**
- * A change to manifests, as data. Commands, the page, assistants and proposals in git all use this
+ * Describes a change to the manifests. Commands, the web page, assistants and git proposals all use this
  * type, so that the same change always has the same result.
  *
  * <p>Fields are written as users type them: {@code memory=2048} sets a value, {@code memory=}
@@ -72,7 +72,7 @@ public sealed interface ManifestChange {
   /**
    * Writes the current configuration of guests into their entries, and adds any missing entries.
    *
-   * @param minimal true to create new entries with only identity and sizes
+   * @param minimal true to create new entries that contain only the guest's identity and sizes
    */
   record AsItRuns(SortedSet<Integer> guests, boolean minimal) implements ManifestChange {
     public AsItRuns {
@@ -87,7 +87,7 @@ public sealed interface ManifestChange {
   /**
    * Excludes fields of guests from the comparison.
    *
-   * @param fields with the names from drift: {@code memory}, {@code net0.tag}, {@code power}
+   * @param fields named as in the drift report: {@code memory}, {@code net0.tag}, {@code power}
    */
   record Ignore(SortedSet<Integer> guests, List<String> fields) implements ManifestChange {
     public Ignore {
@@ -113,7 +113,7 @@ public sealed interface ManifestChange {
       fields = List.copyOf(fields);
     }
 
-    /** Creates the change from an entry. */
+    /** Creates the change from an image's manifest entry. */
     public static AddImage of(Json.Obj entry) {
       List<String> fields = new ArrayList<>();
       entry
@@ -149,9 +149,9 @@ public sealed interface ManifestChange {
   }
 
   /**
-   * Declares existing objects of a collection.
+   * Adds manifest entries for objects of a collection that already exist in the cluster.
    *
-   * @param collection its word: {@code storages}
+   * @param collection the collection's name: {@code storages}
    * @param update true to also change the entries that already exist
    */
   record DeclareObjects(String collection, List<Json.Obj> entries, boolean update)
@@ -162,9 +162,9 @@ public sealed interface ManifestChange {
   }
 
   /**
-   * Sets fields of an object in a collection, and adds an entry for the object if it has none.
+   * Sets fields of an object in a collection, adding an entry for the object if the manifest doesn't have one yet.
    *
-   * @param collection its word: {@code storages}
+   * @param collection the collection's name: {@code storages}
    */
   record SetObject(String collection, String id, List<String> fields) implements ManifestChange {
     public SetObject {

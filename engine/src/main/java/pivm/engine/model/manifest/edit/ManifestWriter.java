@@ -34,7 +34,7 @@ public final class ManifestWriter {
     return ManifestFormatter.layOut(ordered(entry), 1, 0);
   }
 
-  /** Escapes texts that would otherwise be read as {@code {vmid}} placeholders. */
+  /** Escapes strings that would otherwise be read as {@code {vmid}} placeholders. */
   public static Json.Obj literally(Json.Obj entry) {
     var members = new LinkedHashMap<String, Json>();
     entry.members().forEach((name, value) -> members.put(name, literally(value)));
@@ -51,7 +51,7 @@ public final class ManifestWriter {
     };
   }
 
-  /** Returns the entry with its fields in the usual order, followed by unknown ones. */
+  /** Returns the entry with its known fields in the usual order, followed by any unknown fields. */
   static Json.Obj ordered(Json.Obj entry) {
     var members = new LinkedHashMap<String, Json>();
     entry.members().keySet().stream()

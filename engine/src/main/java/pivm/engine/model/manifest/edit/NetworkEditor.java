@@ -9,7 +9,7 @@ import pivm.engine.text.JsonTreeReader;
 import pivm.engine.text.TextEdit;
 import pivm.proxmox.json.Json;
 
-/** Edits the text of the network manifest and preserves the rest. */
+/** Edits the text of the network manifest without touching the parts that don't change. */
 public final class NetworkEditor {
   private static final String NODES = "nodes";
   private static final String NAME = "iface";

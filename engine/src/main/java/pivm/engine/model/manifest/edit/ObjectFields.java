@@ -13,7 +13,7 @@ import pivm.engine.text.TextEdit;
 import pivm.proxmox.json.Json;
 
 /**
- * Edits an object in any manifest except the guest manifest, and preserves the rest of the text.
+ * Edits an object in any manifest except the guest manifest, and leaves the rest of the manifest's text unchanged.
  *
  * @param fields the fields that the object can have
  */
@@ -94,7 +94,7 @@ record ObjectFields(SchemaFields fields) {
     };
   }
 
-  /** Finds the entry of a list by the value of a field; null if not found. */
+  /** Finds the list entry in which a field has the given value; returns null if there is no such entry. */
   static @Nullable JsonTree entry(@Nullable JsonTree list, String field, String value) {
     if (list instanceof JsonTree.Arr entries) {
       for (JsonTree one : entries.elements()) {

@@ -3,7 +3,7 @@ package pivm.engine.model.manifest.edit;
 import java.util.List;
 import pivm.engine.model.manifest.schema.UpdateFields;
 
-/** Edits the text of an update manifest and preserves the rest. */
+/** Edits the text of an update manifest without touching the parts that don't change. */
 public final class UpdateEditor {
 
   /**

@@ -31,7 +31,7 @@ final class DeclaredSettings {
     return all;
   }
 
-  /** Adds a setting. If a key is declared in several places, the uppermost layer wins. */
+  /** Adds a setting. If a key is declared in several places, the value from the highest layer wins. */
   void put(String key, String shown, JsonTree value, Setting setting) {
     int height = layers.height(value);
     int before = heights.getOrDefault(key, -1);
@@ -53,7 +53,7 @@ final class DeclaredSettings {
     SortedMap<String, String> values = Setting.values(all);
     boolean blank = !(origin instanceof Origin.Existing || origin instanceof Origin.Clone);
     if (blank && type == GuestType.QEMU) {
-      // The defaults of a new VM.
+      // These are the default values for a new VM.
       values.putIfAbsent("memory", "512");
       values.putIfAbsent("cores", "1");
     }

@@ -106,7 +106,7 @@ final class EntriesReader {
   }
 
   /**
-   * Returns the guests of an entry that are already declared elsewhere. Each conflicting entry is
+   * Returns those of an entry's guests that another entry has already declared. Each conflicting entry is
    * reported once.
    */
   private List<Integer> taken(EntryRow row, Findings found) {

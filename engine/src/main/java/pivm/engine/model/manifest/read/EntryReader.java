@@ -67,7 +67,7 @@ final class EntryReader {
   /**
    * Reads the entry.
    *
-   * @param defaultStorage the storage for the first disk if the entry names none
+   * @param defaultStorage the storage for the first disk if the entry doesn't name a storage
    * @return null if it has errors
    */
   @Nullable DesiredGuest read(@Nullable String defaultStorage) {
@@ -155,7 +155,7 @@ final class EntryReader {
         || (vmid != null && keys.isThere(vmid.value().wholeNumber()));
   }
 
-  /** Returns the position of a config key's value; the start of the entry if it is not declared. */
+  /** Returns the position of a config key's value in the text, or the start of the entry if the key is not declared. */
   int place(String key) {
     return settings.place(key);
   }
@@ -348,7 +348,7 @@ final class EntryReader {
     }
   }
 
-  /** A new disk needs a size, except for the first disk, which has a default. */
+  /** Every new disk needs a size, except the first disk, which has a default size. */
   private void openSizes(Origin origin) {
     if (origin instanceof Origin.Clone || origin instanceof Origin.Existing) {
       return;

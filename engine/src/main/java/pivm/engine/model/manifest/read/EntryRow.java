@@ -14,9 +14,9 @@ import pivm.engine.model.manifest.schema.SchemaFields;
 import pivm.engine.text.JsonTree;
 
 /**
- * An entry for a single guest or a range of similar ones.
+ * An entry for a single guest or for a range of similar guests.
  *
- * @param vmids null if the entry doesn't contain any
+ * @param vmids null if the entry has no VMID
  * @param exceptions different values for individual guests of a range
  * @param without VMIDs that are excluded from the range
  */

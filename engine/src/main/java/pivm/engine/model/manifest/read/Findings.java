@@ -11,7 +11,7 @@ import pivm.engine.model.manifest.row.VmidText;
 /** Collects the errors and warnings for one file. */
 public final class Findings implements VmidText.Listener {
 
-  /** A part of the text, together with the name by which all messages refer to it. */
+  /** A section of the manifest's text, and the name that messages use for that section. */
   private record Part(int start, int end, String name) {}
 
   private final SourceText source;
@@ -31,13 +31,13 @@ public final class Findings implements VmidText.Listener {
     return source;
   }
 
-  /** Sets the subject of the findings that follow. */
+  /** Sets the subject of all findings that are added after this call. */
   public void about(String newSubject) {
     about(newSubject, newSubject);
   }
 
   /**
-   * Sets the subject of the findings that follow, for one guest in a range.
+   * Sets the subject of subsequent findings to one guest in a range.
    *
    * @param newGuest the subject of findings that only this guest has
    */
@@ -46,7 +46,7 @@ public final class Findings implements VmidText.Listener {
     guest = newGuest;
   }
 
-  /** Sets the subject of findings in a part of the text that several guests use. */
+  /** Sets the subject for findings that concern a section of the text shared by several guests. */
   void within(int start, int end, String name) {
     parts.add(new Part(start, end, name));
   }
@@ -78,7 +78,7 @@ public final class Findings implements VmidText.Listener {
     add(offset, finding(Finding.Severity.WARNING, offset, message));
   }
 
-  /** Creates a finding without adding it. */
+  /** Creates a finding without adding it to the collected findings. */
   public Finding finding(Finding.Severity severity, int offset, String message) {
     return new Finding(severity, source.place(offset), subject(offset), message);
   }
@@ -107,7 +107,7 @@ public final class Findings implements VmidText.Listener {
     return errors;
   }
 
-  /** Returns all findings in the order of the text. */
+  /** Returns all findings sorted by their position in the text. */
   List<Finding> all() {
     return found.stream()
         .sorted(

@@ -15,7 +15,7 @@ final class HaReader {
     this.findings = findings;
   }
 
-  /** Returns null if it isn't declared or isn't an object. */
+  /** Returns null if the {@code ha} field isn't declared or isn't an object. */
   @Nullable HighAvailability read(JsonTree.@Nullable Member member) {
     if (member == null) {
       return null;

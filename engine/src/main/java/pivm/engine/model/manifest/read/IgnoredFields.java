@@ -15,7 +15,7 @@ record IgnoredFields(GuestType type, KnownKeys keys, Findings findings, FieldRea
   private static final Set<String> OTHERS = Set.of("hostname", "state", "node", "pool", "ha");
 
   /**
-   * Returns the ignored fields, using a field's config key as its name where it has one.
+   * Returns the names of the ignored fields. If a field has a config key, that key is used as its name.
    *
    * @param member the list in the entry; null if it isn't declared
    */

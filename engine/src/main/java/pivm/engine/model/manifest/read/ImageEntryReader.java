@@ -17,7 +17,7 @@ final class ImageEntryReader {
   static final String VERSION = "${version}";
 
   /**
-   * Unencrypted HTTP over a network. Downloads from this machine can't be tampered with in transit.
+   * Matches unencrypted HTTP URLs, except those that point to this machine, whose traffic can't be tampered with in transit.
    */
   private static final Pattern PLAIN_HTTP =
       Pattern.compile("^http://(?!(?:localhost|127\\.[0-9.]+|\\[::1\\])(?:[:/]|$))");
@@ -102,7 +102,7 @@ final class ImageEntryReader {
     }
   }
 
-  /** A version can be a number: 13 as well as "13". */
+  /** A version can be written as a number (13) or as a string ("13"). */
   private @Nullable String version() {
     JsonTree.Member member = fields.get("version");
     return member != null && member.value() instanceof JsonTree.Num number
@@ -199,8 +199,7 @@ final class ImageEntryReader {
   }
 
   /**
-   * Returns the regular expression with the pinned version filled in, or with a regex group in
-   * place of the version.
+   * Returns the regular expression with its version placeholder replaced, either by the pinned version or by a regex group.
    */
   private @Nullable String pattern(JsonTree.Member member, @Nullable String version) {
     String text = reader.text(member);

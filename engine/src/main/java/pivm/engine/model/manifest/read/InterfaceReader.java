@@ -25,8 +25,7 @@ final class InterfaceReader {
   private static final int LONGEST = 15;
 
   /**
-   * Additional fields in Proxmox's list of interfaces. An entry may have been copied from that
-   * list.
+   * Additional fields that Proxmox returns when it lists interfaces. They are accepted because an entry may have been copied from that output.
    */
   private static final Set<String> LISTED =
       Set.of(
@@ -137,8 +136,7 @@ final class InterfaceReader {
   }
 
   /**
-   * Accepts an address with a netmask if together they match the {@code cidr} field. Proxmox prints
-   * both.
+   * Accepts separate address and netmask fields if they match the {@code cidr} field, because Proxmox prints both forms.
    */
   private void address(String suffix, String cidr) {
     JsonTree.Member member = members.get("address" + suffix);
@@ -332,7 +330,7 @@ final class InterfaceReader {
   }
 
   /**
-   * Proxmox lists this setting if the file contains it, but drops the setting when rewriting the
+   * Proxmox lists this setting if the interfaces file contains it, but drops the setting when rewriting the
    * file.
    */
   private void idle(String name, String modes) {

@@ -4,7 +4,7 @@ import java.io.IOException;
 import pivm.engine.model.manifest.schema.KnownKeys;
 
 /**
- * Information from outside the manifest that is needed to read it.
+ * External information that is needed to read a manifest.
  *
  * @param keys the config keys that a guest can have
  * @param files reads files that entries refer to, such as setup scripts

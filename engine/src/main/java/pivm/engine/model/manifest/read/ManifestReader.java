@@ -49,8 +49,7 @@ public final class ManifestReader {
   }
 
   /**
-   * Returns the findings that prevent an edited text from replacing the original: any errors, and
-   * any warnings about the edited fields.
+   * Returns the findings that prevent an edited manifest from being saved: all errors, and all warnings about the edited fields.
    */
   public static List<Finding> faults(
       ReadManifest<DesiredState> edited, ReadManifest<DesiredState> before) {

@@ -49,7 +49,7 @@ public final class MemberCheck {
   }
 
   /**
-   * Reports a single entry where a list of entries is expected.
+   * Reports an error if the file contains a single entry instead of a list of entries.
    *
    * @param list the field that a complete manifest contains
    * @param own a field that only an entry contains
@@ -63,7 +63,7 @@ public final class MemberCheck {
     return alone;
   }
 
-  /** Returns the object's members that the given field table defines. */
+  /** Returns those members of the object that are defined in the given field table. */
   public SequencedMap<String, JsonTree.Member> read(
       JsonTree.Obj object, SchemaFields fields, String prefix) {
     return read(

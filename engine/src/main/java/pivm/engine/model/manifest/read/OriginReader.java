@@ -8,7 +8,7 @@ import pivm.engine.model.manifest.Origin;
 import pivm.engine.text.JsonTree;
 import pivm.proxmox.GuestType;
 
-/** Reads {@code template}. File name rules are those of pve-storage, src/PVE/Storage.pm. */
+/** Reads {@code template}. The rules for file names come from pve-storage, src/PVE/Storage.pm. */
 final class OriginReader {
   private static final Pattern VOLUME =
       Pattern.compile("([A-Za-z][A-Za-z0-9_.-]*[A-Za-z0-9]):(vztmpl|iso|import)/(\\S+)");

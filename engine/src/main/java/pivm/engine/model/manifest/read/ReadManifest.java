@@ -12,7 +12,7 @@ import pivm.engine.text.JsonTreeReader;
 /**
  * The result of reading a manifest.
  *
- * @param value the entries without errors; defaults for settings with errors
+ * @param value the entries that have no errors; invalid settings are replaced by their defaults
  * @param findings errors and warnings, by file, in the order of the text
  * @param doubts errors that only apply if the guest doesn't exist yet; they are not in the findings
  */

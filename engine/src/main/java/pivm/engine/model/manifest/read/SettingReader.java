@@ -99,8 +99,7 @@ public final class SettingReader {
   }
 
   /**
-   * Any value is accepted for an existing guest, except that a leading sign always means a relative
-   * amount.
+   * Accepts any value for an existing guest, unless the value starts with a plus sign, which always denotes a relative amount.
    */
   private @Nullable Setting amountAsFound(String key, String problem, JsonTree value, String text) {
     if (text.startsWith("+")) {
@@ -144,7 +143,7 @@ public final class SettingReader {
     return null;
   }
 
-  /** Returns the value of {@code secret} if the object has no other member. */
+  /** Returns the value of the object's {@code secret} member, provided that it is the only member. */
   private static @Nullable JsonTree alone(JsonTree value) {
     if (!(value instanceof JsonTree.Obj object)) {
       return null;
@@ -173,7 +172,7 @@ public final class SettingReader {
     return String.join("\n", lines);
   }
 
-  /** True if each line is a public key. Existing guests may have values that aren't public keys. */
+  /** True if each line is a public key. The configuration of an existing guest may contain lines that aren't public keys. */
   private boolean publicKeys(String shown, String text, int start) {
     for (String line : text.lines().toList()) {
       String problem = PublicKey.problem(line);
@@ -200,8 +199,7 @@ public final class SettingReader {
   }
 
   /**
-   * Returns the disk with a volume name instead of its size, as in a config, so that its options
-   * can be validated.
+   * Returns the disk in config format, with a volume name in place of the size, so that the disk's options can be validated.
    */
   private static String checkable(DiskSetting disk) {
     String volume =

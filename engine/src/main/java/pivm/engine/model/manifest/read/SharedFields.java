@@ -13,8 +13,7 @@ import pivm.engine.text.JsonTree;
 import pivm.proxmox.GuestType;
 
 /**
- * Fields that several guests of a file share. {@code defaults} apply to all entries, {@code
- * profiles} only to the entries that name them.
+ * Fields that are shared by several guests in a file. The {@code defaults} apply to all entries, whereas {@code profiles} apply only to the entries that name them.
  *
  * @param storage the storage for first disks, {@code STORAGE} or {@code STORAGE:SIZE}
  */
@@ -111,7 +110,7 @@ public record SharedFields(
         return disk.bytes() == null ? disk.storage() : disk.text();
       }
     } catch (IllegalArgumentException wrong) {
-      // The message below explains this error better.
+      // This error isn't reported here, because the message below explains it better.
     }
     findings.error(
         value.start(), "defaults.storage is " + value.what() + "; write STORAGE or STORAGE:GIB");

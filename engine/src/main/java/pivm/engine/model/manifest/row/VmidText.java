@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.text.JsonTree;
 
 /**
- * Texts with placeholders for the VMID: {@code web-{vmid-400}} is {@code web-3} for guest 403, and
+ * Expands VMID placeholders in strings: {@code web-{vmid-400}} is {@code web-3} for guest 403, and
  * {@code web-{vmid-400:02}} is {@code web-03}. Two opening braces before {@code vmid} stand for one
  * literal brace.
  */
@@ -21,10 +21,10 @@ public final class VmidText {
   private static final Pattern REST =
       Pattern.compile("\\s*(?:([+-])\\s*(\\d{1,9}))?\\s*(?::0([1-9]))?\\s*\\}");
 
-  /** Is notified of placeholders and of any errors in them. */
+  /** A listener that is notified of each placeholder and of any errors in placeholders. */
   public interface Listener {
 
-    /** Called for a text that differs for each guest. */
+    /** Called when a string contains a placeholder and therefore differs from guest to guest. */
     void filled(int offset);
 
     void error(int offset, String message);
@@ -38,7 +38,7 @@ public final class VmidText {
     this.listener = listener;
   }
 
-  /** Replaces the placeholders in a value. Returns the same value if it contains none. */
+  /** Replaces the placeholders in a value. A value without placeholders is returned unchanged. */
   public JsonTree fill(JsonTree value) {
     return switch (value) {
       case JsonTree.Text text -> text(text);

@@ -14,7 +14,7 @@ public sealed interface FieldShape {
   /** The VMID of a guest, or a range. */
   record Vmids(long least, long most) implements FieldShape {}
 
-  /** Different values for individual guests of a range, by VMID. */
+  /** Overrides for individual guests in a range, keyed by VMID. */
   record Exceptions() implements FieldShape {}
 
   /** True or false; 1 and 0 are accepted too. */

@@ -8,8 +8,7 @@ import pivm.proxmox.schema.GuestKey;
 
 /**
  * The JSON Schema (2020-12) of guest manifests, for editors. It is generated from the table that
- * the manifest reader uses. The schema is stricter than the reader only about format: numbers must
- * be numbers, and names can't be repeated.
+ * the manifest reader uses. The schema is stricter than the reader only in matters of format: numbers can't be written as strings, and names can't be repeated.
  */
 public final class GuestSchema {
   private static final Json.Obj SECRET =
@@ -28,7 +27,7 @@ public final class GuestSchema {
           Json.object().build(),
           List.of("secret"));
 
-  /** Accepts any text with a VMID placeholder, because the text's final value is unknown. */
+  /** Accepts any text with a VMID placeholder, because the schema can't know what the text will expand to. */
   private static final String FILLED = "\\{vmid";
 
   private final KnownKeys keys;
@@ -117,8 +116,7 @@ public final class GuestSchema {
   }
 
   /**
-   * Returns the restrictions for one guest type: only that type's options are allowed, and the
-   * other type's fields are rejected.
+   * Returns the restrictions for one guest type: only the options of that type are allowed, and fields that belong to the other type are rejected.
    */
   private static Json.Obj only(GuestType type) {
     var properties = Json.object();

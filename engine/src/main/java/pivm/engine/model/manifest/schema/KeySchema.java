@@ -14,7 +14,7 @@ import pivm.proxmox.schema.ValueKind;
 final class KeySchema {
   private static final Json NULL = Json.Null.NULL;
 
-  /** An amount in MiB or with a unit, or a text with a VMID placeholder. */
+  /** An amount in MiB or with a unit, or a string that contains a VMID placeholder. */
   private static final String MEMORY =
       "^(current=)?[0-9]+([.][0-9]+)? *([KMGTkmgt]([iI]?[bB])?)?$|\\{vmid";
 

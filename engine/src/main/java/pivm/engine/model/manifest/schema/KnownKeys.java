@@ -50,7 +50,7 @@ public final class KnownKeys {
     return new KnownKeys(source, guests);
   }
 
-  /** True if a lookup has had to go beyond PIVM's own table. */
+  /** True if any lookup has needed information that PIVM's own table doesn't contain. */
   public boolean hasAsked() {
     return newer != null || there != null;
   }
@@ -95,7 +95,7 @@ public final class KnownKeys {
     return newer().getOrDefault(type, Set.of()).stream().sorted().toList();
   }
 
-  /** Returns all names, {@code net[n]} for numbered ones. */
+  /** Returns all key names. Numbered keys are returned in the form {@code net[n]}. */
   List<String> names(GuestType type) {
     List<String> names = new ArrayList<>();
     all(type).forEach(key -> names.add(key.pattern()));

@@ -3,11 +3,11 @@ package pivm.engine.model.manifest.schema;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/** Suggests a known name for a misspelled one. */
+/** Suggests a known name as a correction for a misspelled name. */
 public final class NearestName {
   private NearestName() {}
 
-  /** Returns {@code ; did you mean NAME?}, or an empty text if no name is similar. */
+  /** Returns {@code ; did you mean NAME?}, or an empty string if no name is similar. */
   public static String hint(String written, Iterable<String> names) {
     String name = find(written, names);
     return name == null ? "" : "; did you mean " + name + "?";

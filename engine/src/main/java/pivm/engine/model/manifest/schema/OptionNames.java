@@ -38,8 +38,7 @@ public final class OptionNames {
   }
 
   /**
-   * Returns the reason why a key does not belong in options, even if Proxmox knows it; null if the
-   * key belongs there.
+   * Returns the reason why a key isn't allowed in {@code options} even though Proxmox may know the key; null if the key is allowed.
    */
   public @Nullable String misplaced(String name) {
     String refused = REFUSED.get(name);

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.schema.KeyNumber;
 
-/** The fields of an object. These tables drive reading, writing and the published JSON Schema. */
+/** The fields of an object. These tables are used to read and write manifests, and to generate the published JSON Schema. */
 public final class SchemaFields {
   private static final Set<GuestType> BOTH = EnumSet.allOf(GuestType.class);
   private static final Set<GuestType> VM = EnumSet.of(GuestType.QEMU);
@@ -248,7 +248,7 @@ public final class SchemaFields {
             "Overrides for individual guests in a range, by VMID; null skips a VMID");
   }
 
-  /** Adds a field that belongs to an object other than a guest. */
+  /** Adds a field for a manifest object that isn't a guest. */
   public SchemaFields plain(String name, FieldShape shape, boolean nullable, String description) {
     return add(new SchemaField(name, shape, BOTH, nullable, description));
   }
