@@ -130,7 +130,7 @@ class TokenThatOnlyLooksTest {
     }
     InProcess.Result planned = run("gitops", "run", "--once");
     assertThat(planned.out())
-        .contains("proxmox.lookToken can read less", "PVEAuditor")
+        .contains("proxmox.lookToken has fewer read permissions", "PVEAuditor")
         .doesNotContainPattern(Numbers.alone(100));
   }
 

@@ -213,7 +213,7 @@ final class ClusterParts {
           ExitCode.BAD_MANIFEST,
           List.of(
               "rails.maintenanceWindow: " + wrong.getMessage() + ".",
-              "It is set in variables.json."),
+              "Correct this setting in variables.json."),
           wrong);
     }
   }

@@ -80,7 +80,7 @@ public final class DeclaredResources {
                 + " manifest "
                 + kind.path()
                 + " in this folder or its subfolders.",
-            "Select a manifest in another location with --manifest; "
+            "To use a manifest in another location, pass --manifest; "
                 + kind.docs()
                 + " describes the format."),
         null);

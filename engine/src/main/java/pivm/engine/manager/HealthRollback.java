@@ -127,7 +127,7 @@ final class HealthRollback {
     return (node, vmid, script) -> {
       if (!rights.has("/vms/" + vmid, "VM.Console")) {
         throw new ContainerShell.Unavailable(
-            "running a command in it needs VM.Console on /vms/" + vmid);
+            "running a command in the guest requires VM.Console on /vms/" + vmid);
       }
       return shell.run(node, vmid, script);
     };
@@ -164,7 +164,7 @@ final class HealthRollback {
       if (shutDown.contains(guest.vmid())) {
         site.remark(
             guest.subject()
-                + " wasn't checked after its change, because the cluster was shut down. Check it after pivm cluster start: pivm health");
+                + " wasn't checked after its change, because the cluster was shut down. Once you have run pivm cluster start, check the guest with: pivm health");
       } else if (now.fails() && !tooOld) {
         ill.add(guest);
         site.remark(
@@ -175,7 +175,7 @@ final class HealthRollback {
       } else {
         unseen.add(guest.vmid());
         site.remark(
-            "It is unknown whether "
+            "PIVM can't tell whether "
                 + guest.subject()
                 + " works after the change"
                 + (tooOld ? ". Check it yourself: " : ", and will be checked again: ")

@@ -74,7 +74,7 @@ final class ImageFinder {
                   + word
                   + " for a "
                   + (type == GuestType.LXC ? "container" : "VM")
-                  + " on any storage or for download"
+                  + " on any storage, and none can be downloaded"
                   + (near == null ? "." : "; did you mean " + near + "?"),
               type == GuestType.LXC
                   ? "To list Proxmox's templates: pveam available; to refresh the list: pveam"

@@ -63,7 +63,7 @@ final class ManifestEdits {
               "The guests were changed, but a manifest can't be written: "
                   + SafeFile.why(unwritable)
                   + ". The next apply would repeat the changes that were just undone.",
-              "Once that is fixed, run the same command again to change the manifest."),
+              "Once the manifest is writable, run the same command again to update it."),
           unwritable);
     }
   }

@@ -82,7 +82,7 @@ public final class ManifestTexts {
     this(
         site,
         _ -> {
-          throw new IllegalStateException("this change needs the cluster");
+          throw new IllegalStateException("this change needs a connection to the cluster");
         });
   }
 
@@ -181,7 +181,7 @@ public final class ManifestTexts {
             "Guest " + vmid + " is not in any manifest.",
             "Import it first: pivm import "
                 + vmid
-                + "; to change it once: pivm guest set "
+                + "; or, to make a one-off change: pivm guest set "
                 + vmid
                 + " FIELD=VALUE --direct");
       }
@@ -273,7 +273,7 @@ public final class ManifestTexts {
       if (guest == null) {
         throw refused(
             ExitCode.WRONG_USAGE,
-            "Guest " + vmid + " is not in any manifest, so it is not compared.",
+            "Guest " + vmid + " is not in any manifest, so there is nothing to compare it with.",
             "");
       }
       var ignored = new TreeSet<>(guest.ignored());

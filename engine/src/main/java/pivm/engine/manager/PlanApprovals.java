@@ -132,7 +132,7 @@ public final class PlanApprovals {
     if (!(around.actor() instanceof Actor.Human)) {
       throw new IllegalArgumentException(
           around.actor().label()
-              + " cannot approve removing the parts of guests that their entries omit: only a person can");
+              + " cannot approve removing parts of a guest that aren't listed in its entry: only a person can");
     }
     new DeclaredStore(around.store()).takeWhole(vmids);
   }
@@ -229,7 +229,7 @@ public final class PlanApprovals {
                 "The approval to "
                     + answered.question()
                     + " has just been withdrawn, changed or used.",
-                "Nothing was changed; run it again."),
+                "Nothing was changed; run the command again."),
             null);
       }
     }
@@ -246,7 +246,7 @@ public final class PlanApprovals {
     return new PivmException(
         ExitCode.UNCONFIRMED,
         List.of(
-            "There is no open confirmation " + id + ": an id can be used once, within 15 minutes.",
+            "There is no open confirmation " + id + ": an id can only be used once, and expires after 15 minutes.",
             "Run the command without --confirm to get a new one."),
         null);
   }

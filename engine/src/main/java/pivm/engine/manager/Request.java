@@ -343,7 +343,7 @@ public sealed interface Request {
             "the reason can be at most " + LONGEST_REASON + " characters long");
       }
       if (end && !staying.shutDown().isEmpty()) {
-        throw new IllegalArgumentException("guests can't be shut down when ending maintenance");
+        throw new IllegalArgumentException("a request that ends maintenance can't also shut down guests");
       }
     }
 

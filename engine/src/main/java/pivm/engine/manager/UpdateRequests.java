@@ -157,6 +157,6 @@ record UpdateRequests(
             .toList();
     return "Another run changed "
         + String.join(", ", names)
-        + " after this one was planned, so the plan was updated.";
+        + " after this run was planned, so the plan was updated.";
   }
 }

@@ -113,7 +113,7 @@ public record BackupText(DateText dates) {
       case NOT_BACKED_UP -> "No backup, and not in any job";
       case NO_BACKUP_YET -> "No backup yet, but in a job";
       case OVERDUE -> "Last backup older than the job allows";
-      case NO_JOB -> "Not in any job, so no new backups";
+      case NO_JOB -> "Not in any job, so no new backups are made";
       case UNKNOWN -> "Not known";
       case CURRENT -> "Current";
     };

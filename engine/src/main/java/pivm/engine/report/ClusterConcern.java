@@ -33,7 +33,7 @@ public enum ClusterConcern {
       case DIFFERS -> CountedNouns.of(guests, "guest differs", "guests differ") + " from git.";
       case UNCHECKED -> CountedNouns.of(guests, "guest") + " could not be checked.";
       case UNREACHABLE, NO_QUORUM, NODE_OFFLINE, FAULTY_COMMIT, OUT_OF_SERVICE, SCHEDULED, WELL ->
-          throw new IllegalArgumentException(this + " is told in other words");
+          throw new IllegalArgumentException(this + " isn't described by a number of guests");
     };
   }
 }

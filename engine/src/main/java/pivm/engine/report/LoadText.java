@@ -170,7 +170,7 @@ public record LoadText(DateText dates, UnaryOperator<String> path) {
         + (task.id().isEmpty() ? "" : " of " + task.id())
         + " since "
         + dates.since(task.since())
-        + (more > 0 ? ", and " + more + " more that read or write disks" : "")
+        + (more > 0 ? ", and " + more + " more that read from or write to disks" : "")
         + ".";
   }
 

@@ -74,7 +74,7 @@ public final class MetricsText {
     gauge("pivm_blocked", "Changes that a safety rail blocks", plan.summary().blocked());
     gauge(
         "pivm_drift_age_seconds",
-        "Age of the oldest difference",
+        "Age of the oldest difference from the manifests",
         oldest == null ? 0 : Duration.between(oldest, now).toSeconds());
     if (run != null) {
       gauge(

@@ -223,7 +223,7 @@ final class StepRunner {
             + now.lock()
             + "\" for over "
             + context.policy().lockWait().toSeconds()
-            + " s; apply again once it is released";
+            + " s; apply again once the lock is released";
       }
       life.hasWaited();
       recorder.waiting(

@@ -127,7 +127,7 @@ class OtherRailsTest {
     World world = world().stranger(900, "theirs", "pve-01", true, 512).configure(210, "cores=2");
     assertThat(said(world.review(), Rail.FOREIGN, null))
         .isEqualTo(
-            "allowed: 1 guest is in no manifest and left alone: vm 900 on pve-01; pivm import"
+            "allowed: 1 guest is not in any manifest and won't be changed: vm 900 on pve-01; pivm import"
                 + " adopts it");
     world.policy = foreign(RailPolicy.Foreign.BLOCK);
     assertThat(world.review().runnable()).isEmpty();
@@ -341,7 +341,7 @@ class OtherRailsTest {
       world.stranger(vmid, "x", "pve-01", true, 1);
     }
     assertThat(said(world.review(), Rail.FOREIGN, null))
-        .startsWith("allowed: 7 guests are in no manifest")
+        .startsWith("allowed: 7 guests are not in any manifest")
         .contains("vm 904 on pve-01 and 2 more; pivm import adopts them");
   }
 

@@ -99,7 +99,7 @@ public record ClusterConnection(
       throw new PivmException(
           ExitCode.WRONG_USAGE,
           List.of(
-              "There is no folder " + folder + " to read the cluster file system from.",
+              "The cluster file system can't be read, because there is no folder " + folder + ".",
               "--pmxcfs expects /etc/pve on a node, or a copy of it."),
           null);
     }

@@ -74,7 +74,7 @@ final class ReadOnlyToken implements Proxmox {
         if (path.getValue().asObject().has(privilege) && !seen.has(privilege)) {
           throw new ProxmoxException.Forbidden(
               call,
-              "the token of proxmox.lookToken can read less than "
+              "the token in proxmox.lookToken has fewer read permissions than "
                   + changer
                   + ": it lacks "
                   + privilege

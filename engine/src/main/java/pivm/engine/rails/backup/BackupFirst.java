@@ -134,7 +134,7 @@ public final class BackupFirst {
       made.blocked(
           first,
           guest.subject()
-              + " was approved to be destroyed after a backup, but no backup is possible: "
+              + " may only be destroyed after a backup, according to its approval, but no backup is possible: "
               + backup.refusal()
               + "; to decide again, withdraw that approval: pivm approve");
       return;
@@ -149,7 +149,7 @@ public final class BackupFirst {
         guest.vmid()
             + " is backed up to "
             + operation.storage()
-            + " before it is destroyed, and is kept if that fails ("
+            + " before it is destroyed, and is kept if the backup fails ("
             + operation.mode()
             + " mode, "
             + backup.terms()

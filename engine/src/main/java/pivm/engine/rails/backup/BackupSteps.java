@@ -62,7 +62,7 @@ final class BackupSteps {
                 + SpelledNumbers.age(recent.age())
                 + " old, protects "
                 + vmid
-                + ", since nothing has changed"
+                + ", because nothing has changed since that backup"
                 + removalNote(recent.older()),
             new Protection(Means.RECENT_BACKUP, ""));
       }
@@ -182,7 +182,7 @@ final class BackupSteps {
                 + ", and "
                 + reason
                 + (wanted
-                    ? "; it was approved on condition of a backup"
+                    ? "; the change was only approved on condition that a backup is made first"
                     : "; add a storage for backups, or accept the risk with \"snapshot\": "
                         + "\"unavailable-accepted\" in its entry"
                         + (request.actor() instanceof Actor.Assistant

@@ -83,7 +83,7 @@ sealed interface FallbackBackup {
       // If an unused disk doesn't exist yet, it will only be detached after the backup has been
       // made.
       if (GuestDisk.isUnused(key) && (config == null || config.value(key) != null)) {
-        return key + " is not covered by any snapshot or backup; attach it first to protect it";
+        return key + " is not covered by any snapshot or backup; to protect the disk, attach it to the guest first";
       }
       for (GuestDisk disk : disks) {
         if (disk.key().equals(key) && !disk.inBackup()) {

@@ -28,7 +28,7 @@ final class ProtectedBackups {
             + there.size()
             + " protected backups of "
             + guest.vmid()
-            + ", which is the maximum for that storage; unprotect one"
+            + ", which is the maximum for that storage; remove the protection from one of them"
             + there.stream()
                 .min(Comparator.comparingLong(Storage.Volume::created))
                 .map(oldest -> ", such as " + oldest.id())

@@ -72,7 +72,7 @@ public record Evacuation(String node, List<Fate> fates) {
         obstacles.add(cause);
       } else if (fate.way() == Way.UNDECIDED) {
         obstacles.add(
-            "%s. Choose with --shutdown %d or --stay %d, or with \"immovable\" in its entry"
+            "%s. Choose what happens to the guest: pass --shutdown %d or --stay %d, or set \"immovable\" in its entry"
                 .formatted(cause, vmid, vmid));
       }
     }

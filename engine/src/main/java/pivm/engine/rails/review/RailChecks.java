@@ -342,12 +342,12 @@ public final class RailChecks {
     if (!destroyed.isEmpty()) {
       said.add(
           CountedNouns.of(destroyed.size(), "guest is", "guests are")
-              + " destroyed, and backed up first only on request");
+              + " destroyed, with no backup unless you request one");
     }
     if (without > 0) {
       said.add(
           CountedNouns.of(without, "guest is", "guests are")
-              + " changed without a snapshot or backup, as their manifest allows");
+              + " changed without a snapshot or backup, as the manifest allows");
     }
     if (!said.isEmpty()) {
       add(Rail.SNAPSHOT, without == 0 && destroyed.isEmpty(), String.join("; ", said));

@@ -126,7 +126,7 @@ public final class ExistenceRail implements RailRule {
                 + other.subject()
                 + " on "
                 + other.node()
-                + "; choose another for "
+                + "; choose another name for "
                 + step.vmid());
       }
     }
@@ -163,7 +163,7 @@ public final class ExistenceRail implements RailRule {
       if (left != null && !before.wasDestroyed(step.vmid())) {
         String what = "not free: " + left + " is left over on " + storage.id();
         return before.request().named().contains(step.vmid())
-            ? allowed(step, what + ", and stays there unused", false)
+            ? allowed(step, what + "; the volume stays there and isn't used", false)
             : Verdict.blocked(
                 Rail.DECISION,
                 step.id(),

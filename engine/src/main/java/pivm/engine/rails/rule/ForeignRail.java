@@ -22,7 +22,7 @@ public final class ForeignRail implements RailRule {
     String message =
         CountedNouns.of(foreign.size(), "guest")
             + (foreign.size() == 1 ? " is" : " are")
-            + " in no manifest and left alone: "
+            + " not in any manifest and won't be changed: "
             + some(foreign)
             + "; pivm import adopts "
             + (foreign.size() == 1 ? "it" : "them");

@@ -49,7 +49,7 @@ public final class GoneRail implements RailRule {
                 before.subject(step)
                     + " no longer exists ("
                     + trace
-                    + "), so you have to decide: "
+                    + "), so you have to decide what to do: "
                     + (backup == null ? "" : "restore it (pivm guest restore " + vmid + "), ")
                     + "re-create it empty (pivm guest recreate "
                     + vmid

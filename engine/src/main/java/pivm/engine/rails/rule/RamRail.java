@@ -92,7 +92,7 @@ public final class RamRail implements RailRule {
                     left(memory, promised - credit + bytes, policy)
                         + ", once "
                         + SpelledNumbers.memory(credit)
-                        + " are freed there")
+                        + " has been freed on that node")
                 .with(new VerdictDetail.Headroom(node))
             : Verdict.blocked(
                 Rail.RAM, step.id(), refusal(memory, promised - credit, bytes, policy));
@@ -137,7 +137,7 @@ public final class RamRail implements RailRule {
 
   private static String basis(RailPolicy policy) {
     return policy.ramBasis() == RailPolicy.RamBasis.USED
-        ? "; based only on memory in use: rails.ramBasis is used"
+        ? "; only memory in use is counted, because rails.ramBasis is set to 'used'"
         : "";
   }
 
@@ -162,9 +162,8 @@ public final class RamRail implements RailRule {
         + basis(policy)
         + "): "
         + SpelledNumbers.memory(promised)
-        + " are allocated; "
+        + " is already allocated; another "
         + SpelledNumbers.memory(after - limit)
-        + " more are needed; give the guest less memory, choose another node, or stop other guests"
-        + " there";
+        + " is needed; give the guest less memory, choose another node, or stop other guests on this node";
   }
 }

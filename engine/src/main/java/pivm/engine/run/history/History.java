@@ -117,8 +117,7 @@ public final class History {
         .map(one ->
             "container "
                 + one.operation().vmid()
-                + " was shut down to restart it, and the run ended before it started again:"
-                + " pivm resume starts it")
+                + " was shut down for a restart, but the run ended before the container was started again: pivm resume starts it")
         .toList();
   }
 

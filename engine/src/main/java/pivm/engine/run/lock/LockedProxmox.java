@@ -15,8 +15,7 @@ public final class LockedProxmox implements Proxmox {
 
   /** The error message after the lock was lost. */
   public static final String LOST =
-      "the cluster lock was lost, so another manager may be changing the cluster; this one has"
-          + " stopped";
+      "the cluster lock was lost, so another manager may be changing the cluster; this manager has stopped making changes";
 
   private final Proxmox proxmox;
   private final ClusterLock.Held lock;

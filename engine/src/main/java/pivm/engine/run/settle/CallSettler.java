@@ -142,13 +142,13 @@ public final class CallSettler {
           "guest " + operation.vmid() + " exists, but there is no record that PIVM created it");
     }
     if (judgement == Postcondition.Judgement.NOT_DONE) {
-      return new CallSettlement.NotDone("there is no task for it, and the guest is unchanged");
+      return new CallSettlement.NotDone("there is no task for the request, and the guest is unchanged");
     }
     if (!TaskTypes.of(operation).isEmpty()) {
-      return new CallSettlement.NotDone("there is no task for it on node " + flight.node());
+      return new CallSettlement.NotDone("there is no task for the request on node " + flight.node());
     }
     return TaskTypes.repeatable(operation)
-        ? new CallSettlement.NotDone("it is safe to repeat")
+        ? new CallSettlement.NotDone("the request can safely be repeated")
         : new CallSettlement.Unclear("the guest has changed, but not as requested");
   }
 

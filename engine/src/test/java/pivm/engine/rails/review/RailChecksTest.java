@@ -96,7 +96,7 @@ class RailChecksTest {
             .configure(210, "cores=2");
     assertThat(said(checks(world), Rail.SNAPSHOT))
         .isEqualTo(
-            "OPEN: 1 guest is changed without a snapshot or backup, as their manifest allows");
+            "OPEN: 1 guest is changed without a snapshot or backup, as the manifest allows");
   }
 
   @Test
@@ -104,7 +104,7 @@ class RailChecksTest {
     World world = world();
     world.step("destroy", new Operation.Destroy(LXC, 210));
     assertThat(said(checks(world), Rail.SNAPSHOT))
-        .isEqualTo("OPEN: 1 guest is destroyed, and backed up first only on request");
+        .isEqualTo("OPEN: 1 guest is destroyed, with no backup unless you request one");
   }
 
   @Test

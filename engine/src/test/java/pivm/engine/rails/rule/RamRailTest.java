@@ -43,7 +43,7 @@ class RamRailTest extends RamRailFixture {
     assertThat(said(reviewed, Rail.RAM, "210/start"))
         .startsWith("blocked: 70.0 GiB more would leave pve-01 19 % free of 100.0 GiB")
         .contains("at least 20 % must stay free")
-        .contains("10.0 GiB are allocated; 1 MiB more are needed");
+        .contains("10.0 GiB is already allocated; another 1 MiB is needed");
   }
 
   @Test
@@ -62,7 +62,7 @@ class RamRailTest extends RamRailFixture {
     world.policy = policy(20, RailPolicy.RamBasis.USED);
     ReviewedPlan reviewed = world.create(210, "pve-01", 10 * 1024).review();
     assertThat(reviewed.blocked()).isFalse();
-    assertThat(said(reviewed, Rail.RAM, "210/start")).contains("rails.ramBasis is used");
+    assertThat(said(reviewed, Rail.RAM, "210/start")).contains("rails.ramBasis is set to 'used'");
   }
 
   @Test
@@ -199,7 +199,7 @@ class RamRailTest extends RamRailFixture {
       ReviewedPlan reviewed = world.review();
       assertThat(said(reviewed, Rail.RAM, "210/start"))
           .isEqualTo(
-              "allowed: pve-01 40 % free after (at least 20 %), once 70.0 GiB are freed there");
+              "allowed: pve-01 40 % free after (at least 20 %), once 70.0 GiB has been freed on that node");
       assertThat(after(reviewed, "210/start")).containsExactly("100/stop", "210/create");
     }
   }
@@ -211,7 +211,7 @@ class RamRailTest extends RamRailFixture {
     world.step("stop", new Operation.Stop(GuestType.LXC, 100));
     assertThat(said(world.create(210, "pve-01", 60 * 1024).review(), Rail.RAM, "210/start"))
         .startsWith("blocked: 60.0 GiB more would leave pve-01 10 % free")
-        .contains("30.0 GiB are allocated; 10.0 GiB more are needed");
+        .contains("30.0 GiB is already allocated; another 10.0 GiB is needed");
   }
 
   @Test
@@ -279,7 +279,7 @@ class RamRailTest extends RamRailFixture {
     world.vm(310, "db", "pve-01", true, "memory: " + 70 * 1024);
     world.step("migrate", new Operation.Migrate(GuestType.QEMU, 310, "pve-02", true));
     ReviewedPlan reviewed = world.create(210, "pve-01", 60 * 1024).review();
-    assertThat(said(reviewed, Rail.RAM, "210/start")).endsWith("once 70.0 GiB are freed there");
+    assertThat(said(reviewed, Rail.RAM, "210/start")).endsWith("once 70.0 GiB has been freed on that node");
     assertThat(after(reviewed, "210/start")).contains("310/migrate");
   }
 
