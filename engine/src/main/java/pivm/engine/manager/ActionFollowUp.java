@@ -16,7 +16,7 @@ import pivm.engine.model.manifest.HighAvailability;
  */
 public final class ActionFollowUp {
   /**
-   * Returns the fields to change in each entry that declares a different value. The fields are
+   * For each entry that declares a different value, returns the fields to change. The fields are
    * written as a user would type them.
    */
   public static SortedMap<Integer, List<String>> fields(

@@ -5,7 +5,7 @@ import pivm.engine.run.RunResumer;
 import pivm.engine.run.follow.StopSignal;
 import pivm.engine.run.progress.RunEvent;
 
-/** The client of an apply: it shows the plan, asks the questions and follows the run. */
+/** The client on whose behalf a plan is applied. It shows the plan, asks the user for approval and follows the run. */
 public interface ApplyClient {
 
   /** Reports the results of steps that an earlier run had left in progress. */
@@ -15,7 +15,7 @@ public interface ApplyClient {
   PlanDecision decide(Proposal proposal) throws InterruptedException;
 
   /**
-   * True if guests are backed up before they are destroyed, even if questions are answered by id.
+   * True if guests are backed up before they are destroyed, even if the user approves their destruction with a confirmation id.
    */
   default boolean backsUpFirst() {
     return false;
@@ -31,7 +31,7 @@ public interface ApplyClient {
    */
   Following follow(StopSignal stop);
 
-  /** Follows a run until it is closed. */
+  /** Follows the progress of a run until this object is closed. */
   interface Following extends AutoCloseable {
     void on(RunEvent event);
 

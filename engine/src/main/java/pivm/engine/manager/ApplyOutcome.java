@@ -19,7 +19,7 @@ import pivm.engine.run.progress.StepResult;
 public record ApplyOutcome(
     Proposal proposal, @Nullable RunResult run, @Nullable PlanningResult left) {
 
-  /** Returns the guests for which all steps succeeded, even if others failed. */
+  /** Returns the guests for which all steps succeeded, even if steps for other guests failed. */
   public SortedSet<Integer> wellDone(SortedSet<Integer> guests) {
     var well = new TreeSet<Integer>();
     if (run != null) {

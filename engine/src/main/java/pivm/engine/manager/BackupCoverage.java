@@ -16,7 +16,7 @@ import pivm.engine.store.Store;
 import pivm.proxmox.Proxmox;
 import pivm.proxmox.ProxmoxException;
 
-/** Combines backup jobs, backups and rehearsals, for all interfaces. */
+/** Combines backup jobs, backups and rehearsals into one status that all of PIVM's interfaces show. */
 public final class BackupCoverage {
 
   /**

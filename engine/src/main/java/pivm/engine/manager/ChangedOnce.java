@@ -19,7 +19,7 @@ import pivm.engine.model.manifest.read.ReadManifest;
 import pivm.engine.model.manifest.schema.KnownKeys;
 
 /**
- * Creates a temporary entry for a guest that isn't in any manifest, to change some of its fields.
+ * Creates a temporary manifest entry, so that PIVM can change some fields of a guest that isn't in any manifest.
  * The same entry is used to check the result.
  */
 final class ChangedOnce {

@@ -74,10 +74,10 @@ public final class ClusterManager implements AutoCloseable {
   }
 
   /**
-   * Resolves words to guests. A word can be a VMID, a range, a name, {@code tag:NAME}, {@code
+   * Finds the guests that the terms select. A term can be a VMID, a range, a name, {@code tag:NAME}, {@code
    * pool:NAME}, {@code vlan:20}, an address, or a comma-separated list of these.
    *
-   * @throws PivmException if a word matches no guest, or a name matches several
+   * @throws PivmException if a term matches no guest, or a name matches several
    */
   public SortedSet<Integer> guests(List<String> all) {
     List<String> words =
@@ -125,7 +125,7 @@ public final class ClusterManager implements AutoCloseable {
     return new UndoTarget(around().store()).of(words, this::guests);
   }
 
-  /** Returns the runs that were undone completely since a point in time, each with its undo. */
+  /** Returns the runs that were fully undone since a given time, each with the run that undid it. */
   public SortedMap<String, String> undoneSince(Instant since) {
     return new UndoTarget(around().store()).undoneSince(since);
   }
@@ -160,8 +160,7 @@ public final class ClusterManager implements AutoCloseable {
   }
 
   /**
-   * This variant reads the answers later, because PIVM only knows where the answers are stored
-   * after the cluster has responded.
+   * This variant reads the answers later: until the cluster has responded, PIVM doesn't know where they are stored.
    */
   private Proposal plan(
       Request request, Supplier<PlanApprovals> answers, @Nullable EarlierObservation earlier)
@@ -186,18 +185,16 @@ public final class ClusterManager implements AutoCloseable {
   }
 
   /**
-   * True if guests that a run changed still have to be checked, because the run was killed or the
-   * guests couldn't be read.
+   * True if a run's changed guests still need a health check, because the run was killed or their state couldn't be read.
    */
   public static boolean isUnsettled(Store store) {
     return !HealthWatch.of(store).isEmpty();
   }
 
   /**
-   * Applies the parts of a request that the client permits and that either need no approval or have
-   * been approved.
+   * Applies part or all of a request. A change is made if the client permits it, and if it is approved or needs no approval.
    *
-   * @param ids of questions that this call answers
+   * @param ids the ids of the questions that this call answers
    */
   public ApplyOutcome apply(Request request, List<String> ids, ApplyClient face)
       throws InterruptedException {
@@ -279,8 +276,7 @@ public final class ClusterManager implements AutoCloseable {
   }
 
   /**
-   * Lists the containers that were shut down for a restart and that no current run is going to
-   * start again.
+   * Lists the containers that were shut down for a restart, unless a run in progress is going to start them again.
    */
   public List<String> openRestarts() {
     List<String> open = new History(around().store()).openRestarts();

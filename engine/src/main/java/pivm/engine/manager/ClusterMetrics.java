@@ -13,7 +13,7 @@ import pivm.engine.run.history.JournalRecord;
 import pivm.engine.run.history.Run;
 import pivm.engine.store.Store;
 
-/** The metrics of a cluster for Prometheus. They contain only numbers, not the names of guests. */
+/** A cluster's Prometheus metrics. The metrics contain only numbers, not the names of guests. */
 public final class ClusterMetrics {
 
   /**

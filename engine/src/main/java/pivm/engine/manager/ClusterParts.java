@@ -189,7 +189,7 @@ final class ClusterParts {
     return holder == null ? around.store().holder() : holder;
   }
 
-  /** Manifests from a repository can only use secrets that the cluster's own settings allow. */
+  /** Manifests from a git repository can only use a secret if the cluster's own settings allow it. */
   private static SecretSource secrets(Workspace site, Store store) {
     var source =
         new SecretSource(site.environment(), site.directory()).with(() -> ClusterKey.read(store));
@@ -259,7 +259,7 @@ final class ClusterParts {
   }
 
   /**
-   * Returns the planners and workers for all kinds other than guests.
+   * Returns the planners and workers for all kinds of resources other than guests.
    *
    * @throws IllegalArgumentException if a kind can't be planned
    */
@@ -290,8 +290,7 @@ final class ClusterParts {
   }
 
   /**
-   * Returns the context for a request's run. If a run updates both guests and nodes, that whole
-   * update is resumed after a restart.
+   * Returns the context for a request's run. If a run updates both guests and nodes, both parts of the update are resumed after a node restarts.
    */
   PipelineContext around(Request request) {
     if (request.urgent()) {

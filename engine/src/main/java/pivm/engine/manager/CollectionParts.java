@@ -17,7 +17,7 @@ import pivm.engine.workspace.ManifestFile;
 import pivm.engine.workspace.Workspace;
 import pivm.proxmox.Proxmox;
 
-/** Creates the parts that compare and change the objects of collections. */
+/** Creates the components that compare and change objects in collections, such as storages and pools. */
 record CollectionParts(Workspace site, Proxmox proxmox, SecretReader secrets) {
   private static final DesiredState NO_GUESTS = new DesiredState(List.of());
 
@@ -42,8 +42,7 @@ record CollectionParts(Workspace site, Proxmox proxmox, SecretReader secrets) {
   }
 
   /**
-   * Compares only the backup jobs that are named in the entries of the requested guests. This is
-   * used for requests that cover guests but not jobs. Returns null if the guests' entries don't
+   * Compares only the backup jobs that are named in the entries of the requested guests. This comparison is used when a request covers guests but not backup jobs. Returns null if the guests' entries don't
    * name any backup jobs.
    */
   @Nullable KindObserver jobsOfGuests(Request.Reconcile request, DeclaredResources declared) {

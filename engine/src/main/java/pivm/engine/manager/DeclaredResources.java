@@ -104,7 +104,7 @@ public final class DeclaredResources {
     return of(ResourceKinds.GUESTS);
   }
 
-  /** Returns the entries of the guests, with the groups that their update manifest declares. */
+  /** Returns the guests' manifest entries, together with the groups declared in the container update manifest. */
   synchronized GuestRelations relations() {
     GuestRelations read = relations;
     if (read == null) {
@@ -119,7 +119,7 @@ public final class DeclaredResources {
     try {
       return new GuestRelations(entries, of(ResourceKinds.CONTAINER_UPDATES).groups());
     } catch (PivmException unreadable) {
-      // In an update of nodes, --updates names their manifest instead.
+      // When nodes are updated, --updates names the node update manifest, not the container one.
       if (site.option("--updates") == null) {
         site.remark("warning: declared groups are ignored: " + unreadable.lines().getFirst());
       }
@@ -136,7 +136,7 @@ public final class DeclaredResources {
     ResourceKinds.ALL.forEach(this::of);
   }
 
-  /** Checks the manifests that plans don't use, and reports their errors as warnings. */
+  /** Checks the manifests that aren't used for planning, and reports their errors as warnings. */
   public void warnOfOthers() {
     for (ResourceKind<?> kind : ResourceKinds.ALL) {
       if (!kind.planned()) {

@@ -17,7 +17,7 @@ import pivm.engine.workspace.FileEdits;
 import pivm.engine.workspace.Workspace;
 
 /**
- * Edited texts of manifests. The edited texts are checked before they are written to their files.
+ * Holds the edited text of each manifest. Each text is checked before it is written to its file.
  */
 final class EditedTexts {
   /** The text of a manifest that declares nothing. */
@@ -53,7 +53,7 @@ final class EditedTexts {
    * Edits a manifest.
    *
    * @param empty the text of a manifest of its kind that declares nothing
-   * @param check null if the change needs none
+   * @param check null if the change doesn't have to be checked
    */
   void edit(Path file, String empty, UnaryOperator<String> edit, @Nullable Check check)
       throws IOException {
@@ -106,7 +106,7 @@ final class EditedTexts {
   /**
    * Writes each edited text to its file, unless the file already has that content.
    *
-   * @throws PivmException if one of them has an error; nothing is written then
+   * @throws PivmException if any text has an error, in which case nothing is written
    */
   FileEdits write() throws IOException {
     var files = new FileEdits();

@@ -12,14 +12,14 @@ import pivm.engine.run.lock.ClusterLock;
 import pivm.engine.run.progress.RunResult;
 import pivm.engine.store.Store;
 
-/** A run that changes a cluster while a client follows it and can stop it. */
+/** A run that changes a cluster. A client follows the run's progress and can stop it. */
 record FollowedRun(PlanApplier application, ApplyClient face, @Nullable String commit)
     implements AutoCloseable {
 
   /**
    * Makes sure that no other process on this machine is changing the cluster.
    *
-   * @throws PivmException if another run does
+   * @throws PivmException if another run is changing it
    */
   static FollowedRun begin(PipelineContext around, ApplyClient face, @Nullable String commit) {
     try {

@@ -11,7 +11,7 @@ import pivm.engine.store.Store;
 /**
  * Records which repository a cluster follows, so that all of the cluster's managers can look it up.
  *
- * @param notice for managers on other machines; null on a node, whose managers share the store
+ * @param notice informs managers on other machines; null on a node, because managers on nodes share the store
  */
 record FollowedSources(Store store, @Nullable SourceNotice notice) {
 
@@ -21,7 +21,7 @@ record FollowedSources(Store store, @Nullable SourceNotice notice) {
   }
 
   /**
-   * Sets the repository that the cluster follows; null for none.
+   * Sets the repository that the cluster follows. Pass null to stop following one.
    *
    * @return true if all managers can see it
    */

@@ -21,7 +21,7 @@ public record GitSource(
   private static final String DOCUMENT = "source";
 
   /**
-   * A pause for manual changes.
+   * A period during which commits aren't applied, so that users can make manual changes.
    *
    * @param until {@link Instant#MAX} if a user has to end it
    */
@@ -38,8 +38,7 @@ public record GitSource(
   }
 
   /**
-   * Returns the commit whose manifests a workspace reads, or null if the workspace isn't one of the
-   * agent's copies. Each copy is named after its commit.
+   * Returns the commit whose manifests a workspace reads, or null if the workspace isn't one of the git agent's copies of the repository. Each copy is named after its commit.
    */
   static @Nullable String commitOf(Workspace site) {
     String id = String.valueOf(site.directory().getFileName()).replaceFirst("-.*", "");

@@ -25,7 +25,7 @@ public record GuestSearch(ClusterManager manager) {
   /**
    * The guests that were found.
    *
-   * @param aspect null if none was requested, and no word is about networks
+   * @param aspect null if no aspect was requested and no search term refers to a network
    */
   public record Listing(GuestFinder.Found found, @Nullable GuestAspect aspect) {
     /** Returns the guests in the sort order that the aspect defines. */
@@ -60,7 +60,7 @@ public record GuestSearch(ClusterManager manager) {
   }
 
   /**
-   * Replaces a {@link NetworkQuery} with the VMIDs of its guests; returns other words unchanged.
+   * Replaces a {@link NetworkQuery} with the VMIDs of the guests that it matches; returns other search terms unchanged.
    *
    * @throws PivmException if it matches no guest
    */

@@ -61,7 +61,7 @@ final class HealthRollback {
     this.power = power;
   }
 
-  /** Checks the guests in a plan before the run, and records the healthy ones. */
+  /** Checks the guests in a plan before the run, and records which of them are healthy. */
   void before(Proposal agreed) throws InterruptedException {
     PlanningResult planned = agreed.planned();
     DesiredState declared = planned.desired();
@@ -133,7 +133,7 @@ final class HealthRollback {
     };
   }
 
-  /** Checks the recorded guests after their run has ended or was interrupted. */
+  /** After a run has ended or been interrupted, checks the guests that were recorded as healthy before it. */
   void after(Runner runner) throws InterruptedException {
     for (HealthWatch watch : HealthWatch.of(around.store())) {
       after(watch, runner);
@@ -150,9 +150,9 @@ final class HealthRollback {
     Instant since = end == null ? around.time().now() : end.at();
     Inventory seen = around.observer().observe(ObservationRequest.of(new TreeSet<>()));
     SortedMap<Integer, HealthDiagnosis> found = patients(seen).after(watch.health(), since);
-    // After an old run, many other things may have changed.
+    // If the run was long ago, many other things may have changed since.
     boolean tooOld = watch.since().plus(LONGEST).isBefore(around.time().now());
-    // Read after the checks, since a shutdown may have started during them.
+    // Read this after the health checks, because a cluster shutdown may have started while they ran.
     Set<Integer> shutDown = power.stopped();
     var unseen = new TreeSet<Integer>();
     var ill = new ArrayList<HealthWatch.Guest>();
@@ -189,7 +189,7 @@ final class HealthRollback {
   }
 
   /**
-   * Returns guests whose rollback was interrupted or waits for the maintenance window. These
+   * Returns guests whose rollback was interrupted or is waiting for the maintenance window. These
    * rollbacks are continued later.
    */
   private List<HealthWatch.Guest> back(String run, List<HealthWatch.Guest> ill, Runner runner)

@@ -18,7 +18,7 @@ import pivm.engine.store.Store;
 import pivm.proxmox.json.Json;
 
 /**
- * The guests to check after a run, because they were healthy before it. These guests stay on record
+ * The guests that were healthy before a run and must be checked again afterwards. These guests stay on record
  * until the check is complete, so that an interruption doesn't prevent the rollback.
  *
  * @param plan the id of the run's plan

@@ -46,7 +46,7 @@ final class ImageFinder {
   }
 
   /**
-   * Finds an image on a storage. If there is none, finds one that can be downloaded from Proxmox's
+   * Finds an image on a storage. If no storage has it, looks for an image that can be downloaded from Proxmox's
    * list of container templates or from the distribution.
    *
    * @param word the beginning of its file name, or the whole volume id
@@ -168,7 +168,7 @@ final class ImageFinder {
         usual + ":import/" + image.file(), entry.put("type", "import").put("node", node).build());
   }
 
-  /** Selects the node that will download an image if no node has that image yet. */
+  /** Selects the node on which to download an image that no node has yet. */
   private static String roomiest(Inventory inventory) {
     List<Node> online = new ArrayList<>(inventory.nodes().values());
     online.removeIf(node -> !node.online());

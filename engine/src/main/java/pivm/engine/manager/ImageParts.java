@@ -20,7 +20,7 @@ import pivm.engine.workspace.Workspace;
 import pivm.proxmox.TimeSource;
 import pivm.proxmox.command.NodeShell;
 
-/** Creates the parts that compare and download images. */
+/** Creates the components that compare and download images. */
 final class ImageParts {
   private final Workspace site;
   private final ClusterConnection connection;

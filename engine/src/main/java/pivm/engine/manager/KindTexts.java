@@ -13,7 +13,7 @@ import pivm.engine.model.settings.SettingKeys;
 import pivm.engine.workspace.ManifestFile;
 import pivm.engine.workspace.Workspace;
 
-/** Edits the manifests of kinds other than guests, for {@link ManifestTexts}. */
+/** Edits the manifests of resources other than guests on behalf of {@link ManifestTexts}. */
 final class KindTexts {
   private static final String SETTINGS = "{}\n";
 
@@ -46,7 +46,7 @@ final class KindTexts {
         text -> UpdateEditor.set(text, nodes, fields));
   }
 
-  /** Edits the manifest of a kind other than guests. */
+  /** Edits the manifest for one kind of resource other than guests. */
   void edit(ResourceKind<?> kind, String empty, UnaryOperator<String> edit) throws IOException {
     Path found = ManifestFile.of(site, kind).file();
     texts.edit(

@@ -16,8 +16,7 @@ import pivm.engine.rails.move.StayingGuests;
 import pivm.engine.report.DateText;
 
 /**
- * Predicts the effects of emptying a node or returning it to service, so that users can make their
- * choices beforehand.
+ * Predicts the effects of emptying a node or returning it to service, so that users can decide in advance what happens to the guests.
  */
 public final class MaintenanceRequests {
   private final ClusterParts parts;
@@ -45,8 +44,7 @@ public final class MaintenanceRequests {
   }
 
   /**
-   * Returns the guests that a node update can't move and for which the user hasn't made a choice
-   * yet.
+   * Returns the guests that can't be moved during a node update, unless the user has already chosen what happens to them.
    */
   public List<Evacuation.Fate> undecided(Request.UpdateHosts request) {
     HostUpdate update = hostUpdate(request);

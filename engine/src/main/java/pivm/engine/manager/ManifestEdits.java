@@ -37,7 +37,7 @@ final class ManifestEdits {
    */
   void follow(Proposal applied, @Nullable RunResult result) {
     SortedSet<Integer> left = left(applied, result);
-    // For a commit, the manifests are only a copy; changes need a proposal.
+    // When a commit is applied, the manifests are only a copy, so any edit must be proposed in git.
     boolean ofCommit = site.settings().text(GitKeys.URL) != null;
     List<EntryEdit> edits =
         applied.edits().stream().filter(edit -> !ofCommit && !left.contains(edit.vmid())).toList();

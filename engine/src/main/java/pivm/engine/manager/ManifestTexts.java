@@ -42,7 +42,7 @@ import pivm.engine.workspace.Workspace;
 import pivm.proxmox.json.Json;
 
 /**
- * The text of a folder's manifests after changes have been applied to it. All other text is
+ * The text of the manifests in a folder, with edits applied. All other text is
  * preserved, and nothing is written until {@link #write} is called.
  *
  * <p>{@link #apply} is the only way to apply a {@link ManifestChange}, whether to the folder
@@ -77,7 +77,7 @@ public final class ManifestTexts {
     this.kinds = new KindTexts(site, texts);
   }
 
-  /** Opens the manifests of a workspace for changes that don't need the cluster. */
+  /** Opens the manifests of a workspace for changes that don't need a connection to the cluster. */
   public ManifestTexts(Workspace site) throws IOException {
     this(
         site,
@@ -91,7 +91,7 @@ public final class ManifestTexts {
    * the folder at the same time.
    *
    * @return the files that were written
-   * @throws PivmException if a change is refused; nothing is written then
+   * @throws PivmException if a change is refused, in which case nothing is written
    */
   public static FileEdits write(Workspace site, Collection<? extends ManifestChange> changes)
       throws IOException {
@@ -176,7 +176,7 @@ public final class ManifestTexts {
       Path file = declaring.get(vmid);
       if (file == null) {
         throw refused(
-            // A selection that includes such a guest is a wrong argument.
+            // Selecting several guests counts as a usage error if one of them isn't declared.
             vmids.size() > 1 ? ExitCode.WRONG_USAGE : ExitCode.FAILED,
             "Guest " + vmid + " is not in any manifest.",
             "Import it first: pivm import "
@@ -318,7 +318,7 @@ public final class ManifestTexts {
   /**
    * Writes each edited text to its file, unless the file already has that content.
    *
-   * @throws PivmException if one of them has an error; nothing is written then
+   * @throws PivmException if any text has an error, in which case nothing is written
    */
   public FileEdits write() throws IOException {
     if (adoption != null) {

@@ -6,7 +6,7 @@ import pivm.engine.PivmException;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 
-/** Finds a guest that a request names. */
+/** Finds the guest that is specified in a request. */
 final class NamedGuest {
 
   /**

@@ -132,8 +132,7 @@ public record NetworkParts(
   }
 
   /**
-   * Checks other nodes by opening a new ssh connection, and checks this node by testing its
-   * connection to the network.
+   * Checks that a node is reachable. For another node, it opens a new ssh connection; for the local node, it tests the network connection.
    */
   private static ReachabilityCheck byShell(ClusterConnection connection, NodeShell shell) {
     NodeAccess here = connection.node();

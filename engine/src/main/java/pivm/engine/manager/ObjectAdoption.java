@@ -19,7 +19,7 @@ import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.json.Json;
 
 /**
- * The manifest changes that import the existing objects of collections.
+ * The manifest changes that import existing objects, such as storages and pools.
  *
  * @param unread the collections that could not be read completely
  */

@@ -4,8 +4,7 @@ import pivm.engine.store.Store;
 import pivm.proxmox.json.Json;
 
 /**
- * Keeps a record of an undo until the undo is complete and the manifests have been updated. If the
- * process was killed before it wrote the manifests, the journal alone would show a successful run.
+ * Keeps a record of an undo until the undo is complete and the manifests have been updated. The journal isn't enough: it shows a successful run even if the process was killed before it wrote the manifests.
  */
 final class OpenUndo {
   private static final String DOCUMENT = "undo";

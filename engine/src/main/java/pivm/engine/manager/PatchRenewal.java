@@ -13,7 +13,7 @@ import pivm.engine.model.plan.Step;
 import pivm.engine.observe.Observer;
 
 /**
- * Updates the plan for containers that another run has changed in the meantime. Packages that are
+ * Revises the plan if another run has changed some of its containers in the meantime. Packages that are
  * already updated are left out, and the other run's snapshot is kept.
  */
 public final class PatchRenewal implements PlanRenewal {

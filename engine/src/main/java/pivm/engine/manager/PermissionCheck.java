@@ -21,8 +21,7 @@ import pivm.engine.rails.Verdict;
 import pivm.engine.rails.review.Rails;
 
 /**
- * Checks if a user has the permissions in Proxmox for all steps of a plan. It uses the same safety
- * rail as for the manager's own permissions.
+ * Checks if a user has the Proxmox permissions that a plan's steps require. It uses the same safety rail that checks the manager's own permissions.
  */
 public final class PermissionCheck {
   private static final Set<String> LOOK =
@@ -49,7 +48,7 @@ public final class PermissionCheck {
             looking(person),
             seen.unknown(),
             seen.uses());
-    // As for a commit, the user also needs permissions for everything that is done as root.
+    // The user is treated like a commit, and so also needs permissions for everything that PIVM does as root.
     ReviewRequest judged = plan.withInventory(theirs, plan.now()).withActor(new Actor.Commit(""));
     return new PermissionCheck(
         Rails.reviewFor(judged).verdicts().stream()

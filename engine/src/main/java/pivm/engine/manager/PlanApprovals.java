@@ -22,7 +22,7 @@ import pivm.engine.rails.review.Rails;
 import pivm.engine.workspace.Workspace;
 
 /**
- * Handles the answers to plans for all interfaces. It stores the questions, records approvals and
+ * Handles users' answers to the questions about a plan, whichever interface they come from. It stores the questions, records approvals and
  * declines, and passes these answers to the review. When the run starts, it marks the approvals as
  * used.
  */
@@ -76,8 +76,7 @@ public final class PlanApprovals {
   }
 
   /**
-   * Approves a plan exactly as it was shown; the approval applies to the plan's next run. The
-   * approval also covers any permanent permissions in the manifests that the plan relies on.
+   * Approves a plan exactly as it was shown; the approval applies to the plan's next run. If the plan relies on permanent permissions in the manifests, the approval covers those permissions too.
    *
    * @param answers must include the questions for which a guest's name is typed; all others are
    *     approved by this call
@@ -124,7 +123,7 @@ public final class PlanApprovals {
   }
 
   /**
-   * Approves removing the parts of guests that their entries omit, now and in the future.
+   * Allows PIVM to remove any part of these guests that isn't listed in their entries, now and in future runs.
    *
    * @throws IllegalArgumentException if the actor is not a person
    */
@@ -190,13 +189,13 @@ public final class PlanApprovals {
   }
 
   /**
-   * Returns the answers and holds used to review a plan.
+   * Returns the answers and holds that are taken into account when a plan is reviewed.
    *
    * @param named guests that the request itself names
    */
   Pipeline.ReviewInput with(SortedSet<Integer> named) {
     var given = new ArrayList<Answer>();
-    // The ids don't apply to the plan that verifies the result.
+    // Once the confirmation ids are used, they don't apply to the follow-up plan that verifies the result.
     for (String id : used ? List.<String>of() : ids) {
       Question asked = store.find(id);
       if (asked == null) {
@@ -214,8 +213,7 @@ public final class PlanApprovals {
   }
 
   /**
-   * Approvals are not marked as used until just before the run starts. The wait for the run can
-   * take hours, and users may change their minds in that time.
+   * Approvals are not marked as used until just before the run starts. The run may not start for hours, and users may change their minds in that time.
    */
   void use(PlanningResult planned) {
     List<Answer> now = store.approvals();
@@ -252,7 +250,7 @@ public final class PlanApprovals {
   }
 
   /**
-   * Withdraws approvals of users who have lost their permissions in Proxmox. Days may pass between
+   * Withdraws approvals given by users who have lost their permissions in Proxmox. Days may pass between
    * an approval and the run.
    *
    * @return true if any were withdrawn, which changes the plan

@@ -13,7 +13,7 @@ public sealed interface PlanDecision {
   /**
    * Runs the plan.
    *
-   * @param answers to its questions; those for the maintenance window are stored until then
+   * @param answers the answers to the plan's questions; answers for the maintenance window are stored until it opens
    * @param leftOut ids of steps to exclude; the rest is reviewed without them
    */
   record Run(List<Answer> answers, SortedSet<String> leftOut) implements PlanDecision {
@@ -32,7 +32,7 @@ public sealed interface PlanDecision {
       return answers.stream().filter(one -> !one.inWindow() && !one.isDecline()).toList();
     }
 
-    /** Returns the questions about restarts that are approved for the next maintenance window. */
+    /** Returns the restart questions that the user has approved for the next maintenance window. */
     public List<Question> forWindow() {
       return answers.stream().filter(Answer::inWindow).map(Answer::question).toList();
     }

@@ -13,8 +13,7 @@ import pivm.engine.workspace.Workspace;
 import pivm.proxmox.json.Json;
 
 /**
- * A plan that is stored by its id until it is applied or expires. Users, timers and git create
- * plans with a {@link Request}, which is planned again when it is approved or applied. Assistants
+ * A plan that is stored by its id until it is applied or expires. Users, timers and git create plans from a {@link Request}. The request is planned again when the plan is approved or applied. Assistants
  * request tasks and manifest changes, and PIVM plans these using a copy of the manifests.
  *
  * @param asked the assistant's original request; empty for others
@@ -73,7 +72,7 @@ public record PlanRecord(
     DECLINED
   }
 
-  /** The requirement for applying an assistant's plan. */
+  /** The kind of approval that an assistant's plan needs before it can be applied. */
   public enum Needs {
     NOTHING,
     PERSON,
@@ -134,7 +133,7 @@ public record PlanRecord(
   }
 
   /**
-   * Returns the request of a person, a timer or git.
+   * Returns the request that a person, a timer or git made.
    *
    * @throws IllegalArgumentException if a later version wrote it
    */

@@ -20,22 +20,21 @@ import pivm.engine.store.Store;
 import pivm.proxmox.json.Json;
 
 /**
- * The plans for a cluster, newest last. Plans of assistants are stored separately, with their
- * state.
+ * The plans for a cluster, newest last. Assistants' plans are stored separately, together with their state.
  */
 public record PlanRecords(Store store) {
   private static final String PLANS = "plans";
   private static final String DOCUMENT = "assistant-plans";
   private static final Duration VALID = Duration.ofDays(7);
 
-  /** Limits the size: if there are too many plans, the oldest are dropped. */
+  /** Limits the number of stored plans. If there are too many, the oldest are dropped. */
   private static final int MOST = 100;
 
   private static final int SHORTEST = 6;
 
   /**
    * The start times of the plans that ran without needing approval. These times are stored
-   * separately from the plans, so that an assistant that is stuck in a loop can be detected.
+   * separately from the plans, so that PIVM can detect when an assistant is stuck in a loop.
    */
   private static final String BEGUN = "assistant-begun";
 
@@ -68,7 +67,7 @@ public record PlanRecords(Store store) {
   }
 
   /**
-   * Finds a plan made by a user, a timer or git, using its id or an unambiguous prefix; returns
+   * Looks up a plan by its id or an unambiguous prefix of the id. Only plans made by a user, a timer or git are searched. Returns
    * null if the plan has expired.
    */
   public @Nullable PlanRecord kept(String id) {
@@ -107,7 +106,7 @@ public record PlanRecords(Store store) {
   }
 
   /**
-   * Stores an assistant's plan. If the same plan already exists, it is kept with its approval.
+   * Stores an assistant's plan. If the same plan is already stored, the stored plan and its approval are kept.
    *
    * @param replaced selects open plans that the new one includes completely
    */
@@ -177,7 +176,7 @@ public record PlanRecords(Store store) {
     changeOpen(id, one -> one.needs() != needs, one -> one.judged(needs));
   }
 
-  /** Returns the person who approved each assistant's plan, keyed by run. */
+  /** For each run of an assistant's plan, returns the person who approved the plan. */
   public Map<String, String> approvers() {
     var approvers = new TreeMap<String, String>();
     all().stream()
@@ -214,11 +213,11 @@ public record PlanRecords(Store store) {
 
   /**
    * Marks a plan as running. If there are several concurrent callers, only one succeeds, so that
-   * nothing is done twice. It fails if the same plan has since been requested again, because the
+   * nothing is done twice. The call also fails if the same plan has since been requested again, because the
    * approval was for the first request.
    *
    * @param judged the plan as it was when it needed no further approval
-   * @param most the number of plans that may start in an hour without a person
+   * @param most the number of plans that may start in an hour without a person's approval
    */
   public boolean begin(PlanRecord judged, int most, Instant now) {
     return (judged.approved() || counted(BEGUN, most, now))
@@ -269,7 +268,7 @@ public record PlanRecords(Store store) {
                 : one);
   }
 
-  /** Changes a plan that is still open; returns false if it isn't. */
+  /** Updates a plan if it is still open; otherwise returns false. */
   private boolean changeOpen(
       String id, Predicate<PlanRecord> which, UnaryOperator<PlanRecord> change) {
     var changed = new AtomicBoolean();

@@ -93,7 +93,7 @@ record RecoveryRequests(
     if (options.as() == null && options.node() == null) {
       return inPlace(request, named, saved, answers);
     }
-    // Naming a free VMID has the backups on all nodes listed.
+    // Including a free VMID in the observation makes the observer list the backups on all nodes.
     Integer given = options.newVmid();
     int copy =
         given != null

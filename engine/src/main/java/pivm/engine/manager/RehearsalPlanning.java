@@ -41,13 +41,12 @@ import pivm.engine.rails.backup.KnownBackups;
 import pivm.engine.workspace.Workspace;
 import pivm.proxmox.GuestType;
 
-/** Reads the data that a rehearsal needs, and plans it. */
+/** Plans a rehearsal after reading the data that it needs. */
 public record RehearsalPlanning(
     PipelineContext around, DesiredState desired, RehearsalSettings settings) {
 
   /**
-   * Guests that were rehearsed within this period count towards the requested share, since every
-   * node may run its own timer.
+   * Guests that were rehearsed within this period count towards the requested percentage of guests, because each node may run its own rehearsal timer.
    */
   private static final Duration LATELY = Duration.ofHours(12);
 
@@ -88,7 +87,7 @@ public record RehearsalPlanning(
     return proposal(request, planner, planner.plan(vmids, most, named), List.of());
   }
 
-  /** Plans a trial of another plan's changes. */
+  /** Plans a trial that tests another plan's changes on copies of the guests. */
   public Proposal plan(Request.TryOut request, PlanningResult changes) throws InterruptedException {
     Inventory seen = changes.inventory();
     var upgraded = new TreeSet<Integer>();
@@ -106,8 +105,7 @@ public record RehearsalPlanning(
   }
 
   /**
-   * Ensures that each container is only upgraded after the same upgrade has succeeded on a copy of
-   * it.
+   * Ensures that each container is only upgraded after the same upgrade has succeeded on a copy of that container.
    */
   public Plan triedFirst(Plan updates, Inventory seen) {
     var trials = new TreeMap<Integer, RehearsalOperation.Trial>();

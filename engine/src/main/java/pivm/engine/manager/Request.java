@@ -121,7 +121,7 @@ public sealed interface Request {
     }
 
     /**
-     * True if the request is only for a kind that is never applied by default. In this case {@code
+     * True if the request only covers a kind of resource that isn't applied by default. In this case {@code
      * --manifest} names the manifest of that kind, and guests are not read.
      */
     boolean alone() {
@@ -155,7 +155,7 @@ public sealed interface Request {
       return new Reconcile(new TreeSet<>(ResourceKinds.applied()), new TreeSet<>());
     }
 
-    /** Variant for callers that can't confirm a network change. */
+    /** This variant is for callers that can't confirm a network change. */
     public static Reconcile unattended(
         SortedSet<ResourceKind<?>> resources, SortedSet<Integer> guests, Workspace settings) {
       return new Reconcile(resources, guests, Request.unattended(settings));
@@ -211,7 +211,7 @@ public sealed interface Request {
   }
 
   /**
-   * Tests backups on temporary copies, and removes copies left by earlier runs.
+   * Tests backups by restoring them as temporary copies, and removes any copies that earlier runs left behind.
    *
    * @param vmids selected guests; empty for all
    * @param share the percentage of these guests to test, starting with those that have waited
@@ -226,8 +226,7 @@ public sealed interface Request {
   }
 
   /**
-   * Tests the changes that the manifests require, using copies of the guests that are restored from
-   * backups.
+   * Restores copies of the guests from backups, and tests the manifests' changes on those copies.
    *
    * @param vmids selected guests; empty for all
    * @param upgrades true to upgrade the packages of containers too
@@ -295,7 +294,7 @@ public sealed interface Request {
   /**
    * Reverses a cluster shutdown.
    *
-   * @param forget true to start no guest
+   * @param forget true if no guests should be started
    */
   record StartCluster(boolean forget) implements Request {}
 
@@ -362,7 +361,7 @@ public sealed interface Request {
       this(node, NetworkOptions.DEFAULT);
     }
 
-    /** Variant for callers that can't confirm a network change. */
+    /** This variant is for callers that can't confirm a network change. */
     public static RevertNetwork unattended(String node, Workspace settings) {
       return new RevertNetwork(node, Request.unattended(settings));
     }

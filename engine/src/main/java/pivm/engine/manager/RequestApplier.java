@@ -75,8 +75,7 @@ record RequestApplier(
   }
 
   /**
-   * Leaves interrupted runs and their guests' health checks to the next run, since both can take a
-   * long time.
+   * Doesn't complete interrupted runs or check their guests' health, since both can take a long time. The next run does both.
    */
   private ApplyOutcome urgently(Request request, ApplyClient face) throws InterruptedException {
     var answers = new PlanApprovals(parts.around(request), site);

@@ -5,7 +5,7 @@ import java.io.OutputStream;
 import pivm.engine.workspace.Workspace;
 
 /**
- * An interface for other programs over standard input and output. It is loaded as a service, so
+ * An interface that other programs use over standard input and output. It is loaded as a service, so
  * that its libraries are only needed by the command that starts it.
  */
 public interface StreamServer {
@@ -13,7 +13,7 @@ public interface StreamServer {
   /**
    * Answers requests until the input ends.
    *
-   * @param version of PIVM, for the record
+   * @param version PIVM's version, which is recorded in the journal
    * @param structured true if the client also wants structured answers
    */
   void serve(Workspace site, String version, boolean structured, InputStream in, OutputStream out)

@@ -15,8 +15,7 @@ import pivm.engine.rails.Hold;
 import pivm.engine.run.progress.RunResult;
 
 /**
- * Releases guests that were on hold because of a manual start or stop, when a user resets them to
- * the declared state.
+ * Releases the hold on a manually started or stopped guest when a user resets the guest to its declared state.
  *
  * @param leftOut guests that were requested but not selected
  */

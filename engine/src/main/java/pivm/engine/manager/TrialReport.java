@@ -80,7 +80,7 @@ public record TrialReport(
     return RehearsalText.trials(results, took);
   }
 
-  /** Returns one line per guest, excluding any output from the guests themselves. */
+  /** Returns one line per guest, without any output that the guests themselves produced. */
   public List<String> lines() {
     return Stream.concat(
             results.stream()

@@ -22,7 +22,7 @@ import pivm.engine.run.history.Run;
 import pivm.engine.run.history.RunChanges;
 import pivm.engine.store.Store;
 
-/** Finds the run to undo, and the changes that can't be undone. */
+/** Finds the run to undo, and determines which of its changes can't be undone. */
 final class UndoTarget {
   private final History history;
   private final PlanRecords plans;
@@ -110,7 +110,7 @@ final class UndoTarget {
     return end != null && end.result().equals("done") && (start == null || !open.is(start.plan()));
   }
 
-  /** Returns the runs that were undone completely since a point in time, each with its undo. */
+  /** Returns the runs that were fully undone since a given time, each with the run that undid it. */
   SortedMap<String, String> undoneSince(Instant since) {
     var undone = new TreeMap<String, String>();
     for (Run run : history.latestFirst()) {
@@ -118,7 +118,7 @@ final class UndoTarget {
       if (start != null && start.at().isBefore(since)) {
         break;
       }
-      // An undo that was undone itself no longer counts.
+      // An undo no longer counts if it has itself been undone.
       Request.Undo undo = isWhole(run) && !undone.containsKey(run.id()) ? undone(run) : null;
       if (undo != null && undo.guests().isEmpty()) {
         undone.putIfAbsent(undo.run(), run.id());
@@ -127,7 +127,7 @@ final class UndoTarget {
     return undone;
   }
 
-  /** Returns a run with those that it completed, such as the parts of an interrupted undo. */
+  /** Returns a run together with the earlier runs that it completed, such as the parts of an interrupted undo. */
   private List<Run> together(Run last) {
     Request.Undo undo = undone(last);
     List<Run> runs = new ArrayList<>(List.of(last));
@@ -177,7 +177,7 @@ final class UndoTarget {
     List<UndoRemainder> remains = new ArrayList<>();
     for (Work work : changes.works()) {
       DoneToGuest guest = changes.guests().get(work.vmid());
-      // A guest that the run created is destroyed completely.
+      // If the run created the guest, the undo destroys the whole guest.
       UndoRemainder one = guest != null && guest.made() ? null : work.description().remainder();
       if (one != null && !remains.contains(one)) {
         remains.add(one);

@@ -13,7 +13,7 @@ import pivm.engine.workspace.Workspace;
 import pivm.proxmox.command.NodeCommand;
 import pivm.proxmox.command.NodeShell;
 
-/** Creates the updates of containers and hosts from a workspace's settings. */
+/** Creates the components that update containers and hosts, using a workspace's settings. */
 public final class UpdateParts {
   private static final String LOGS = "update-logs";
 
@@ -46,7 +46,7 @@ public final class UpdateParts {
 
   public static ContainerPatching containers(Workspace site, Store store, NodeShell nodes) {
     String set = site.settings().text(SettingKeys.LXC_LOGS);
-    // Root writes to this folder, and a link created by another user could lead anywhere.
+    // Root writes to this folder, so a symbolic link that another user created could redirect root's writes anywhere.
     Path logs =
         set == null ? site.trusted(site.manifests().resolve(LOGS)) : site.directory().resolve(set);
     return new ContainerPatching(nodes, store, logs, ZoneId.systemDefault());

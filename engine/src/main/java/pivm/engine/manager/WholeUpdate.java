@@ -16,10 +16,10 @@ import pivm.proxmox.GuestType;
 import pivm.proxmox.json.Json;
 
 /**
- * The update of guests and nodes in one run. Guests are upgraded first, then the nodes. Containers
+ * A combined update, which updates guests and nodes in one run. Guests are upgraded first, then the nodes. Containers
  * that weren't already restarted by a migration are restarted last.
  *
- * <p>Only its start time is stored. The results recorded for guests and nodes since that time show
+ * <p>Only the update's start time is stored. The results recorded for guests and nodes since that time show
  * what remains to be done.
  */
 public record WholeUpdate(Store store, ContainerPatching patching, HostUpdate hosts) {
@@ -66,7 +66,7 @@ public record WholeUpdate(Store store, ContainerPatching patching, HostUpdate ho
         earlier);
   }
 
-  /** Combines the plans. A guest that fails doesn't keep the nodes from being updated. */
+  /** Combines the plans. The nodes are updated even if a guest's update fails. */
   public static Plan together(Plan guests, Plan nodes) {
     Plan later = nodes.withSteps(nodes.steps().stream().map(step -> step.inStage(NODES)).toList());
     return Planner.together(List.of(guests, later)).covering(guests.coverage());

@@ -36,7 +36,7 @@ public sealed interface Actor {
    */
   record Assistant(String client) implements Actor {}
 
-  /** Parses the result of {@link #label}. A text without a type is treated as a user. */
+  /** Parses the result of {@link #label}. A label without a type prefix is treated as a user's name. */
   static Actor parse(String label) {
     int colon = label.indexOf(':');
     String detail = label.substring(colon + 1);
@@ -55,7 +55,7 @@ public sealed interface Actor {
   }
 
   /**
-   * Returns the name for users: {@code mara@pam}, {@code timer pivm-guests}, {@code mara@pam,
+   * Returns the name that is shown to users: {@code mara@pam}, {@code timer pivm-guests}, {@code mara@pam,
    * commit 9c41e7a}.
    */
   default String displayName() {
@@ -70,7 +70,7 @@ public sealed interface Actor {
     };
   }
 
-  /** Returns the name in records and JSON: {@code human:root}. */
+  /** Returns the name that is used in records and JSON: {@code human:root}. */
   default String label() {
     return switch (this) {
       case Human(String user) -> "human:" + user;

@@ -37,7 +37,7 @@ public final class AddressUse {
    */
   public record Address(String kind, String text, String segment) {}
 
-  /** A guest with an address, and its network card. */
+  /** A guest that uses an address, and the network card that has the address. */
   public record Holder(ObservedGuest guest, String card) {}
 
   private final Inventory inventory;
@@ -94,8 +94,7 @@ public final class AddressUse {
   }
 
   /**
-   * If the plan doesn't change the addresses, the addresses that the guest keeps until its next
-   * start also count.
+   * If the plan doesn't change this guest's addresses, also count the ones that it keeps until its next start.
    */
   private static SequencedMap<Address, String> held(GuestConfig config, @Nullable Config then) {
     SequencedMap<Address, String> planned = of(then);

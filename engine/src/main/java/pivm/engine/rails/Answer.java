@@ -5,8 +5,7 @@ import java.time.Instant;
 
 /**
  * A user's answer to a question about a plan. An answer for the current run expires when that run
- * ends. An advance approval is valid until it is used or withdrawn, until the plan's actions or
- * losses change, or until {@link #VALID} has passed. A decline is valid until the plan's actions
+ * ends. An advance approval is valid until it is used or withdrawn, until there is a change in what the plan would do or destroy, or until {@link #VALID} has passed. A decline is valid until the plan's actions
  * change or a user approves the plan.
  *
  * @param by the user; empty for the one who started the current run
@@ -31,11 +30,11 @@ public record Answer(Question question, When when, String by, Instant at, boolea
      * guest next restarts.
      */
     LATER,
-    /** The next run that contains the change. */
+    /** The answer applies to the next run that contains the change. */
     NEXT_RUN,
-    /** The next run during a maintenance window. */
+    /** The answer applies to the next run during a maintenance window. */
     WINDOW,
-    /** Every run, until the manifest entry changes: see {@link Question#standing}. */
+    /** The answer applies to every run until the manifest entry changes: see {@link Question#standing}. */
     STANDING,
     /** Declined. */
     NEVER
@@ -46,7 +45,7 @@ public record Answer(Question question, When when, String by, Instant at, boolea
     return inThisRun(question, When.NOW);
   }
 
-  /** Approves a question for the current run by its id. */
+  /** Uses a question's id to approve it for the current run. */
   public static Answer byId(Question question) {
     return inThisRun(question, When.NOW_BY_ID);
   }
@@ -97,7 +96,7 @@ public record Answer(Question question, When when, String by, Instant at, boolea
     return human.user();
   }
 
-  /** Returns the same approval for the next maintenance window. */
+  /** Returns a copy of this approval that applies to the next maintenance window. */
   public Answer forWindow() {
     return new Answer(question, When.WINDOW, by, at, backup);
   }
@@ -129,7 +128,7 @@ public record Answer(Question question, When when, String by, Instant at, boolea
     return !at.isAfter(now) && !at.plus(VALID).isBefore(now);
   }
 
-  /** True if this answer applies to the given question and the losses are the same. */
+  /** True if this answer applies to the given question, and what would be lost hasn't changed since the answer was given. */
   public boolean answers(Question asked) {
     return question.sameQuestion(asked) && question.content().equals(asked.content());
   }

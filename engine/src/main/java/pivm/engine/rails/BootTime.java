@@ -12,7 +12,7 @@ import java.time.Instant;
  */
 public record BootTime(Instant at, Duration uptime) {
 
-  /** The minimum tolerance when comparing two readings of a guest's start time. */
+  /** The minimum tolerance that is used to compare two readings of a guest's start time. */
   private static final Duration LEAST = Duration.ofSeconds(5);
 
   /** The maximum tolerance. */

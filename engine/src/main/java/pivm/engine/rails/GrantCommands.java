@@ -18,7 +18,7 @@ import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.TextDigest;
 
 /**
- * Generates commands that grant missing privileges on a path without removing existing ones. A role
+ * Generates commands that grant missing privileges on a path without taking away any existing privileges. A role
  * on a path replaces all inherited roles (pve-access-control, src/PVE/AccessControl.pm {@code
  * roles}), so the new role also contains the existing privileges. The commands create the role,
  * because the role {@code PIVM} only exists if set-up has run.
@@ -70,8 +70,7 @@ public record GrantCommands(
   }
 
   /**
-   * Returns the privileges needed on a path, keyed by the command option that names the user or
-   * token.
+   * Returns the privileges needed on a path. Each key is the command-line option that names the user or token who needs them.
    */
   private SequencedMap<String, SortedSet<String>> own(String path, SortedSet<String> missing) {
     var all = new LinkedHashMap<String, SortedSet<String>>();
@@ -117,7 +116,7 @@ public record GrantCommands(
     }
 
     /**
-     * True if the role grants no more than requested, either on this path or on the role's other
+     * True if the role doesn't grant more privileges than were requested, either on this path or on the role's other
      * paths.
      */
     private boolean takes(String path, SortedSet<String> asked) {

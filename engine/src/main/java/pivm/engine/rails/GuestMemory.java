@@ -36,7 +36,7 @@ public final class GuestMemory {
     return config == null ? reported(guest) : parse(config.next("memory"));
   }
 
-  /** Returns the value from the cluster's resource list if the configuration was not read. */
+  /** If the configuration was not read, returns the memory shown in the cluster's resource list. */
   private static @Nullable Long reported(ObservedGuest guest) {
     return guest.maxMemory() > 0 ? guest.maxMemory() : null;
   }

@@ -27,7 +27,7 @@ public record Hold(
     ROLLED_BACK,
     /** The guest didn't work after a change, so the change was reverted. */
     UNHEALTHY,
-    /** A person has started or stopped the guest contrary to its entry. */
+    /** A person has started or stopped the guest, so its power state differs from its manifest entry. */
     SWITCHED,
     /** A person has moved the guest or undone a run, so the guest no longer matches its entry. */
     CHANGED;
@@ -62,7 +62,7 @@ public record Hold(
     this(vmid, since, cause, reason, entry, null);
   }
 
-  /** Describes the hold in a sentence about the guest. */
+  /** Returns a sentence that tells the user about the hold on the guest. */
   public String sentence(String subject) {
     return subject
         + " is held since "
@@ -104,7 +104,7 @@ public record Hold(
         : now.isBefore(until);
   }
 
-  /** Returns a hash of everything that an entry declares, independent of its place in the file. */
+  /** Returns a hash of everything that an entry declares. The hash doesn't depend on the entry's position in the file. */
   public static String entry(DesiredGuest guest) {
     return TextDigest.of(guest.text(), 16);
   }

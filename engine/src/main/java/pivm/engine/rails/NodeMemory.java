@@ -20,7 +20,7 @@ public sealed interface NodeMemory {
   String node();
 
   /**
-   * A node with known memory.
+   * A node whose memory figures are known.
    *
    * @param used the memory in use, excluding the part that the ZFS ARC releases on demand
    * @param running memory allocated to each running guest, by VMID, without templates
@@ -109,7 +109,7 @@ public sealed interface NodeMemory {
     return new Known(name, total, Math.max(0, used - node.reclaimable()), running);
   }
 
-  /** A guest with unknown power state may be running. */
+  /** If a guest's power state is unknown, the guest may be running. */
   private static boolean countsAsRunning(ObservedGuest guest) {
     return !guest.template()
         && (guest.power() == PowerState.RUNNING || guest.power() == PowerState.UNKNOWN);

@@ -110,7 +110,7 @@ public record PendingChange(
     return known != null && PropertyString.parseLeniently(known, value).isOn("link_down");
   }
 
-  /** Describes the loss, to be followed by the guest's name; empty if there is none. */
+  /** Describes the loss in a phrase to which the caller appends the guest's name; empty if nothing is lost. */
   public String loss() {
     return losing == null ? "" : losing.verb + " " + lost;
   }
@@ -134,7 +134,7 @@ public record PendingChange(
         + String.join(",", losses.stream().map(PendingChange::key).toList());
   }
 
-  /** True if a plan's note is a warning about a loss at the next restart. */
+  /** True if a note in a plan warns that the guest will lose a device at its next restart. */
   public static boolean isWarning(String note) {
     return note.startsWith(WARNING);
   }

@@ -75,7 +75,7 @@ public record Preflight(
   }
 
   /**
-   * A backup with the guest's VMID that isn't older than the guest.
+   * A backup that has the guest's VMID and doesn't predate the guest.
    *
    * @param certain false if it may belong to an earlier guest
    */
@@ -132,7 +132,7 @@ public record Preflight(
   }
 
   /**
-   * Returns the facts for a restore that overwrites the guest. Such a restore doesn't remove
+   * Returns the facts that apply when a restore overwrites the guest. Such a restore doesn't remove
    * anything that refers to the guest.
    */
   public Preflight keepingAll() {

@@ -101,13 +101,13 @@ public final class ProjectedCluster {
     return memories.computeIfAbsent(node, name -> NodeMemory.of(inventory(), name));
   }
 
-  /** Returns the node of a step's guest at the time of the step. */
+  /** Returns the node that a step's guest will be on when the step runs. */
   public String node(Step step) {
     ProjectedGuest guest = guest(step.vmid());
     return guest == null ? step.node() : guest.node();
   }
 
-  /** Returns the name of a step's guest in messages. */
+  /** Returns the name that messages use for a step's guest. */
   public String subject(Step step) {
     if (!step.onGuest() && step.operation() instanceof Work work) {
       return work.subject();
@@ -116,12 +116,12 @@ public final class ProjectedCluster {
     return guest == null ? request.subject(step.vmid()) : guest.subject();
   }
 
-  /** Returns the memory that the steps so far allocate on a node, in bytes. */
+  /** Returns the memory that the steps reviewed so far allocate on a node, in bytes. */
   public long added(String node) {
     return added.getOrDefault(node, 0L);
   }
 
-  /** Returns the memory that the steps so far release on a node. */
+  /** Returns the memory that the steps reviewed so far release on a node. */
   public List<Freed> freed(String node) {
     return freed.getOrDefault(node, List.of());
   }
@@ -144,7 +144,7 @@ public final class ProjectedCluster {
     Long known = memory.bytes();
     long bytes = known == null ? 0 : known;
     added.merge(memory.node(), Math.max(0, bytes), Long::sum);
-    // The guest is only started for its upgrade. A later step can wait until the guest is stopped
+    // The guest is only started so that it can be upgraded. A later step can wait until the guest is stopped
     // again.
     boolean passing = step.operation() instanceof Work work && work.has(Trait.STARTS_GUEST);
     free(memory.node(), step, passing ? bytes : -bytes);

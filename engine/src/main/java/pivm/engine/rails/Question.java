@@ -11,7 +11,7 @@ import pivm.engine.model.inventory.TextDigest;
 
 /**
  * A question about a plan that only a user can answer. The questions and accepted answers are the
- * same in the terminal, on the page and for plans of assistants.
+ * same in the terminal, on the web page and for assistants' plans.
  *
  * @param id accepted by {@code --confirm}; can be used once, and expires after {@link #VALID}
  * @param subject the object's name in messages, such as {@code lxc 210 proxy-01}
@@ -38,7 +38,7 @@ public record Question(
   /** How long an id is valid. */
   public static final Duration VALID = Duration.ofMinutes(15);
 
-  /** The answer that approves a question if no data is lost. */
+  /** The word that a user types to approve an action that doesn't destroy data. */
   public static final String YES = "yes";
 
   /** The text appended to a message if a manifest's permission hasn't been approved yet. */
@@ -54,7 +54,7 @@ public record Question(
     DATA,
     /** The action is only a restart, which can be postponed while the other changes are applied. */
     RESTART,
-    /** Anything else, such as a guest that is powered off. */
+    /** Any other action, such as powering a guest off. */
     SERVICE
   }
 
@@ -115,13 +115,13 @@ public record Question(
     return loss == Loss.RESTART;
   }
 
-  /** True if the guest's name has to be typed, since its data is lost. */
+  /** True if the user has to type the guest's name, because the action would destroy the guest's data. */
   public boolean takesName() {
     return loss == Loss.DATA;
   }
 
   /**
-   * Returns the word that approves the question: the guest's name if its data is lost, otherwise
+   * Returns the word that the user must type to approve: the guest's name if its data would be lost, otherwise
    * {@link #YES}.
    */
   public String word() {

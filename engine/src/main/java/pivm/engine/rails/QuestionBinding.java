@@ -18,7 +18,7 @@ import pivm.proxmox.config.GuestConfig;
 
 /**
  * The state of a guest that an answer is bound to. If any of it changes, the answer is no longer
- * valid. Services and uptime are shown to the user but not included, because they change
+ * valid. Services and uptime are shown to the user but aren't part of this state, because they change
  * constantly.
  *
  * @param meaning hash of the guest's config, without keys that snapshots and locks add
@@ -69,8 +69,7 @@ public record QuestionBinding(
   }
 
   /**
-   * Uses the pre-flight check, whose data comes from the guest's node, unless the guest was
-   * restarted since.
+   * Prefers the data of the pre-flight check, which comes from the guest's node, unless the guest has been restarted since that check.
    */
   private static @Nullable BootTime booted(
       ObservedGuest guest, @Nullable Preflight preflight, Instant now) {
@@ -132,7 +131,7 @@ public record QuestionBinding(
     return changed;
   }
 
-  /** Describes additional losses that the user has not seen. A smaller loss doesn't matter. */
+  /** Describes anything that would now be lost but wasn't shown to the user. It doesn't matter if less would be lost than before. */
   public List<String> lostSince(QuestionBinding now) {
     List<String> more = new ArrayList<>();
     note(more, type != now.type || vmid != now.vmid, "it is another guest");
@@ -168,7 +167,7 @@ public record QuestionBinding(
         new TreeSet<>());
   }
 
-  /** Replaces the list of snapshots, for use when the snapshots were not read again. */
+  /** Replaces the list of snapshots. Use this method when a new reading doesn't include the snapshots. */
   public QuestionBinding withSnapshots(SortedSet<String> names) {
     return new QuestionBinding(
         vmid, type, name, meaning, booted, power, disks, names, protection, ha, ports);

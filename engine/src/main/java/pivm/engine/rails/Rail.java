@@ -8,12 +8,12 @@ public enum Rail {
   PLAN("plan"),
   RIGHTS("rights"),
   /**
-   * Checks that the connected token can make changes at all. In machine-readable output, this check
+   * Checks that the connected token isn't read-only. In machine-readable output, this check
    * appears as the rights rail.
    */
   TOKEN("rights"),
   /**
-   * The privilege to delete files on a storage. If this privilege is missing, other files can still
+   * Checks for the privilege to delete files on a storage. If this privilege is missing, other files can still
    * be downloaded.
    */
   FILE_RIGHTS("file-rights", true),

@@ -18,7 +18,7 @@ public interface RailRule {
     return List.of();
   }
 
-  /** Checks the plan as a whole, before any step. */
+  /** Checks the plan as a whole, before the individual steps are checked. */
   default List<Verdict> judge(ProjectedCluster start) {
     return List.of();
   }

@@ -73,7 +73,7 @@ public record ReviewRequest(
     backupTimes = Collections.unmodifiableSortedMap(new TreeMap<>(backupTimes));
   }
 
-  /** Creates a request without pre-flight checks, answers, holds and maintenance window. */
+  /** Creates a request that has no pre-flight checks, answers, holds or maintenance window. */
   public static ReviewRequest of(
       Plan plan,
       Inventory inventory,
@@ -189,8 +189,7 @@ public record ReviewRequest(
   }
 
   /**
-   * Returns the guests to back up before something is destroyed, as requested in the latest
-   * answers.
+   * Returns the guests for which the latest answers request a backup before anything is destroyed.
    */
   public SortedSet<Integer> backupsFirst() {
     var vmids = new TreeSet<Integer>();
@@ -223,7 +222,7 @@ public record ReviewRequest(
     }
   }
 
-  /** Returns the name of a guest in messages, even if the guest doesn't exist yet. */
+  /** Returns the name that messages use for a guest, even if the guest doesn't exist yet. */
   public String subject(int vmid) {
     ObservedGuest observed = inventory.guest(vmid);
     if (observed != null) {

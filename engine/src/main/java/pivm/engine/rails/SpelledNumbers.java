@@ -14,8 +14,7 @@ public final class SpelledNumbers {
   private SpelledNumbers() {}
 
   /**
-   * Formats memory: {@code 1024 MiB}, {@code 62.7 GiB}. Below 10 GiB it uses MiB, the unit of
-   * guests' memory.
+   * Formats memory: {@code 1024 MiB}, {@code 62.7 GiB}. Amounts below 10 GiB are shown in MiB, the unit in which guests' memory is configured.
    */
   public static String memory(long bytes) {
     if (Math.abs(bytes) < 10 * GIB) {
@@ -71,7 +70,7 @@ public final class SpelledNumbers {
     return passed(duration);
   }
 
-  /** Formats a duration in whole seconds, for something in progress. */
+  /** Formats the elapsed time of something that is still in progress, in whole seconds. */
   public static String passed(Duration duration) {
     if (duration.toMinutes() == 0) {
       return Math.max(0, duration.toSeconds()) + " s";

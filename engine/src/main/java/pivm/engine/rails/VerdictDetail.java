@@ -18,7 +18,7 @@ public sealed interface VerdictDetail {
   enum Means {
     RECENT_BACKUP,
     NEW_BACKUP,
-    /** The manifest accepts a change without a snapshot or backup. */
+    /** The manifest allows the guest to be changed without a snapshot or backup. */
     NONE
   }
 
@@ -34,7 +34,7 @@ public sealed interface VerdictDetail {
   record Headroom(String node) implements VerdictDetail {}
 
   /**
-   * A step on a guest that needs approval.
+   * A step that changes a guest and needs approval.
    *
    * @param remarks the consequences that the guest's line in a plan doesn't show
    * @param checks further remarks, on points that a pre-flight check covers in more detail

@@ -69,7 +69,7 @@ public record BackupText(DateText dates) {
     return gaps;
   }
 
-  /** Like {@link #gaps}, but says so explicitly if all is well. */
+  /** Like {@link #gaps}, but if there are no gaps, returns a sentence that says so. */
   public static List<String> coverage(BackupStatus status) {
     List<String> gaps = gaps(status);
     return gaps.isEmpty() && !status.guests().isEmpty()

@@ -19,9 +19,9 @@ public enum ChangeImpact {
   RECREATED(PlanSign.DESTROYS, "re-created"),
   STOPS(PlanSign.DISTURBS, "stops"),
   RESTARTS(PlanSign.DISTURBS, "restarts"),
-  /** A node that keeps running, while its guests move away. */
+  /** The node keeps running while its guests are moved to other nodes. */
   EMPTIED(PlanSign.DISTURBS, "emptied"),
-  /** A node that keeps running, while its guests move back. */
+  /** The node keeps running while its guests are moved back to it. */
   BROUGHT_BACK(PlanSign.DISTURBS, "returns"),
   ROLLED_BACK(PlanSign.DISTURBS, "rolled back"),
   CONVERTED(PlanSign.DISTURBS, "template"),

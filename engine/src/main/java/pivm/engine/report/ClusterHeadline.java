@@ -30,7 +30,7 @@ public final class ClusterHeadline {
     return number == 0 ? this : add(concern, concern.sentence(number));
   }
 
-  /** Adds the number of affected guests, and their names if there are only a few. */
+  /** Adds the number of affected guests, and also names the guests if there are only a few. */
   public ClusterHeadline addNamed(ClusterConcern concern, List<String> guests) {
     if (guests.isEmpty() || guests.size() > MOST_NAMES) {
       return add(concern, guests.size());

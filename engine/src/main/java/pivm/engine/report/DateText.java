@@ -69,7 +69,7 @@ public record DateText(ZoneId zone, Instant now, boolean exact) {
     return days > 0 && days < 7 ? local.format(WEEKDAY) + " " + local.format(HOUR) : moment(moment);
   }
 
-  /** Replaces each ISO timestamp in a message with its {@link #moment}. */
+  /** Reformats each ISO timestamp in a message with {@link #moment}. */
   String moments(String message) {
     return INSTANT.matcher(message).replaceAll(found -> moment(Instant.parse(found.group())));
   }

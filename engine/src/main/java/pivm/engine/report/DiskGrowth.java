@@ -40,7 +40,7 @@ public record DiskGrowth(ObservedGuest guest, FileSystemUse full, List<GuestDisk
   }
 
   /**
-   * Returns the requests for all full file systems.
+   * Returns a request to enlarge the disk for each file system that is full.
    *
    * @param request the command or tool to which the field is appended
    */
@@ -98,7 +98,7 @@ public record DiskGrowth(ObservedGuest guest, FileSystemUse full, List<GuestDisk
   }
 
   /**
-   * Variant for runs that can't be given command-line options, such as those of the git agent.
+   * This variant is for runs that can't be given command-line options, such as those of the git agent.
    *
    * @param automatic true if the settings make every run enlarge file systems
    */

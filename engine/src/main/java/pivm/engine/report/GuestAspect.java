@@ -106,7 +106,7 @@ public sealed interface GuestAspect {
     }
   }
 
-  /** The boot settings, sorted by each node's start order. */
+  /** The boot settings; guests are sorted in the order in which their node starts them. */
   record Start() implements GuestAspect {
     @Override
     public String text(ObservedGuest guest) {

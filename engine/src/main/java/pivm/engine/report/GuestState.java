@@ -1,6 +1,6 @@
 package pivm.engine.report;
 
-/** The state of a guest compared with its manifest. Each guest has exactly one. */
+/** The state of a guest compared with its manifest. Each guest is in exactly one state. */
 public enum GuestState {
   SYNC("in sync"),
   /** The guest will change at its next restart, or in the next maintenance window. */
@@ -9,7 +9,7 @@ public enum GuestState {
   BLOCKED("blocked"),
   HELD("held"),
   DIFFERS("differs from git"),
-  /** Could not be compared, for example because its node is offline. */
+  /** The guest could not be compared, for example because its node is offline. */
   UNKNOWN("not checked"),
   FOREIGN("not in git");
 

@@ -21,7 +21,7 @@ public final class GuestStates {
       for (PlanSubject thing : line.things()) {
         GuestState state = state(line.category());
         if (thing.isGuest() && state != null) {
-          // Lines are sorted by importance, so the first one counts.
+          // The lines are sorted by importance, so a guest's first line determines its state.
           states.putIfAbsent(thing.vmid(), state);
         }
       }
@@ -65,7 +65,7 @@ public final class GuestStates {
     return NameList.some(names, SHOWN).replace(LineWrapper.TIE, ' ');
   }
 
-  /** Returns null for anything that stays unchanged. */
+  /** Returns null if the object stays unchanged. */
   private static @Nullable GuestState state(PlanGroup.Category category) {
     return switch (category) {
       case APPROVAL, TOGETHER -> GuestState.APPROVAL;

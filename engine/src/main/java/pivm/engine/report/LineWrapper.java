@@ -53,7 +53,7 @@ final class LineWrapper {
   }
 
   /**
-   * Returns the position of the last line break that fits, or of the next one if none fits; -1 if
+   * Returns the position of the last line break that fits, or of the first possible break if none fits; -1 if
    * the text can't be wrapped.
    */
   private static int end(String text, int room) {

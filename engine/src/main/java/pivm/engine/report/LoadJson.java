@@ -12,7 +12,7 @@ import pivm.engine.model.load.NodeLoad;
 import pivm.engine.model.load.Shortage;
 import pivm.proxmox.json.Json;
 
-/** The load of a guest or node as JSON. Values that Proxmox doesn't record are absent. */
+/** The load of a guest or node as JSON. Values that Proxmox doesn't record are omitted. */
 public final class LoadJson {
   private LoadJson() {}
 

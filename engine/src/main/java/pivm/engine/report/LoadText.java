@@ -18,7 +18,7 @@ import pivm.engine.model.load.Shortage;
 import pivm.engine.rails.SpelledNumbers;
 
 /**
- * Describes the load of guests and nodes, and possible causes, in sentences.
+ * Writes sentences that describe the load on guests and nodes and its possible causes.
  *
  * @param path formats a path within a guest, which its users can choose freely
  */
@@ -64,8 +64,7 @@ public record LoadText(DateText dates, UnaryOperator<String> path) {
   }
 
   /**
-   * Returns a node's current shortages and the tasks that may be causing them. If there are none,
-   * returns the most recent shortage.
+   * Returns a node's current shortages and the tasks that may be causing them. If the node currently has no shortage, returns the most recent one.
    */
   public String summary(NodeLoad load) {
     LoadSeries series = load.series();
@@ -145,7 +144,7 @@ public record LoadText(DateText dates, UnaryOperator<String> path) {
   }
 
   /**
-   * Describes the node's load for the resource that the guest is short of. If a guest waits for a
+   * Describes how heavily the node is using the resource that the guest is short of. If a guest waits for a
    * CPU while its node has idle CPUs, the guest's own limit is the cause.
    */
   private static String onNode(Shortage one, @Nullable NodeLoad node) {

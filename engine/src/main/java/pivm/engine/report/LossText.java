@@ -13,7 +13,7 @@ import pivm.engine.rails.Preflight;
 import pivm.engine.rails.Preflight.Reading;
 import pivm.engine.rails.SpelledNumbers;
 
-/** Tells the user what the consequences will be before a guest is destroyed or stopped. */
+/** Explains to the user in advance what will happen if a guest is destroyed or stopped. */
 final class LossText {
   private static final int SHOWN = 6;
 
@@ -195,7 +195,7 @@ final class LossText {
     return sentence(reason.replace(" of " + check.subject(), ""));
   }
 
-  /** Adds a capital letter and a full stop. */
+  /** Capitalizes the first letter and adds a full stop. */
   static String sentence(String words) {
     return words.isEmpty()
         ? words

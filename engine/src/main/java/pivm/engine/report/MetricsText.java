@@ -15,7 +15,7 @@ import pivm.engine.model.plan.ObjectKind;
 
 /** Exports metrics in Prometheus's text format. */
 public final class MetricsText {
-  /** The lines of each metric, starting with its description. */
+  /** The output lines for each metric; the first line is the metric's description. */
   private final Map<String, List<String>> lines = new LinkedHashMap<>();
 
   private String label = "";

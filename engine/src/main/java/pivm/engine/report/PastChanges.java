@@ -12,7 +12,7 @@ import pivm.engine.model.plan.ChangeAction;
 public final class PastChanges {
   private static final int MOST_NAMES = 4;
 
-  /** The format of {@code Change.sentence}. Earlier versions wrote no values. */
+  /** The format of {@code Change.sentence}. Earlier versions of PIVM didn't include the values in the sentence. */
   private static final Pattern SENTENCE = Pattern.compile("([a-z]+) (.+?)(?:: (.*))?");
 
   private record Effect(ChangeAction action, String values) {}
@@ -40,7 +40,7 @@ public final class PastChanges {
     return String.join("; ", words).replace(LineWrapper.TIE, ' ');
   }
 
-  /** The VMID in a change; 0 if it isn't about a guest. */
+  /** Returns the VMID that a change refers to; 0 if the change isn't about a guest. */
   public static int vmid(String sentence) {
     Matcher parts = SENTENCE.matcher(sentence);
     return parts.matches() ? PlanSubject.of(parts.group(2), null).vmid() : 0;

@@ -32,7 +32,7 @@ public final class PlanComment {
       names(report, dates, lines);
     } else {
       var screen = new OutputMedium(WIDTH, ScreenStyle.PLAIN, true, dates);
-      // The first lines up to an empty one are the summary.
+      // The summary consists of all lines before the first empty line.
       PlanText.of(report, screen, null)
           .lines()
           .dropWhile(line -> !line.isEmpty())

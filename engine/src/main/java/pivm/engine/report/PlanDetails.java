@@ -14,7 +14,7 @@ import pivm.engine.rails.review.PreflightText;
 import pivm.engine.report.PlanReport.StepLine;
 
 /**
- * Shows all details of a plan for one guest: every field, the results of the safety rails, and the
+ * Shows everything that a plan does to one guest: every field, the results of the safety rails, and the
  * commands.
  */
 public final class PlanDetails {

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
-/** The changes of a plan that have the same category. Groups that need a decision come first. */
+/** A group of changes in a plan that belong to the same category. Groups that need a decision come first. */
 public record PlanGroup(Category category, List<Line> lines) {
   private static final int MOST_NAMES = 6;
   private static final int MOST_TO_ANSWER = 100;
@@ -125,7 +125,7 @@ public record PlanGroup(Category category, List<Line> lines) {
   }
 
   /**
-   * Returns the groups with a separate line for each change that needs approval. If many harmless
+   * Returns the groups, giving each change that needs approval its own line. If many harmless
    * changes need approval together, similar ones stay combined.
    */
   public static List<PlanGroup> toAnswer(PlanReport report, DateText dates) {

@@ -40,7 +40,7 @@ final class PlanHeadline {
   }
 
   /**
-   * The reason why no changes are possible at all. If no changes are possible at all, problems with
+   * Returns the reason why no changes are possible at all. In that case, problems with
    * individual guests don't matter.
    */
   private static Optional<String> nothing(List<PlanLine> changes) {

@@ -17,7 +17,7 @@ import pivm.engine.report.PlanReport.Standing;
 import pivm.engine.report.PlanReport.StepLine;
 
 /**
- * An object that a plan changes, in the form in which it is counted and named for users.
+ * An object that a plan changes. Reports count and name these objects when they summarize the plan.
  *
  * @param noun {@code guest}, {@code image}, {@code node}
  * @param steps the steps to be applied now, in the plan's order

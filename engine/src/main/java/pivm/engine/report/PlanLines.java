@@ -130,7 +130,7 @@ final class PlanLines {
               case WAITING -> waiting(change, happening, steps);
               case LEFT, UNCHECKED -> change.notes().stream().map(LossText::sentence).toList();
             });
-    // The effects of work on a node on its guests are always shown, and so is what a backup holds.
+    // Always show how work on a node affects the node's guests, and what a backup contains.
 
     if (change.kind().ofNode()
         || change.kind().equals(PowerOperation.KIND)

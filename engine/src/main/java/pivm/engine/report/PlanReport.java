@@ -178,8 +178,7 @@ public record PlanReport(
   }
 
   /**
-   * If one command grants all missing permissions at once, removes a message's own command for
-   * granting a single permission.
+   * Removes the grant command from an individual message if the report already has one command that grants all missing permissions.
    */
   String said(String sentence) {
     return grant.isEmpty() ? sentence : sentence.replaceFirst("(?s); grant (?:it|them): .*", ".");
@@ -200,7 +199,7 @@ public record PlanReport(
   }
 
   /**
-   * Returns the declared guests that no longer exist, about which the user has to make a decision.
+   * Returns the declared guests that no longer exist. The user has to decide what to do about them.
    */
   public List<Change> gone() {
     return changes.stream().filter(change -> change.action() == ChangeAction.GONE).toList();
@@ -212,7 +211,7 @@ public record PlanReport(
   }
 
   /**
-   * True if everything declared was compared and is in effect. All messages and exit codes that
+   * True if all declared resources were compared and their declared settings are in effect. All messages and exit codes that
    * report "in sync" must use this method.
    */
   public boolean inSync() {

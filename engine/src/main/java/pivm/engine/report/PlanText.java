@@ -63,8 +63,7 @@ public final class PlanText {
   }
 
   /**
-   * Formats a plan that was made by another user or program and that the reader has to approve as a
-   * whole.
+   * Formats a plan from another user or program, for a reader who has to approve the plan as a whole.
    */
   public static String ofAnother(PlanReport report, OutputMedium screen) {
     return of(new PlanText(report, screen, true, "Changes"), null);
@@ -91,7 +90,7 @@ public final class PlanText {
     var grid = new ColumnGrid(LAYOUT, rows, screen.width() - INDENT.length());
     int sign = rows.stream().mapToInt(row -> row.getFirst().length()).max().orElse(0);
     String note = " ".repeat(2 * INDENT.length() + sign + 2);
-    // The summary is already the title in this case.
+    // In this case, the title already contains the summary.
     boolean onlyWaits = lines.stream().allMatch(line -> line.category() == Category.WAITING);
     Category group = null;
     for (int i = 0; i < lines.size(); i++) {
@@ -120,7 +119,7 @@ public final class PlanText {
 
   private List<String> cells(PlanLine line) {
     List<String> names = line.things().stream().map(PlanSubject::name).toList();
-    // Changes that need approval list every name.
+    // If a change needs approval, every affected object is listed by name.
     boolean all = line.category() == Category.APPROVAL;
     String name = all ? NameList.of(names) : NameList.some(names, MOST_NAMES);
     String each = line.things().size() > 1 && line.sign() == PlanSign.DESTROYS ? " each" : "";

@@ -119,7 +119,7 @@ final class PlanWords {
     return node == null ? "" : " on " + node;
   }
 
-  /** Summarizes the state of everything declared if the plan has no steps. */
+  /** For a plan without steps, summarizes the state of all declared resources. */
   static String standing(PlanReport report) {
     Coverage coverage = report.coverage();
     var said = new ArrayList<String>();

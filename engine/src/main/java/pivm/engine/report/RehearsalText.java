@@ -13,7 +13,7 @@ import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.rails.SpelledNumbers;
 import pivm.proxmox.json.Json;
 
-/** The results of rehearsals, for users and programs. */
+/** Formats the results of rehearsals for users and programs. */
 public final class RehearsalText {
 
   private RehearsalText() {}
@@ -85,7 +85,7 @@ public final class RehearsalText {
         + ".";
   }
 
-  /** Returns the last output of failed tasks and guests, each after an empty line and a heading. */
+  /** Returns the last lines of output from failed tasks and guests. Each excerpt is preceded by an empty line and a heading. */
   public static List<String> output(
       Collection<RehearsalResult> results, Map<Integer, String> names) {
     List<String> lines = new ArrayList<>();

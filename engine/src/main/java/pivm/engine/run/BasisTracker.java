@@ -30,7 +30,7 @@ final class BasisTracker {
     record Planned(PlanBasis basis) implements Expected {}
 
     /**
-     * A guest that only this run's steps have changed since it was last read.
+     * A guest that hasn't changed since it was last read, except through this run's steps.
      *
      * @param config null for a guest that this run created and has not read yet
      * @param power null for any power state
@@ -212,7 +212,7 @@ final class BasisTracker {
   }
 
   /**
-   * Updates the expected state of a guest that was also changed by a step for another guest. If the
+   * Updates a guest's expected state after a step for another guest has changed this guest too. If the
    * guest was not read since planning, only a hash of its config is known, and a hash can't be
    * updated. In that case, only the power state is compared.
    */

@@ -88,7 +88,7 @@ final class CallSender {
   }
 
   /**
-   * Completes an operation with values from the current config; returns null if that isn't
+   * Fills in an operation's missing values from the current config; returns null if that isn't
    * possible.
    */
   private static Operation.@Nullable Call resolved(
@@ -168,7 +168,7 @@ final class CallSender {
   }
 
   /**
-   * Returns true if the call only sent a request to the HA manager. The task's type shows this. If
+   * Returns true if the call only sent a request to the HA manager. PIVM can tell from the task's type. If
    * the connection can't identify the task, the result is derived from the guest's state.
    */
   private static boolean onlyAsked(Sending sending) {
@@ -289,8 +289,7 @@ final class CallSender {
   }
 
   /**
-   * Checks if the guest is in the desired state despite the error, because someone else changed it
-   * just before. If Proxmox reported a timeout for a start, the process may still exit soon, so the
+   * Checks if the guest is in the desired state despite the error, which happens if someone else has just changed it. If Proxmox reported a timeout for a start, the process may still exit soon, so the
    * guest is checked again after a pause.
    */
   private StepAttempt overtaken(Sending sending, String exitStatus, List<String> log) {
@@ -364,8 +363,7 @@ final class CallSender {
   }
 
   /**
-   * The object belongs to this run only if one of the run's tasks created it, in an earlier attempt
-   * that was interrupted or whose answer was lost.
+   * The object belongs to this run only if an earlier attempt's task created it. That attempt may have been interrupted, or its response lost.
    */
   private StepAttempt exists(Sending sending, String message) {
     if (!sending.life().sentBefore()) {

@@ -56,14 +56,13 @@ public final class Executor {
    * run is in the history when this method returns; {@link RunResumer} later settles steps whose
    * result could not be determined.
    *
-   * @throws java.io.UncheckedIOException if the journal can't be written; no further steps are sent
-   *     then
+   * @throws java.io.UncheckedIOException if the journal can't be written; no further steps are sent in that case
    */
   public RunResult run(ReviewedPlan plan, RunContext context, RunEventListener listener) {
     return new Running(plan, context, listener).run(commit);
   }
 
-  /** The state of a run. Its fields are used only by the thread that executes it. */
+  /** The state of a run. Only the thread that executes the run uses these fields. */
   private static final class Running {
     private final ReviewedPlan plan;
     private final RunContext context;

@@ -258,7 +258,7 @@ public final class RunResumer {
         ApiCall call = new OperationCalls(SecretReference::locator).of(start, intent.node(), null);
         upid = Upid.parse(proxmox.call(call).asText());
       } catch (ProxmoxException.Unreachable | ProxmoxException.NodeUnreachable lost) {
-        // The call may have been received.
+        // Proxmox may have received the call.
       } catch (ProxmoxException refused) {
         String why = String.valueOf(refused.getMessage());
         return end(new CallSettlement.Failed(why, why, List.of()));
@@ -316,7 +316,7 @@ public final class RunResumer {
           intent.step(), intent.command(), settlement.decision(), settlement.evidence(), remarks);
     }
 
-    /** The task of an HA request succeeds immediately, even if HA later fails to carry it out. */
+    /** The task that submits an HA request succeeds immediately, even if HA later fails to carry out the request. */
     private CallSettlement acted(CallSettlement asked, SentCall flight) {
       Upid upid = flight.upid();
       if (!(asked instanceof CallSettlement.Done)

@@ -16,7 +16,7 @@ sealed interface StepAttempt {
   record End(StepStatus status, String message, List<String> log, boolean settled)
       implements StepAttempt {
 
-    /** The message, followed by warnings if the step succeeded with some. */
+    /** Returns the message. If the step succeeded with warnings, they are appended. */
     String told() {
       List<String> warnings = status == StepStatus.DONE ? TaskWarnings.in(log) : List.<String>of();
       return warnings.isEmpty() ? message : message + ", but " + String.join("; ", warnings);

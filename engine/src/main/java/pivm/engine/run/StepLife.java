@@ -7,8 +7,7 @@ import pivm.engine.model.plan.Step;
 final class StepLife {
 
   /**
-   * The maximum number of times that someone else may migrate the guest before this counts as a
-   * failed attempt.
+   * The number of times that someone else may migrate the guest during a step. Any further migration counts as a failed attempt.
    */
   private static final int MOVES = 10;
 
@@ -49,7 +48,7 @@ final class StepLife {
     return sent > 1;
   }
 
-  /** Records that the guest was migrated during the call, which therefore had no effect. */
+  /** Records that the call had no effect because the guest was migrated while the call was in progress. */
   void moved() {
     if (++moves <= MOVES) {
       tries--;

@@ -16,7 +16,7 @@ import pivm.engine.model.plan.Step;
 /**
  * Selects the next step to start. This class is pure and is used by one thread. If several steps
  * are ready, they start in the plan's order. Steps of one guest never run at the same time, and
- * neither do steps that share a lane. Earlier stages go first.
+ * neither do steps that share a lane. Steps in earlier stages start first.
  */
 final class StepSchedule {
 

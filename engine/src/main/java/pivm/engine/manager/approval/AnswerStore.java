@@ -66,7 +66,7 @@ public final class AnswerStore {
     this.store = store;
   }
 
-  /** Stores questions, so that they can be answered by id later, and deletes old ones. */
+  /** Stores questions so that they can be answered by id later. Old questions are deleted. */
   public void asked(Collection<Question> questions, Instant now) {
     change(entries -> {
       var kept = new ArrayList<>(entries);
@@ -85,7 +85,7 @@ public final class AnswerStore {
   }
 
   /**
-   * Finds a question by its id without using the id up; returns null if there is no such question.
+   * Finds a question by its id without marking the id as used; returns null if there is no such question.
    */
   public @Nullable Question find(String id) {
     for (Entry entry : read()) {
@@ -97,7 +97,7 @@ public final class AnswerStore {
   }
 
   /**
-   * Uses up the id of a question. Call this right before the run. If several callers use the same
+   * Marks a question's id as used. Call this right before the run. If several callers use the same
    * id, only one succeeds.
    *
    * @return the question; null if it doesn't exist or was already used
@@ -194,7 +194,7 @@ public final class AnswerStore {
             .toList());
   }
 
-  /** Deletes the approvals of questions when their run starts or a person withdraws them. */
+  /** Deletes the approvals for these questions, either because the approved run is starting or because a person has withdrawn the approvals. */
   public void forget(Collection<Question> questions) {
     if (read().stream().anyMatch(one -> isApproved(one, questions))) {
       change(entries -> entries.stream().filter(one -> !isApproved(one, questions)).toList());
@@ -217,7 +217,7 @@ public final class AnswerStore {
     return holds;
   }
 
-  /** Puts a guest on hold, and replaces an earlier hold. */
+  /** Puts a guest on hold, replacing any earlier hold. */
   public void hold(Hold hold) {
     change(entries -> {
       var kept = new ArrayList<>(entries);

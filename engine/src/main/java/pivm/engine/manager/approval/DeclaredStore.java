@@ -14,7 +14,7 @@ import pivm.proxmox.json.Json;
 
 /**
  * Stores the previous declaration of each guest. If this record is missing, for example on another
- * machine, parts that an entry omits are reported but not removed.
+ * machine, PIVM reports the parts of a guest that its entry doesn't list, but doesn't remove them.
  */
 public final class DeclaredStore {
   private static final String DOCUMENT = "declared";

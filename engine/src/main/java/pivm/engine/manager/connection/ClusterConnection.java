@@ -38,7 +38,7 @@ import pivm.proxmox.https.Endpoint;
 import pivm.proxmox.https.HttpsSettings;
 
 /**
- * The connection to the cluster that the settings describe.
+ * The connection to the cluster, as configured in the settings.
  *
  * @param user the connected user; null if no API is used
  * @param place the cluster's name in messages
@@ -109,7 +109,7 @@ public record ClusterConnection(
     }
     String user = token(site, SettingKeys.TOKEN).owner();
     Proxmox proxmox = https(site, user);
-    // root on the node itself also has its lock and its containers' shells
+    // Root on a node can also use that node's lock and open shells in its containers.
     NodeAccess here = NodeAccess.here();
     return new ClusterConnection(
         proxmox,

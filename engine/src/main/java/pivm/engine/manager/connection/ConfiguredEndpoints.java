@@ -30,8 +30,7 @@ import pivm.proxmox.json.Json;
 import pivm.proxmox.json.JsonText;
 
 /**
- * The nodes that can be used to connect to a cluster: those in the settings, and the others as
- * reported by the cluster. The list is updated once a day, and used if the configured nodes are
+ * The nodes that can be used to connect to a cluster: the nodes listed in the settings, plus any others that the cluster reports. The list is updated once a day, and used if the configured nodes are
  * unreachable.
  */
 public final class ConfiguredEndpoints {
@@ -79,8 +78,7 @@ public final class ConfiguredEndpoints {
   }
 
   /**
-   * Updates the list of nodes at the end of a command, so that the update doesn't delay the
-   * command.
+   * Updates the list of nodes at the end of a command, so that the command's own work isn't delayed.
    */
   private record RecordingProxmox(HttpsProxmox proxmox, ConfiguredEndpoints endpoints)
       implements Proxmox {

@@ -41,7 +41,7 @@ public record LoginTicket(String text, boolean needsCode) {
   }
 
   /**
-   * Uses Proxmox's own rules to tell the types of code apart. Proxmox compares recovery keys
+   * Uses Proxmox's own rules to determine which type of code was entered. Proxmox compares recovery keys
    * literally, in the form in which it displayed them.
    */
   private static String response(String code) {
@@ -56,7 +56,7 @@ public record LoginTicket(String text, boolean needsCode) {
   }
 
   /**
-   * True if the second factor only works on Proxmox's own page. Browsers bind a passkey to one
+   * True if the second factor only works on Proxmox's own login page. Browsers bind a passkey to one
    * address.
    */
   public boolean onlyThere() {

@@ -6,7 +6,7 @@ import pivm.proxmox.json.Json;
 
 /**
  * A login to Proxmox VE through an OpenID provider (pve-access-control, src/PVE/API2/OpenId.pm).
- * Only the node that started the login can complete it, within ten minutes.
+ * The login must be completed within ten minutes, on the node that started it.
  *
  * @param user {@code USER@REALM}
  */

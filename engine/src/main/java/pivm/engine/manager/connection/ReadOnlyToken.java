@@ -12,7 +12,7 @@ import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.json.Json;
 
 /**
- * Reads with a read-only token. The token that can make changes is only loaded when something is to
+ * Uses a read-only token for all read requests. The token that can make changes is only loaded when something is to
  * be changed.
  */
 final class ReadOnlyToken implements Proxmox {

@@ -15,8 +15,7 @@ import pivm.proxmox.Upid;
 import pivm.proxmox.json.Json;
 
 /**
- * Determines the duration of earlier backups from the nodes' task lists, for guests that a plan
- * backs up.
+ * Searches the nodes' task lists to find out how long earlier backups took. Only the guests that a plan backs up are considered.
  */
 final class BackupTimes {
   private static final int MOST = 500;

@@ -83,7 +83,7 @@ public final class Pipeline {
       return about(new TreeSet<>());
     }
 
-    /** Creates an input without any answers, for a command that names guests. */
+    /** Creates review input that contains no answers. It is used for commands that name specific guests. */
     public static ReviewInput about(SortedSet<Integer> named) {
       return new ReviewInput(List.of(), List.of(), new TreeMap<>(), named);
     }
@@ -123,7 +123,7 @@ public final class Pipeline {
     }
   }
 
-  /** Plans a part of the declarations. */
+  /** Plans the changes for a subset of the declared resources. */
   public PlanningResult plan(DesiredState all, Scope scope, ReviewInput input)
       throws InterruptedException {
     return plan(
@@ -135,7 +135,7 @@ public final class Pipeline {
   }
 
   /**
-   * Plans a part of the declarations.
+   * Plans the changes for a subset of the declared resources.
    *
    * @param look an observation that started before the declarations were read
    */
@@ -240,7 +240,7 @@ public final class Pipeline {
     return new Planner(planners);
   }
 
-  /** If only files are available, the API can't be used. */
+  /** The API can't be used if PIVM only has access to the cluster's files. */
   private static KindPlanner look(KindObserver kind, Inventory inventory)
       throws InterruptedException {
     try {

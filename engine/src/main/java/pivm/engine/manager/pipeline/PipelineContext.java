@@ -129,7 +129,7 @@ public record PipelineContext(
         time);
   }
 
-  /** Returns the context of a run that waits neither for other runs nor for quorum. */
+  /** Returns a context for a run that doesn't wait for other runs or for quorum. */
   public PipelineContext urgent(UrgentStore own) {
     return new PipelineContext(
         proxmox,
@@ -150,7 +150,7 @@ public record PipelineContext(
         time);
   }
 
-  /** Without quorum, Proxmox takes ten seconds to refuse each write of a lock. */
+  /** Without quorum, Proxmox takes ten seconds to refuse each attempt to write a lock. */
   private boolean lacksQuorum() {
     return Boolean.FALSE.equals(
         observer.observe(ObservationRequest.of(new TreeSet<>())).cluster().quorate());

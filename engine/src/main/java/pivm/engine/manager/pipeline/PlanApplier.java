@@ -26,7 +26,7 @@ import pivm.engine.run.progress.RunResult;
 import pivm.engine.store.Store;
 
 /**
- * Applies reviewed plans. It holds the lock of the cluster's folder until it is closed, so that no
+ * Applies reviewed plans. Until it is closed, the applier keeps the cluster's state folder locked, so that no
  * other run on this machine can interfere.
  */
 public final class PlanApplier implements AutoCloseable {
@@ -92,7 +92,7 @@ public final class PlanApplier implements AutoCloseable {
   /**
    * Runs the permitted steps of a plan.
    *
-   * @throws ClusterLock.Busy if another manager is changing the cluster; nothing was done then
+   * @throws ClusterLock.Busy if another manager is changing the cluster, in which case nothing was done
    * @throws InterruptedException if the thread is interrupted while it waits
    */
   public RunResult run(PlanningResult planned, StopSignal stop, RunEventListener listener)
@@ -120,7 +120,7 @@ public final class PlanApplier implements AutoCloseable {
   }
 
   /**
-   * Tells the user once which manager holds the lock, and stops waiting if the user stops the run.
+   * Reports which manager holds the lock, but only once. Stops waiting if the user stops the run.
    */
   private ClusterLock.Waiting waiting(StopSignal stop, RunEventListener listener) {
     var told = new AtomicBoolean();
@@ -167,8 +167,7 @@ public final class PlanApplier implements AutoCloseable {
   }
 
   /**
-   * Records the declarations of guests, so that a part that is later removed from an entry can also
-   * be removed from the guest.
+   * Records what each guest's entry declares. If a part is later removed from the entry, PIVM can then remove it from the guest too.
    *
    * @param applied the applied plan
    * @param now a plan of the same entries after the run

@@ -74,7 +74,7 @@ public record PlanningResult(
     return judged(answered, Rails.review(answered));
   }
 
-  /** True if all steps that would run are approved, so that no question is left. */
+  /** True if all steps that would run are approved, so that no question remains unanswered. */
   public boolean answered() {
     return reviewed.openConfirmations().isEmpty() && asksAboutAll();
   }

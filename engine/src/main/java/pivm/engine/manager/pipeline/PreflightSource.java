@@ -9,7 +9,7 @@ import pivm.engine.rails.Preflight;
 public interface PreflightSource {
 
   /**
-   * Reads whatever can be read. For anything else, the result explains why it couldn't be read.
+   * Reads as many of the facts as possible. If a fact can't be read, the result explains why.
    *
    * @throws InterruptedException if the wait for a guest's answer is interrupted
    */

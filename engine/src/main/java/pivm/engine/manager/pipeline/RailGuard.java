@@ -95,7 +95,7 @@ final class RailGuard implements StepGuard {
     }
   }
 
-  /** Returns the guests whose finished steps have released memory or moved it to another node. */
+  /** Returns the guests that have released memory, or moved to another node, in steps that are finished. */
   private SortedSet<Integer> freed() {
     var freed = new TreeSet<Integer>();
     SortedSet<String> finished = finished();
@@ -129,8 +129,7 @@ final class RailGuard implements StepGuard {
 
   /**
    * Returns the holds that were known at the review, plus any that were added later. A guest that
-   * this run has shut down can be started again, but not destroyed. A rollback isn't blocked by the
-   * hold that was placed on the guest for that rollback.
+   * this run has shut down can be started again, but not destroyed. If a guest was put on hold because it is being rolled back, that hold doesn't block the rollback.
    */
   private SortedMap<Integer, Hold> holds(Step step) {
     var all = new TreeMap<>(consents.holds());
@@ -161,7 +160,7 @@ final class RailGuard implements StepGuard {
     return present;
   }
 
-  /** This run may have created the source of the copy after the cluster was last read. */
+  /** This run may have created the guest that is being cloned after the cluster was last read. */
   private Reading forCopying(Step step, Reading present) {
     return step.operation() instanceof Operation.Clone clone
             && present.inventory().guest(clone.source()) == null

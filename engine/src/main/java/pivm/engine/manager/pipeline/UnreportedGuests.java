@@ -15,7 +15,7 @@ final class UnreportedGuests {
   private UnreportedGuests() {}
 
   /**
-   * Returns the unreported guests on the given nodes. They are read individually, because the
+   * Returns the guests on the given nodes that are still missing from Proxmox's statistics. They are read individually, because the
    * memory rail has to count them.
    */
   static PlanningNeeds on(SortedSet<String> nodes, Inventory inventory) {

@@ -17,13 +17,12 @@ import pivm.engine.rails.ReviewRequest;
 import pivm.engine.rails.SpelledNumbers;
 
 /**
- * An optional backup before a guest or one of its disks is destroyed. The user requests it together
- * with the approval, and the guest is not changed until the backup has succeeded.
+ * An optional backup that is made before a guest or one of its disks is destroyed. The user requests the backup when approving the action, and the guest is not changed until the backup has succeeded.
  */
 public final class BackupFirst {
 
   /**
-   * A backup offered with a question.
+   * A backup that the user is offered when asked for approval.
    *
    * @param terms its storage, size and missing data, in sentences; empty if no backup is possible
    * @param refusal why no backup is possible; empty if it is
@@ -119,7 +118,7 @@ public final class BackupFirst {
   }
 
   /**
-   * Inserts a backup before the steps of a guest that is destroyed.
+   * Inserts a backup before the steps that destroy a guest.
    *
    * @param steps the guest's steps
    */

@@ -80,8 +80,7 @@ sealed interface FallbackBackup {
     List<GuestDisk> disks = GuestDisk.of(guest);
     GuestConfig config = guest.config();
     for (String key : touched) {
-      // If an unused disk doesn't exist yet, it will only be detached after the backup has been
-      // made.
+      // If the unused disk isn't in the config yet, the disk is still attached when the backup is made.
       if (GuestDisk.isUnused(key) && (config == null || config.value(key) != null)) {
         return key + " is not covered by any snapshot or backup; to protect the disk, attach it to the guest first";
       }
@@ -138,7 +137,7 @@ sealed interface FallbackBackup {
       bytes += size;
     }
     List<String> reasons = new ArrayList<>();
-    // Backups made before something was destroyed are only removed by a user.
+    // If a backup was made before a destructive action, only a user may remove it.
     List<String> older =
         LastBackup.isKept(notes) || notes.equals(RequestedBackup.NOTES)
             ? List.of()

@@ -18,7 +18,7 @@ import pivm.proxmox.GuestType;
 import pivm.proxmox.config.GuestConfig;
 import pivm.proxmox.config.PropertyString;
 
-/** Decides how a guest is protected before a plan changes it, and creates the steps. */
+/** Decides how a guest is protected before a plan changes it, and creates the steps that protect it. */
 public final class GuestProtection {
 
   private final int vmid;
@@ -179,7 +179,7 @@ public final class GuestProtection {
     return move.operation() instanceof Operation.Migrate migrate && migrate.running();
   }
 
-  /** Adds a snapshot if possible, else a backup. Returns true if a snapshot is taken. */
+  /** Adds a step that takes a snapshot or, if that isn't possible, makes a backup. Returns true if a snapshot is taken. */
   private boolean protect(ObservedGuest of, SnapshotSteps own) {
     SnapshotAbility ability = SnapshotAbility.of(of, request.inventory());
     List<String> full = SnapshotAbility.fullStorages(of, request.inventory());
@@ -203,7 +203,7 @@ public final class GuestProtection {
     return true;
   }
 
-  /** Protects changes that Proxmox refuses while a guest has snapshots. */
+  /** Protects a guest during changes that Proxmox refuses to make while the guest has snapshots. */
   private void withoutSnapshots(ObservedGuest of, SnapshotSteps own, List<String> others) {
     List<Step> strict =
         changes.stream().filter(step -> SnapshotRail.refusesSnapshots(step.operation())).toList();

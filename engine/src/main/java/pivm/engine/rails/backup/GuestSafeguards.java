@@ -67,7 +67,7 @@ public final class GuestSafeguards {
     return List.copyOf(insertions);
   }
 
-  /** The existing steps that also wait for an inserted one. */
+  /** The existing steps that must also wait for an inserted step. */
   public List<Step> rewired() {
     return List.copyOf(rewired.values());
   }
@@ -91,7 +91,7 @@ public final class GuestSafeguards {
     insertions.add(new Insertion(step, before.id(), serves));
   }
 
-  /** Makes a step wait for an inserted one. */
+  /** Makes an existing step wait for an inserted step. */
   void rewire(Step step, Step inserted) {
     rewire(step, inserted.id());
   }
@@ -141,7 +141,7 @@ public final class GuestSafeguards {
     return request.counts(consent);
   }
 
-  /** Asks for approval of a change without a snapshot. */
+  /** Asks for approval to change the guest without taking a snapshot. */
   void confirm(Step step, String message, VerdictDetail.Protection instead) {
     verdicts.add(Verdict.confirm(Rail.SNAPSHOT, step.id(), message).with(instead));
   }

@@ -56,7 +56,7 @@ public record LastBackup(Operation.@Nullable Backup operation, String terms, Str
   static LastBackup with(
       String notes, ObservedGuest guest, ServedStorages served, @Nullable String storage) {
     if (guest.config() == null) {
-      // Without the configuration, the disks excluded from a backup are not known.
+      // Without the guest's configuration, PIVM can't tell which disks are excluded from backups.
       return new LastBackup(null, "", "its configuration could not be read");
     }
     return switch (FallbackBackup.make(guest, notes, served, storage)) {
@@ -79,7 +79,7 @@ public record LastBackup(Operation.@Nullable Backup operation, String terms, Str
     return notes != null && notes.startsWith(BEGINNING) && notes.contains(BEFORE);
   }
 
-  /** Returns the backups of this kind for all guests that ever used the VMID, oldest first. */
+  /** Returns the backups that were made before destructive actions, oldest first. They may belong to any guest that ever used the VMID. */
   public static List<Storage.Volume> kept(int vmid, Inventory inventory) {
     return inventory.storages().values().stream()
         .flatMap(storage -> storage.volumes().values().stream())

@@ -11,12 +11,12 @@ import pivm.engine.model.settings.RailPolicy;
 /** Chooses the storage and mode of a backup requested by a user. */
 public final class RequestedBackup {
 
-  /** The notes of such a backup. */
+  /** The notes of a backup that a user has requested. */
   public static final String NOTES = "PIVM, made on request";
 
   private RequestedBackup() {}
 
-  /** True if the operation makes such a backup. */
+  /** True if the operation makes a backup that a user has requested. */
   public static boolean is(Operation operation) {
     return operation instanceof Operation.Backup backup && backup.notes().equals(NOTES);
   }

@@ -15,8 +15,7 @@ import pivm.proxmox.config.GuestConfig;
 
 /**
  * Finds storages that are served by a guest of the same cluster, such as a Proxmox Backup Server or
- * a file server in a VM. A backup of that guest on the storage that it serves would be destroyed
- * together with the guest.
+ * a file server in a VM. If such a guest were backed up to the storage that it serves, destroying the guest would destroy the backup too.
  *
  * @param addresses the guest's current addresses, as far as known, and known host names
  */

@@ -54,7 +54,7 @@ public final class DependentGuests {
   }
 
   /**
-   * Returns the guest's volumes that other guests use. Ownership is determined from the volume
+   * Returns the volumes that this guest owns and other guests use. Ownership is determined from the volume
    * names.
    */
   public static List<VolumeUses.Use> users(int vmid, Inventory inventory) {

@@ -10,7 +10,7 @@ import pivm.engine.model.inventory.PowerState;
 import pivm.proxmox.GuestType;
 
 /**
- * The plan for the running guests of a node that is being emptied.
+ * Describes what happens to each running guest when a node is emptied.
  *
  * @param fates by VMID
  */
@@ -45,7 +45,7 @@ public record Evacuation(String node, List<Fate> fates) {
     }
 
     /**
-     * True if the guest is a container that is moved while running or in the middle of a restart.
+     * True if the guest is a container that is being moved, and is either running or in the middle of a restart.
      */
     public boolean restarts() {
       return moves()

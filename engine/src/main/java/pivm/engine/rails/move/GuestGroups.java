@@ -90,7 +90,7 @@ public final class GuestGroups {
     }
   }
 
-  /** Returns the other members of a guest's groups. */
+  /** Returns the other members of the groups that a guest belongs to. */
   public SortedSet<Integer> others(int vmid) {
     var others = new TreeSet<Integer>();
     byMember.getOrDefault(vmid, List.of()).forEach(others::addAll);

@@ -35,7 +35,7 @@ public record GuestMovability(List<String> hindrances, List<String> own) {
   }
 
   /**
-   * Checks a guest using whatever was read of its configuration and snapshots. Local disks are
+   * Checks a guest based on its configuration and snapshots, as far as they have been read. Local disks are
    * migrated too.
    */
   public static GuestMovability of(ObservedGuest guest, Inventory inventory) {
@@ -59,7 +59,7 @@ public record GuestMovability(List<String> hindrances, List<String> own) {
     return new GuestMovability(hindrances, own);
   }
 
-  /** Returns the obstacles for the target node with the fewest obstacles. */
+  /** Finds the target node that has the fewest obstacles, and returns those obstacles. */
   private static List<Hindrance> leastHindered(
       ObservedGuest guest, GuestConfig config, Inventory inventory) {
     return inventory.nodes().values().stream()

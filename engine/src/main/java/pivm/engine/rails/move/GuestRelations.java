@@ -7,7 +7,7 @@ import pivm.engine.model.manifest.GuestSelector;
 import pivm.engine.model.manifest.StartOrder;
 
 /**
- * The declarations that relate guests to each other.
+ * The manifest declarations that define relationships between guests.
  *
  * @param groups selectors, each of which defines a group of guests that stand in for each other
  */
@@ -15,7 +15,7 @@ public record GuestRelations(DesiredState entries, List<GuestSelector> groups) {
   public static final GuestRelations NONE =
       new GuestRelations(new DesiredState(List.of()), List.of());
 
-  /** Returns the groups among the guests of a cluster. */
+  /** Returns the groups that a cluster's guests form. */
   public GuestGroups groupsIn(Inventory inventory) {
     return new GuestGroups(this, inventory, _ -> true);
   }

@@ -19,11 +19,10 @@ import pivm.engine.rails.GuestDisk;
 import pivm.proxmox.config.GuestConfig;
 
 /**
- * Chooses nodes for guests that have to move, and tracks the memory and disk space used by earlier
- * choices. Guests of one group, such as {@code web-1} and {@code web-2}, are kept apart.
+ * Chooses nodes for guests that have to move, and tracks how much memory and disk space the guests placed so far will use. Guests of one group, such as {@code web-1} and {@code web-2}, are kept apart.
  */
 public final class MoveTargets {
-  /** The share of a storage, in percent, that copied disks must leave free. */
+  /** The percentage of a storage that must remain free after disks are copied to it. */
   private static final int DISK_HEADROOM = 10;
 
   private final Inventory inventory;
@@ -168,8 +167,7 @@ public final class MoveTargets {
   }
 
   /**
-   * HA refuses a node that a strict rule or a negative affinity rule excludes. Outside of its
-   * maintenance mode, HA also returns a guest to a node of higher priority (pve-ha-manager,
+   * HA won't move a guest to a node that is excluded by a strict rule or a negative affinity rule. Outside of maintenance mode, HA also moves a guest back to a node with a higher priority (pve-ha-manager,
    * src/PVE/HA/Manager.pm {@code select_service_node}).
    */
   private @Nullable String ruleAgainst(ObservedGuest guest, String target) {

@@ -15,13 +15,13 @@ import pivm.engine.model.settings.RailPolicy;
 import pivm.engine.rails.NodeMemory;
 import pivm.engine.rails.SpelledNumbers;
 
-/** Chooses the node for a guest whose manifest doesn't set one. */
+/** Chooses a node for a guest if its manifest entry doesn't specify one. */
 public final class NodePlacement {
 
   private NodePlacement() {}
 
   /**
-   * The guest's requirements for a node.
+   * The requirements that a node must meet to host the guest.
    *
    * @param memory memory allocated to the guest in bytes; 0 if it won't run
    * @param storages storages of its disks
@@ -80,8 +80,7 @@ public final class NodePlacement {
   public record Planned(Map<String, Long> promised, Map<String, Integer> made) {}
 
   /**
-   * Of the online nodes that have the required storages, bridges and volumes, chooses the one with
-   * the most free memory. A node that is short of CPU time, memory or disk throughput is avoided.
+   * Chooses the node with the most free memory among the online nodes that have the required storages, bridges and volumes. A node that is short of CPU time, memory or disk throughput is avoided.
    */
   public static Choice choose(
       Need need, Inventory inventory, RailPolicy policy, Map<String, Long> promised) {
@@ -195,7 +194,7 @@ public final class NodePlacement {
     return storage.onNode(node) && (use == null || use.active());
   }
 
-  /** True if the node has the volume, or if its storage could not be listed. */
+  /** True if the node has the volume, or if the contents of the volume's storage could not be listed. */
   private static boolean has(Inventory inventory, String node, String volume) {
     Storage storage = inventory.storage(volume.split(":", 2)[0]);
     if (storage == null || !usable(storage, node)) {

@@ -5,7 +5,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * The guests that a user has chosen not to move off a node. This overrides their entries.
+ * The guests that a user has chosen not to move off a node. The user's choice overrides the guests' manifest entries.
  *
  * @param shutDown guests that are shut down, and started again when the node is back
  * @param running guests that keep running where they are
@@ -31,7 +31,7 @@ public record StayingGuests(SortedSet<Integer> shutDown, SortedSet<Integer> runn
     return shutDown.contains(vmid) || running.contains(vmid);
   }
 
-  /** Adds the choice for a guest that has none yet. */
+  /** Adds a choice for a guest, unless the user has already made one. */
   public StayingGuests and(int vmid, boolean shut) {
     var off = new TreeSet<>(shutDown);
     var on = new TreeSet<>(running);

@@ -16,12 +16,12 @@ import pivm.engine.rails.ReviewRequest;
 import pivm.proxmox.GuestType;
 
 /**
- * Restarts containers with a shutdown and a start. Proxmox's own reboot kills a container that
+ * Restarts containers by shutting them down and starting them again. Proxmox's own reboot kills a container that
  * doesn't stop in time (pve-container, src/PVE/LXC.pm {@code vm_reboot}).
  */
 final class ContainerRestart {
 
-  /** Replaces each reboot of a container with two steps, if that is safe. */
+  /** Replaces each reboot of a container with a shutdown step and a start step, if that is safe. */
   static List<Step> of(List<Step> steps, ReviewRequest request) {
     List<Step> apart = new ArrayList<>();
     Map<String, String> starts = new HashMap<>();

@@ -7,7 +7,7 @@ import java.util.List;
 import pivm.engine.rails.Preflight;
 
 /**
- * The facts about a node that a user must see before it is restarted or its network is changed.
+ * The facts about a node that a user must see before the node is restarted or its network is changed.
  *
  * @param at the time of the reading
  * @param services running services; unreadable without a root shell
@@ -42,7 +42,7 @@ public record HostPreflight(
     return uptime instanceof Preflight.Reading.Known && services instanceof Preflight.Reading.Known;
   }
 
-  /** Returns the facts for users, one per line. */
+  /** Formats the facts for display, one per line. */
   public List<String> lines() {
     List<String> lines = new ArrayList<>(momentary());
     lines.add("guests that run: " + list(guests));
@@ -54,7 +54,7 @@ public record HostPreflight(
     return lines;
   }
 
-  /** Returns the lines whose content changes over time without any action. */
+  /** Returns the lines whose content changes over time, even if nobody changes the node. */
   public List<String> momentary() {
     return List.of(
         "up for " + said(uptime, HostPreflight::days),

@@ -42,7 +42,7 @@ final class PlanQuestions {
   private final List<Question> open = new ArrayList<>();
   private final List<Question> answered = new ArrayList<>();
 
-  /** The questions that a user can select individually, by VMID. */
+  /** The questions about changes that a user can select individually, keyed by VMID. */
   private final SortedMap<Integer, Question> single = new TreeMap<>();
 
   private final SortedMap<Integer, QuestionBinding> bindings = new TreeMap<>();
@@ -249,7 +249,7 @@ final class PlanQuestions {
                 .anyMatch(given ->
                     given.when() == Answer.When.LATER
                         && given.question().subject().equals(asked.subject()));
-    // An id approves everything that the same call has printed, so it doesn't count as an
+    // A confirmation id approves everything that was printed together with the id, so it doesn't count as an
     // individual selection.
     return later
         || answersTo(asked)

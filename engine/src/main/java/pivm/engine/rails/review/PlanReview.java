@@ -45,7 +45,7 @@ final class PlanReview {
    */
   private final boolean looks;
 
-  /** Verdicts that result from later steps. */
+  /** Verdicts that were imposed on a step because of later steps. */
   private final List<Verdict> forced = new ArrayList<>();
 
   private Plan plan;
@@ -224,7 +224,7 @@ final class PlanReview {
   }
 
   /**
-   * Blocks a step that stops a guest if the guest could not be started again afterwards.
+   * Prevents a guest from being stopped if the step that would start it again is blocked.
    *
    * @return true if more steps are blocked now, so that the review must be repeated
    */
@@ -297,7 +297,7 @@ final class PlanReview {
         : step.id();
   }
 
-  /** Drops the snapshot and backup steps that protect changes that won't be made. */
+  /** Drops snapshot and backup steps if the changes that they were added for won't be made. */
   private void dropIdleProtection() {
     guarded
         .inserted()
@@ -311,7 +311,7 @@ final class PlanReview {
   private SortedSet<String> unconfirmed(List<Question> open) {
     var asked = new TreeSet<String>();
     open.forEach(one -> asked.addAll(one.steps()));
-    // If any of its steps needs an answer, the whole unit waits.
+    // If any step in a unit needs approval, all steps in that unit wait.
     var waiting = new TreeSet<String>();
     plan.steps().stream()
         .filter(step -> asked.contains(step.id()) && !blocked.contains(step.id()))

@@ -20,7 +20,7 @@ public final class PreflightText {
   /**
    * Formats one fact per line, aligned.
    *
-   * @param now the time for ages
+   * @param now the time from which ages are calculated
    */
   public static List<String> lines(Preflight check, Instant now) {
     List<String> lines = new ArrayList<>();

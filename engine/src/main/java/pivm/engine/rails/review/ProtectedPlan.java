@@ -15,7 +15,7 @@ import pivm.engine.rails.backup.GuestProtection;
 import pivm.engine.rails.backup.GuestSafeguards;
 
 /**
- * A plan with the steps that protect its guests.
+ * A plan, including the steps that were inserted to protect its guests.
  *
  * @param verdicts of the snapshot rail, by guest
  * @param reliances steps that rely on a permanent permission in a manifest

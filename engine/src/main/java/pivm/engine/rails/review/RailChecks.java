@@ -31,7 +31,7 @@ import pivm.engine.rails.review.RailCheck.State;
 import pivm.engine.rails.rule.BlastRadiusRail;
 
 /**
- * Summarizes the rails. A rail that allows a step usually adds no verdict, so its figures are taken
+ * Summarizes each rail's result. A rail that allows a step usually adds no verdict, so its figures are taken
  * from the rail's input. Unreadable facts do not count as passed.
  */
 public final class RailChecks {
@@ -193,7 +193,7 @@ public final class RailChecks {
     checks.add(check);
   }
 
-  /** True if a rail already has another result. */
+  /** True if a result was already recorded for the rail. */
   private boolean told(Rail rail) {
     return checks.stream().anyMatch(one -> one.rail() == rail);
   }
@@ -278,7 +278,7 @@ public final class RailChecks {
                     + " not readable"));
   }
 
-  /** Reports the memory that remains free on each node where guests grow. */
+  /** Reports the memory that remains free on each node where guests need more memory. */
   private void memory() {
     List<String> free = new ArrayList<>();
     boolean hidden = false;
@@ -356,7 +356,7 @@ public final class RailChecks {
     }
   }
 
-  /** Counts the changes that are allowed with this substitute for a snapshot. */
+  /** Counts the allowed changes that use the given alternative to a snapshot. */
   private long allowed(Means means) {
     return of(Rail.SNAPSHOT, Verdict.Result.ALLOWED).stream()
         .filter(one ->

@@ -49,7 +49,7 @@ public final class Rails {
   }
 
   /**
-   * Reviews a plan with the privileges of a user instead of the connected token. Every missing
+   * Reviews a plan against a user's privileges instead of the connected token's. Every missing
    * privilege is reported, even if the user has no privileges at all.
    */
   public static ReviewedPlan reviewFor(ReviewRequest person) {
@@ -75,7 +75,7 @@ public final class Rails {
     return vmids;
   }
 
-  /** Returns the permanent permissions in manifests that a plan relies on. */
+  /** Returns the permanent permissions that the manifests grant and the plan relies on. */
   public static List<Question> consents(ReviewRequest request) {
     ProtectedPlan guarded = ProtectedPlan.of(request);
     var consents = new LinkedHashSet<Question>();

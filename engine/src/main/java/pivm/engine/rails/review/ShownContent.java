@@ -13,8 +13,7 @@ import pivm.engine.model.plan.Work;
 import pivm.engine.rails.QuestionBinding;
 
 /**
- * The content of a question that the user sees: all changes of its objects, and the known facts
- * about them. An answer is bound to the hash of this content.
+ * Everything that the user is shown with a question: all changes to the affected objects, and the known facts about those objects. An answer is bound to the hash of this content.
  */
 final class ShownContent {
 

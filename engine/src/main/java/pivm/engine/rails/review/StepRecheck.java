@@ -114,7 +114,7 @@ final class StepRecheck {
 
   /**
    * An answer is no longer valid if the guest that it refers to has changed. If this run has
-   * already changed the guest, only its identity is compared.
+   * already changed the guest, PIVM only checks that it is still the same guest.
    */
   private void unbound(List<Verdict> worse) {
     QuestionBinding before = reviewed.bindings().get(step.vmid());
@@ -146,8 +146,7 @@ final class StepRecheck {
   }
 
   /**
-   * This backup can take hours. This step doesn't change the guest, whose destruction was already
-   * approved.
+   * True for a backup that is made before a guest is destroyed. Such a backup can take hours. It doesn't change the guest, and the guest's destruction was already approved.
    */
   private static boolean isBackupFirst(Step step) {
     return step.operation() instanceof Operation.Backup backup && LastBackup.isKept(backup.notes());

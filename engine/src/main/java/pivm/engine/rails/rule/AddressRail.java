@@ -14,7 +14,7 @@ import pivm.engine.rails.ReviewRequest;
 import pivm.engine.rails.Verdict;
 
 /**
- * Blocks a guest that would get the MAC or IP address of another guest, because neither guest would
+ * Blocks changes to a guest that would get the MAC or IP address of another guest, because neither guest would
  * be reliably reachable. None of the guest's steps are run, because an earlier step may do harm: a
  * guest that is being re-created, for example, is destroyed first.
  */

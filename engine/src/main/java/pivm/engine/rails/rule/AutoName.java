@@ -18,7 +18,7 @@ public final class AutoName {
   private AutoName() {}
 
   /**
-   * Returns the name for a service.
+   * Returns the name for a guest that provides the given service.
    *
    * @throws IllegalArgumentException if the service can't be part of a name
    */

@@ -46,7 +46,7 @@ public final class DestructiveActions {
     return pending.isEmpty() ? own : Stream.concat(own.stream(), pending.stream()).toList();
   }
 
-  /** A manifest never approves pending changes that were made manually. */
+  /** A permission in a manifest never covers pending changes that someone made manually. */
   private static DestructiveAction pending(PendingChange change) {
     boolean deletes = change.losing() == PendingChange.Losing.DESTROYS;
     return new DestructiveAction(deletes ? Kind.DELETE_VOLUME : Kind.DETACH, change.loss());
@@ -228,8 +228,7 @@ public final class DestructiveActions {
   }
 
   /**
-   * True if the key contains a disk, or if the config was not read and the key might therefore
-   * contain one.
+   * True if the config key refers to a disk, or might refer to one because the config was not read.
    */
   private static boolean holdsDisk(GuestType type, String key, @Nullable GuestConfig config) {
     if (!GuestDisk.isDisk(type, key)) {

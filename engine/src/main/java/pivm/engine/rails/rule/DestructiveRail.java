@@ -87,7 +87,7 @@ public final class DestructiveRail implements RailRule {
         step.onGuest() ? asks.with(new VerdictDetail.Disruption(remarks, checks)) : asks);
   }
 
-  /** Returns the permanent permission in the manifest for a step; null if there is none. */
+  /** Returns the manifest's permanent permission that covers a step; null if there is none. */
   public static @Nullable Question standing(Step step, ProjectedCluster before) {
     return standing(step, DestructiveActions.of(step, before), before);
   }
@@ -201,7 +201,7 @@ public final class DestructiveRail implements RailRule {
     return remarks;
   }
 
-  /** Reports the latest backup of a guest that is destroyed. */
+  /** Reports the latest backup of a guest that is about to be destroyed. */
   private static List<String> backup(Step step, ReviewRequest request) {
     if (!step.operation().destroysGuest()) {
       return List.of();
@@ -215,7 +215,7 @@ public final class DestructiveRail implements RailRule {
             : "the last backup is " + SpelledNumbers.age(age) + " old");
   }
 
-  /** Returns declared clones of the guest that don't exist yet. */
+  /** Returns the guests that are declared as clones of this guest but don't exist yet. */
   private static List<String> declaredClones(int vmid, ProjectedCluster before) {
     return before.request().desired().guests().stream()
         .filter(guest ->

@@ -10,7 +10,7 @@ import pivm.engine.rails.RailRule;
 import pivm.engine.rails.ReviewRequest;
 import pivm.engine.rails.Verdict;
 
-/** Reports guests that aren't in any manifest. They are never changed. */
+/** Reports guests that aren't in any manifest. PIVM never changes these guests. */
 public final class ForeignRail implements RailRule {
 
   @Override

@@ -104,7 +104,7 @@ record KeyPrivileges(List<RequiredPrivileges> requirements, List<String> rootOnl
     }
   }
 
-  /** When a guest is created, privileges on its pool are sufficient too. */
+  /** To create a guest, it is also enough to have the privileges on the guest's pool. */
   private static RequiredPrivileges requirement(
       KeyPermissions.Need need, String name, String guest, @Nullable String pool) {
     List<String> paths = new ArrayList<>();

@@ -10,7 +10,7 @@ import pivm.engine.rails.RailRule;
 import pivm.engine.rails.SpelledNumbers;
 import pivm.engine.rails.Verdict;
 
-/** Waits for guests that are locked by another operation, up to a time limit. */
+/** Waits for a limited time if another operation has locked a guest. */
 public final class LockRail implements RailRule {
   private final boolean waited;
 

@@ -58,7 +58,7 @@ public final class MemoryLedger {
   private final Map<String, List<Reservation>> byNode = new HashMap<>();
 
   /**
-   * Reserves memory if enough headroom remains.
+   * Reserves memory if enough would remain free on the node.
    *
    * @param reading the latest memory reading of the node
    * @param begun time at which the reading was requested

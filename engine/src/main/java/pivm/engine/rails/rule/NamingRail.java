@@ -19,8 +19,7 @@ import pivm.engine.rails.Verdict;
 import pivm.proxmox.GuestType;
 
 /**
- * Rail 5: guests created by AI assistants have a name and a tag that identify them. Users can
- * choose any name.
+ * Rail 5: guests created by AI assistants have a name and a tag that identify them. Human users can give their guests any name.
  */
 public final class NamingRail implements RailRule {
 

@@ -7,7 +7,7 @@ import pivm.engine.rails.Rail;
 import pivm.engine.rails.RailRule;
 import pivm.engine.rails.Verdict;
 
-/** Reports if other managers of the cluster can't be locked out. It never blocks a step. */
+/** Warns if PIVM can't lock out other managers of the cluster. This rail never blocks a step. */
 public final class OtherManagersRail implements RailRule {
   private static final String POOLS = "/pool";
 

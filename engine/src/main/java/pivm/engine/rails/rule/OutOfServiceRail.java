@@ -11,7 +11,7 @@ import pivm.engine.rails.Rail;
 import pivm.engine.rails.RailRule;
 import pivm.engine.rails.Verdict;
 
-/** Defers steps that would put a guest on a node that is out of service, or start one there. */
+/** Defers steps that would place or start a guest on a node that is out of service. */
 public final class OutOfServiceRail implements RailRule {
 
   @Override
@@ -40,7 +40,7 @@ public final class OutOfServiceRail implements RailRule {
       case Operation.Create _, Operation.Clone _, Operation.Migrate _ -> true;
       case Operation.Start _ -> !restarts(step, before);
       case Operation.SetHa ha -> !ha.stops();
-      // Maintenance has disabled start at boot for the stopped guests.
+      // When the node was taken out of service, "Start at boot" was disabled for its stopped guests.
       case Operation.Configure configure -> configure.set().containsKey("onboot");
       case Work work -> work.has(WorkDescription.Trait.STARTS_GUEST);
       default -> false;

@@ -63,7 +63,7 @@ public final class RamRail implements RailRule {
                     + "; give the guest less memory, or move it to a larger node"));
   }
 
-  /** Returns the guest's node after the plan. */
+  /** Returns the node that the guest will be on after the plan has run. */
   private static String home(Step step, ProjectedCluster before) {
     return before.plan().steps().stream()
         .filter(one -> one.vmid() == step.vmid())
@@ -105,7 +105,7 @@ public final class RamRail implements RailRule {
   }
 
   /**
-   * Returns the steps that must release memory before this one; empty if there is already enough.
+   * Returns the steps that must release memory before this step can run; empty if enough memory is already free.
    */
   public static SortedSet<String> waitsFor(Step step, ProjectedCluster before) {
     MemoryEffect effect = MemoryEffect.of(step, before);

@@ -23,7 +23,7 @@ public final class SharedVolumes {
 
   private SharedVolumes() {}
 
-  /** True if an operation affects whole volumes, so that all guests using them must be known. */
+  /** True if an operation affects whole volumes, in which case PIVM must know every guest that uses those volumes. */
   public static boolean concern(Operation operation) {
     return switch (operation) {
       case Operation.Destroy _,
@@ -92,7 +92,7 @@ public final class SharedVolumes {
     };
   }
 
-  /** Destroying a guest keeps the volumes that its configuration doesn't mention. */
+  /** When a guest is destroyed, volumes that aren't listed in its configuration are kept. */
   private static boolean isReferenced(Use use, List<Use> own) {
     return own.isEmpty() || own.stream().anyMatch(one -> one.names(use.volume()));
   }

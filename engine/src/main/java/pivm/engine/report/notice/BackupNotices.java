@@ -31,7 +31,7 @@ public final class BackupNotices {
       }
     }
     if (!status.having(BackupGap.UNPROVEN).isEmpty()) {
-      // Their number changes with each rehearsal.
+      // The number of such backups isn't mentioned, because it changes with each rehearsal.
       notices.add(
           new Notice(
               Notice.Event.BACKUP,

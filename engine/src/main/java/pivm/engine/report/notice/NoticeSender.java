@@ -57,8 +57,7 @@ public final class NoticeSender {
       RecordCodec.COMMON.withNames(Map.of("Refusal.at", "refused"));
 
   /**
-   * A stored entry directly contains the JSON members of its notification and, if it was refused,
-   * those of the refusal.
+   * The notification's JSON members are stored directly in the entry. If the notification was refused, so are the members that describe the refusal.
    */
   private static final RecordCodec CODEC =
       MEMBERS
@@ -205,7 +204,7 @@ public final class NoticeSender {
     }
 
     boolean isSent(Instant now) {
-      // Uses the absolute difference, so that a clock that was set back doesn't block it.
+      // Uses the absolute difference, so that setting the clock back doesn't prevent a retry.
       return taken != null && Duration.between(taken, now).abs().compareTo(LONGEST) < 0;
     }
 
@@ -251,7 +250,7 @@ public final class NoticeSender {
     return new FileStore(one == null ? told : told.resolve(one));
   }
 
-  /** Sends the notifications that failed before. */
+  /** Retries the notifications that could not be sent earlier. */
   public void again(Instant now) throws InterruptedException {
     if (!channels.isEmpty()) {
       sendWaiting(now);
@@ -292,7 +291,7 @@ public final class NoticeSender {
               .filter(one -> one.name().equals(entry.channel()))
               .findFirst()
               .orElse(null);
-      // Each notification would have to wait for a channel that is unavailable.
+      // Skip a channel that is unavailable; otherwise every notification would have to wait for it.
       if (notice == null
           || channel == null
           || away.contains(channel)

@@ -10,7 +10,7 @@ import pivm.engine.report.PlanReport;
 import pivm.engine.report.notice.Notice.Event;
 import pivm.engine.report.progress.RunSummary;
 
-/** Creates the notifications about an unattended run's plan and about its result. */
+/** Creates the notifications about the plan and the result of an unattended run. */
 public final class PlanNotices {
 
   /**

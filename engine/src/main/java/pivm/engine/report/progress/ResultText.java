@@ -80,7 +80,7 @@ final class ResultText {
       }
     }
     for (Operation one : done) {
-      // A new VM's cloud-init enlarges it at the first start.
+      // In a new VM, cloud-init enlarges the file system at the first start.
       if (!images && one instanceof Operation.Resize grown && grown.type() == GuestType.QEMU) {
         facts.add(
             grown.disk()

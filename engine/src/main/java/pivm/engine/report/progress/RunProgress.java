@@ -90,7 +90,7 @@ public final class RunProgress {
           tracked(progress.step()).far(progress.step(), StepProgress.of(progress));
       case RunEvent.StepEnded end -> tracked(end.result().step()).ended(end.at(), end.result());
       case RunEvent.StepSkipped skipped -> skipped(skipped);
-      // The wait for the cluster's lock is shown like an object, but is none.
+      // The wait for the cluster's lock is displayed like an object, but doesn't count as one.
       case RunEvent.RunEnded _ -> items.remove(ofStep.remove("run"));
     }
   }
@@ -103,7 +103,7 @@ public final class RunProgress {
     }
   }
 
-  /** A plan that was renewed right before the run may contain new steps. */
+  /** If the plan was updated right before the run, it may contain new steps. */
   private TrackedObject tracked(String step) {
     TrackedObject known = ofStep.get(step);
     if (known != null) {

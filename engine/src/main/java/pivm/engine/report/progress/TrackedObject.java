@@ -160,7 +160,7 @@ final class TrackedObject {
       if (ResultText.isNotable(done) && !alone) {
         facts.addFirst(ResultText.word(done));
       }
-      // The point of a rehearsal is what it has found.
+      // For a rehearsal, the findings are the most important part of the result.
       results.stream()
           .filter(result ->
               steps.containsKey(result.step())

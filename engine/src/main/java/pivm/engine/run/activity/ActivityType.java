@@ -2,7 +2,7 @@ package pivm.engine.run.activity;
 
 import java.util.Set;
 
-/** The types of activity that can explain a guest's settings or power state. */
+/** The types of activity that can explain why a guest's settings or power state changed. */
 enum ActivityType {
   CONFIGURED("settings changed"),
   RESTORED("restored from a backup"),

@@ -22,7 +22,7 @@ import pivm.proxmox.Proxmox;
 import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.command.NodeShell;
 
-/** Finds the users who changed settings that differ from git, where Proxmox's records show this. */
+/** Finds the users who changed settings that differ from git, as far as Proxmox's records identify those users. */
 public final class ChangeAuthors {
   private static final Duration BACK = Duration.ofDays(1);
 
@@ -50,7 +50,7 @@ public final class ChangeAuthors {
   }
 
   /**
-   * Looks up who changed each field that hasn't been looked up yet.
+   * Looks up who changed each field, skipping fields that were already looked up.
    *
    * @param inventory provides the names of guests
    * @return the known users by field; a field is omitted if its user is unknown
@@ -64,7 +64,7 @@ public final class ChangeAuthors {
             ClusterActivity.since(now.minus(BACK), way.proxmox(), way.shell(), inventory);
         log.authors(open, found(open, activity.deeds(), ownTasks(now.minus(BACK))));
       } catch (ProxmoxException later) {
-        // They will be searched for again next time.
+        // PIVM will search for the authors again next time.
       }
     }
     return log.authors();
@@ -96,10 +96,10 @@ public final class ChangeAuthors {
         if (!deed.failed() && deed.about().matches("\\S+ " + field.vmid() + "( .*)?")) {
           boolean own = deed.by().equals(way.self()) || ownTasks.contains(deed.task());
           if (own && isAbout(deed, field)) {
-            // An older change was corrected in the meantime.
+            // PIVM's own edit has corrected any older change, so stop searching here.
             break;
           }
-          // Changes before the last check without differences can't be the cause.
+          // A change can't be the cause if it was made before the field was last seen to match git.
           if (!own && when != null && when.covers(deed.at()) && isAbout(deed, field)) {
             people.add(deed.by());
             if (isCertain(deed, field)) {

@@ -35,7 +35,7 @@ public record ClusterActivity(List<ActivityEntry> deeds, List<Gap> unread) {
    * A source that could not be read.
    *
    * @param text the source and the reason
-   * @param only the only type of guest that it has changes of; null for both
+   * @param only the guest type whose changes the source records; null if it covers both types
    */
   public record Gap(String text, @Nullable GuestType only) {
     Gap(String text) {
@@ -90,7 +90,7 @@ public record ClusterActivity(List<ActivityEntry> deeds, List<Gap> unread) {
         .toList();
   }
 
-  /** Returns true if a log entry without values describes the same edit. */
+  /** Returns true if another log entry, which lacks the values, describes the same edit. */
   private static boolean isSame(ActivityEntry logged, ActivityEntry edit) {
     return logged.about().equals(edit.about())
         && logged.by().equals(edit.by())
@@ -193,7 +193,7 @@ public record ClusterActivity(List<ActivityEntry> deeds, List<Gap> unread) {
       gaps.add(
           new Gap(
               "the oldest edits of VMs: the cluster log doesn't go back that far", GuestType.QEMU));
-      // The log may have lost entries of its first second.
+      // Some entries from the earliest second in the log may already have been dropped.
       return begins == null ? Instant.MAX : begins.plusSeconds(1);
     }
 

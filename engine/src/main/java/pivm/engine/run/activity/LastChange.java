@@ -19,10 +19,10 @@ import pivm.proxmox.config.RedactedValue;
  * The last change to a guest's field, as far as PIVM's history and Proxmox's records show.
  *
  * @param run the last run that set the field, or all fields of the guest; null if there is none
- * @param manual a later change without PIVM; null if none is known
+ * @param manual a later change made outside PIVM; null if none is known
  */
 public record LastChange(@Nullable OwnChange run, @Nullable Manual manual) {
-  /** The maximum amount by which a node's clock is assumed to be slow. */
+  /** PIVM assumes that a node's clock is behind by no more than this. */
   private static final Duration SKEW = Duration.ofSeconds(30);
 
   private static final Set<ActivityType> ANY_SETTING =
@@ -34,7 +34,7 @@ public record LastChange(@Nullable OwnChange run, @Nullable Manual manual) {
       Set.of(ActivityType.SHUT_DOWN, ActivityType.POWERED_OFF);
 
   /**
-   * A change without PIVM.
+   * A change that was made outside PIVM.
    *
    * @param at null if not recorded
    * @param by the user; several if Proxmox's records fit more than one; empty if not recorded
@@ -45,7 +45,7 @@ public record LastChange(@Nullable OwnChange run, @Nullable Manual manual) {
     }
   }
 
-  /** A recorded change of this field with its new value; null if it was removed. */
+  /** A recorded change to this field, with the new value. The value is null if the field was removed. */
   private record Edit(ActivityEntry entry, @Nullable String value) {}
 
   /**
@@ -71,7 +71,7 @@ public record LastChange(@Nullable OwnChange run, @Nullable Manual manual) {
     return new Search(guest, field, now, own).run();
   }
 
-  /** Returns the config keys that a recorded change names. */
+  /** Returns the config keys that are mentioned in the record of a change. */
   public static List<String> keys(ActivityEntry deed) {
     return ActivityType.any(ANY_SETTING, deed) || !deed.task().isEmpty()
         ? List.of()

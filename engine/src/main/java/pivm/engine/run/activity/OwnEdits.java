@@ -20,8 +20,7 @@ import pivm.engine.run.history.Run;
 import pivm.proxmox.GuestType;
 
 /**
- * Reads the container edits, updates and node maintenance that PIVM performed, from the journals of
- * its runs. Proxmox records these changes neither as a task nor in the cluster log (pve-container,
+ * Searches the journals of PIVM's runs for the container edits, updates and node maintenance that PIVM performed. Proxmox records these changes neither as a task nor in the cluster log (pve-container,
  * src/PVE/API2/LXC/Config.pm).
  */
 final class OwnEdits {

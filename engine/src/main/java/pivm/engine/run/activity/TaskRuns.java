@@ -12,7 +12,7 @@ import pivm.engine.run.history.JournalRecord;
 import pivm.engine.run.history.Run;
 import pivm.proxmox.Upid;
 
-/** Finds the run of PIVM that made a change. */
+/** Finds the PIVM run that made a given change. */
 public final class TaskRuns {
   /** The time in a UPID has a resolution of one second. */
   private static final Duration SLACK = Duration.ofSeconds(2);

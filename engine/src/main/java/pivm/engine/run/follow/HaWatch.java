@@ -39,7 +39,7 @@ public final class HaWatch {
     this.limits = limits;
   }
 
-  /** Returns true if HA executes this operation for the guests that it manages. */
+  /** Returns true if this operation is carried out by HA when the guest is an HA resource. */
   public static boolean acts(Operation.Call operation) {
     return switch (operation) {
       case Operation.Start _, Operation.Shutdown _, Operation.Stop _, Operation.Migrate _ -> true;

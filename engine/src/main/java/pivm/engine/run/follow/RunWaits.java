@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.time.Instant;
 import pivm.proxmox.TimeSource;
 
-/** Implements the waits during a run. They end early if the user stops the run. */
+/** Handles all waiting during a run. A wait ends early if the user stops the run. */
 public final class RunWaits {
 
   /** Thrown if the user abandons running tasks. */

@@ -172,8 +172,7 @@ public final class TaskFollower {
   }
 
   /**
-   * Returns true if no other task of these types can have worked on the guest since this one
-   * started, except finished tasks of the same user. A node shows other users' tasks only to users
+   * Returns true if it is certain that no other task of these types has worked on the guest since this task started. The same user's finished tasks are ignored. A node shows other users' tasks only to users
    * with audit permission.
    */
   public boolean alone(Upid own, int vmid, List<String> types) {
@@ -254,7 +253,7 @@ public final class TaskFollower {
     }
   }
 
-  /** A clone task has the VMID of its source; only its log names the copy. */
+  /** A clone task is listed under the source's VMID; the new guest's VMID only appears in the task's log. */
   public boolean isCloneTo(Upid upid, int vmid) {
     return tasks.log(upid).stream().anyMatch(line -> line.strip().endsWith(" with ID " + vmid));
   }

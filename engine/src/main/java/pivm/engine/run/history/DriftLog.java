@@ -84,8 +84,7 @@ public final class DriftLog {
         fields.add(new Field(change.vmid(), ""));
       }
       for (FieldChange field : change.fields()) {
-        // If there is nothing else to do, Proxmox already has the declared value for the next
-        // start.
+        // If the change is only pending, Proxmox already has the declared value and applies it at the next start.
         boolean waits =
             field.effect() == ChangeEffect.PENDING && change.action() == ChangeAction.PENDING;
         if (!waits && !field.isLeft()) {
@@ -207,8 +206,7 @@ public final class DriftLog {
   }
 
   /**
-   * Returns the fields that differ from git and for which PIVM hasn't yet looked up who changed
-   * them.
+   * Returns the fields that differ from git, leaving out those whose author PIVM has already looked up.
    */
   public SortedSet<Field> unasked() {
     var unasked = new TreeSet<Field>();

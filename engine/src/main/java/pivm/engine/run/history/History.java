@@ -74,7 +74,7 @@ public final class History {
   }
 
   /**
-   * Returns the runs with steps on a guest, newest first. Each run's journal is only read when it
+   * Returns the runs whose steps affected the given guest, newest first. Each run's journal is only read when it
    * is needed.
    */
   public Iterable<Run> runsAbout(int vmid) {
@@ -104,8 +104,7 @@ public final class History {
   }
 
   /**
-   * Returns a sentence for each container that a run has shut down for a restart and not started
-   * again, including those of the current run. Only the latest runs are checked, because each run
+   * Returns a sentence for each container that a run has shut down for a restart and not started again. Containers that the current run has shut down are included. Only the latest runs are checked, because each run
    * finishes what earlier runs left open.
    */
   public List<String> openRestarts() {

@@ -96,7 +96,7 @@ public sealed interface JournalRecord {
   record TaskKnown(Instant at, String step, String upid) implements JournalRecord {}
 
   /**
-   * The result of a check after a lost answer.
+   * The result of the check that PIVM makes when the response to a call is lost.
    *
    * @param decision {@code done}, {@code failed}, {@code not-done} or {@code unclear}
    * @param evidence the observed facts
@@ -127,8 +127,7 @@ public sealed interface JournalRecord {
 
   /**
    * An incomplete guest that this run created is about to be removed. Its lock is removed first, so
-   * if the run is killed before the guest is removed, only this record distinguishes it from other
-   * guests.
+   * if the run is killed before the guest is removed, only this record identifies the guest as incomplete.
    *
    * @param fingerprint of its config, from {@link pivm.engine.model.inventory.ConfigFingerprint}
    */

@@ -16,8 +16,7 @@ import pivm.engine.store.Store;
  */
 public final class OpenPart {
   /**
-   * The number of recent tasks to keep, which is more than can start at the same time. The kept
-   * tasks show whether a task that is found later belongs to another call.
+   * The number of recent tasks to keep; it exceeds the number of tasks that can start at the same time. When PIVM finds a task later, it checks the kept tasks to see whether that task belongs to another call.
    */
   private static final int LAST_TASKS = 40;
 
@@ -31,7 +30,7 @@ public final class OpenPart {
     return new NodeStore(local, pmxcfs, OpenPart::of);
   }
 
-  /** Returns an empty text once the run has ended. */
+  /** Returns an empty string once the run has ended. */
   static String of(String journal) {
     Run run = History.parse("", journal);
     if (run.ended() != null) {

@@ -123,7 +123,7 @@ public record Run(String id, List<JournalRecord> records, int damaged) {
   }
 
   /**
-   * Returns the shutdowns of containers that the run meant to restart but never started again.
+   * Returns the shutdown of each container that the run meant to restart but never started again.
    * Failed and refused starts are not included, because they were reported.
    */
   public List<JournalRecord.Intent> openRestarts() {
@@ -149,7 +149,7 @@ public record Run(String id, List<JournalRecord> records, int damaged) {
         || start.ended("skipped");
   }
 
-  /** Returns the remarks for users in order, including the pre-flight checks of nodes. */
+  /** Returns the remarks for users in the order in which they were recorded, including the pre-flight checks of nodes. */
   public List<JournalRecord.Remark> remarks() {
     return records.stream()
         .filter(JournalRecord.Remark.class::isInstance)

@@ -14,8 +14,7 @@ public interface ClusterLock {
   interface Held extends AutoCloseable {
 
     /**
-     * Checks with the cluster if the lock is still held. A lost lock is never regained, and nothing
-     * more may be written without it.
+     * Checks with the cluster if the lock is still held. A lost lock is never regained, and the manager must not write anything after losing it.
      *
      * @throws pivm.proxmox.ProxmoxException if the check fails
      */
@@ -84,7 +83,7 @@ public interface ClusterLock {
 
   /**
    * Acquires the lock immediately, even if another manager holds it; that manager then stops
-   * writing. If that fails, for example because there is no quorum, the caller continues without
+   * writing. If the lock can't be acquired, for example because there is no quorum, the caller continues without
    * the lock.
    *
    * @param storeLocked false if another run with the same store may be alive

@@ -47,7 +47,7 @@ final class LockPools {
       return pools.containsKey(pool);
     }
 
-    /** Returns true if the pool with this number contains a pool of another manager. */
+    /** Returns true if the pool with this number contains a pool that another manager created. */
     boolean othersWithin(long number, String own) {
       return pools.keySet().stream()
           .anyMatch(pool -> pool.startsWith(name(number) + "/") && !pool.equals(own));
@@ -155,7 +155,7 @@ final class LockPools {
   }
 
   /**
-   * Removes a pool, unless it contains another.
+   * Removes a pool, unless it contains another pool.
    *
    * @return true if the pool is gone; false if not, or if this is unknown
    */

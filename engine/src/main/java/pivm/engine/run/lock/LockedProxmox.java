@@ -13,7 +13,7 @@ import pivm.proxmox.ProxmoxException;
  */
 public final class LockedProxmox implements Proxmox {
 
-  /** The error message after the lock was lost. */
+  /** The error message that is shown when the lock has been lost. */
   public static final String LOST =
       "the cluster lock was lost, so another manager may be changing the cluster; this manager has stopped making changes";
 
@@ -25,7 +25,7 @@ public final class LockedProxmox implements Proxmox {
     this.lock = lock;
   }
 
-  /** Wraps a connection, which can write only while the lock is held. */
+  /** Wraps a connection so that it can only write while the lock is held. */
   public static Proxmox under(ClusterLock.Held lock, Proxmox proxmox) {
     return new LockedProxmox(proxmox, lock);
   }

@@ -44,8 +44,7 @@ final class OwnLocks {
         store.change(DOCUMENT, marks -> change.apply(marks.asObject()));
       }
     } catch (UncheckedIOException unwritable) {
-      // Without this record, the next run waits for the lock to expire, as for any other
-      // manager's. A record without a lock has no effect.
+      // If this record is missing, the next run waits for the lock to expire, as it would for another manager's lock. A leftover record is harmless if the lock no longer exists.
       return;
     }
   }

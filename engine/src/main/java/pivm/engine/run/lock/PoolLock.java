@@ -39,14 +39,13 @@ import pivm.proxmox.TimeSource;
  */
 public final class PoolLock implements ClusterLock {
 
-  /** Time without renewal after which a lock expires. */
+  /** A lock expires if it isn't renewed for this long. */
   static final Duration LIFETIME = Duration.ofMinutes(2);
 
   private static final Duration RENEW_EVERY = Duration.ofSeconds(20);
 
   /**
-   * A call that is sent within this time after a successful check ends before the lock can expire,
-   * unless the process was paused.
+   * If a call is sent within this time after a successful check, it will finish before the lock can expire, unless the process is paused.
    */
   private static final Duration RENEWED_WITHIN = Duration.ofSeconds(45);
 
@@ -156,7 +155,7 @@ public final class PoolLock implements ClusterLock {
       }
       String reason = "for " + holderOf(seen) + " to finish changing this cluster";
       // On a slow cluster, it can take longer than the time limit to recognise that a holder has
-      // crashed, so a silent holder extends the wait.
+      // crashed, so keep waiting while the holder isn't renewing its lock.
       boolean silent = unchanged.compareTo(RENEWED_WITHIN) >= 0;
       if ((!silent && !time.now().isBefore(until)) || !waiting.goOn(reason)) {
         throw new Busy(busy(seen));
@@ -173,7 +172,7 @@ public final class PoolLock implements ClusterLock {
 
   @Override
   public Held seize(boolean storeLocked) throws InterruptedException {
-    // Otherwise the next run with this store would take the lock for one that was left behind.
+    // Without the store's lock, record nothing, or the next run would mistake this lock for a stale one.
     PoolLock lock =
         storeLocked ? this : new PoolLock(pools, time, holder, new OwnLocks(null), dice, keeper);
     return SeizedLock.take(() -> lock.tryToTake(pools.look()));
@@ -342,7 +341,7 @@ public final class PoolLock implements ClusterLock {
       try {
         renew();
       } catch (ProxmoxException outOfReach) {
-        // The next check retries this before it confirms the lock.
+        // The next check tries again before it confirms that the lock is held.
       }
     }
 
@@ -377,7 +376,7 @@ public final class PoolLock implements ClusterLock {
       if (kept != null) {
         kept.end();
       }
-      // Keep this number while a lower one exists, because its holder may only be paused.
+      // Keep this pool while a lower-numbered one exists, whose holder may only be paused.
       if (!lost && clear()) {
         giveBack();
       }

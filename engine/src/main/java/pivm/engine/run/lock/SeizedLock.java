@@ -13,7 +13,7 @@ record SeizedLock(ClusterLock.Held held) implements ClusterLock.Held {
     ClusterLock.@Nullable Held take() throws InterruptedException;
   }
 
-  /** Returns a lock without any effect if all attempts fail. */
+  /** If all attempts fail, returns a lock that has no effect. */
   static ClusterLock.Held take(Attempt attempt) throws InterruptedException {
     try {
       for (int tries = 0; tries < TRIES; tries++) {

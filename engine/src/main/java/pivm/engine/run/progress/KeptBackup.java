@@ -22,7 +22,7 @@ public final class KeptBackup {
   /**
    * Returns the backup's volume.
    *
-   * @return null if the line doesn't name one
+   * @return null if the log line doesn't name a backup
    */
   public static @Nullable String volume(Operation operation, String line) {
     Matcher written = ARCHIVE.matcher(line);
@@ -35,7 +35,7 @@ public final class KeptBackup {
    * Returns a note about a backup that is kept until an administrator removes it. The note names
    * the volume and explains how to restore it.
    *
-   * @return null for a backup that PIVM replaces automatically, or if the line doesn't name one
+   * @return null for a backup that PIVM replaces automatically, or if the log line doesn't name a backup
    */
   public static @Nullable String remark(Operation operation, String line) {
     String volume = volume(operation, line);

@@ -15,7 +15,7 @@ import pivm.engine.run.history.JournalRecord;
 import pivm.proxmox.TimeSource;
 
 /**
- * Writes the journal and notifies the listener, in this order, so that every event is recorded
+ * Writes to the journal first and then notifies the listener, so that every event is recorded
  * before the listener receives it.
  */
 public final class RunRecorder {

@@ -51,14 +51,13 @@ public final class CallSettler {
     this.user = user;
   }
 
-  /** Marks a task as belonging to a known step, so that it isn't attributed to another one. */
+  /** Marks a task as belonging to a known step, so that it isn't attributed to another step. */
   public void claim(String upid) {
     claimed.add(upid);
   }
 
   /**
-   * Determines the result of a call. Waits until the request can no longer be in progress, and
-   * until its task ends.
+   * Determines the result of a call. Waits until Proxmox can no longer be processing the request, and until the call's task has ended.
    *
    * @param log receives the lines of the task's log
    * @param found receives the task once it is known

@@ -2,7 +2,7 @@ package pivm.engine.run.settle;
 
 import pivm.proxmox.GuestType;
 
-/** Operations on locked guests that require root on a node. */
+/** Unlocks or destroys locked guests, which requires root access on a node. */
 public interface GuestUnlocker {
 
   /**
@@ -21,7 +21,7 @@ public interface GuestUnlocker {
    */
   boolean destroyLocked(String node, int vmid);
 
-  /** Does nothing, for connections without a node shell. */
+  /** An unlocker that does nothing. It is used if the connection has no shell on a node. */
   static GuestUnlocker none() {
     return new GuestUnlocker() {
       @Override

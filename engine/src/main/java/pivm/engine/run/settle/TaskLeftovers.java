@@ -201,7 +201,7 @@ public final class TaskLeftovers {
       if (guest.lock() != null && !unlocker.unlock(guest.node(), guest.type(), guest.vmid())) {
         return List.of(byHand(guest));
       }
-      // Without a purge, since backup jobs may wait for a guest whose restore was cut off.
+      // Don't purge: if a restore was interrupted, backup jobs should still list the guest.
       ApiCall destroy =
           ApiCall.delete(CurrentGuestReader.path(guest.type(), guest.node(), guest.vmid()))
               .with("destroy-unreferenced-disks", false);
@@ -310,7 +310,7 @@ public final class TaskLeftovers {
   }
 
   /**
-   * Removes volumes with a VMID that no guest uses. Proxmox writes a new guest's config before it
+   * Removes volumes whose VMID doesn't belong to any guest. Proxmox writes a new guest's config before it
    * creates the volumes. So if no config exists after listing the volumes, they belong to no guest.
    */
   private List<String> removeVolumes(SentCall flight, Upid upid) {

@@ -65,7 +65,7 @@ public final class WorkContext {
   }
 
   /**
-   * Waits for something that can continue on its own and be found again later.
+   * Waits for an operation that can continue without PIVM and that a later run can find again.
    *
    * @throws RuntimeException if the user abandoned the run; must not be caught
    */
@@ -111,7 +111,7 @@ public final class WorkContext {
   }
 
   /**
-   * Reports the progress. Cheap enough for frequent calls.
+   * Reports the progress. This method is cheap enough to call frequently.
    *
    * @param done in {@code unit}
    * @param total 0 if unknown
