@@ -215,7 +215,7 @@ class BriefTest {
           .contains("memory 768 MiB → 512 MiB");
       place.allow(Mode.OPERATE);
       assertThat(place.call("plan_task", "{'task': 'undo', 'targets': ['last']}").text())
-          .contains("needs: person", "reverts something that a person did or approved");
+          .contains("needs: person", "reverts a change that a person made or approved");
     }
   }
 

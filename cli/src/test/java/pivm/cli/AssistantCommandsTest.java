@@ -93,7 +93,7 @@ class AssistantCommandsTest {
     InProcess.Result approved = person("yes").run("approve", id);
     assertThat(approved.exit()).as(approved.toString()).isEqualTo(ExitCode.DONE);
     assertThat(approved.out())
-        .contains("Planned by assistant gemini-cli", "auto-web-210", "The assistant can apply it");
+        .contains("Planned by assistant gemini-cli", "auto-web-210", "The assistant can apply the plan");
   }
 
   @Test

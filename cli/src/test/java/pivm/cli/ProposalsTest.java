@@ -168,7 +168,7 @@ class ProposalsTest extends GitScene {
       run(ExitCode.DONE, "gitops", "connect", "--forge-token", token("deploy-bot"));
       gitea.guarded = false;
       assertThat(run(ExitCode.NOT_PERMITTED, "gitops", "propose", "100", "memory=768").err())
-          .contains("deploy-bot can push to main", "branch main protected");
+          .contains("deploy-bot can push to main", "branch main must be protected");
       assertThat(gitea.pulls).isEmpty();
       assertThat(gitea.git().run("for-each-ref", "refs/heads/pivm")).isEmpty();
     }

@@ -185,7 +185,7 @@ public final class AgentLoop {
     if (failed != null && !failed.equals(trouble)) {
       tell(
           SyncStatus.of(
-              SyncStatus.State.WAITS, "Open requests can't be planned: " + failed, time.now()));
+              SyncStatus.State.WAITS, "Open pull requests can't be planned: " + failed, time.now()));
     }
     trouble = failed;
   }

@@ -97,7 +97,7 @@ record ClusterRings(List<ManagedCluster> before, Duration rest, String version) 
                 + name
                 + " has applied them, but "
                 + name
-                + " doesn't follow git from here. To stop waiting for it: "
+                + " isn't a git-following cluster that this machine manages. To stop waiting for it: "
                 + settings.command(
                     "gitops enable " + settings.settings().text(GitKeys.URL) + " --after none")),
         null);
@@ -207,7 +207,7 @@ record ClusterRings(List<ManagedCluster> before, Duration rest, String version) 
             return ring.name()
                 + ", where guest "
                 + one.getKey()
-                + (one.getValue().fails() ? " doesn't work: " : " can't be seen: ")
+                + (one.getValue().fails() ? " doesn't work: " : " can't be checked: ")
                 + one.getValue().reason();
           }
         }

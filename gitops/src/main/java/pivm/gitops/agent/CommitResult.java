@@ -139,7 +139,7 @@ record CommitResult(
           SyncStatus.State.WAITS,
           "is applied except for "
               + CountedNouns.of(declined.size(), "declined change")
-              + ". This won't change until a new commit arrives or someone gives approval.",
+              + ". Declined changes aren't retried until a new commit arrives or someone approves them.",
           declined,
           at);
     }

@@ -125,7 +125,7 @@ record DriftWatch(CommitRun runs, Store store) {
           SyncStatus.State.DIFFERS,
           StatusSentence.of(
                   CountedNouns.of(objects.size(), "object differs", "objects differ")
-                      + " from git, changed manually.")
+                      + " from git because of manual changes.")
               .typed(
                   " Details: "
                       + command("drift")
@@ -156,7 +156,7 @@ record DriftWatch(CommitRun runs, Store store) {
         SyncStatus.State.DIFFERS,
         StatusSentence.of(
                 CountedNouns.of(guests.size(), "guest differs", "guests differ")
-                    + " from git, changed manually.")
+                    + " from git because of manual changes.")
             .typed(
                 " Reset to git: "
                     + command("gitops reset " + vmids)

@@ -146,7 +146,7 @@ public final class GitAgent {
                     + (waiting == 0
                         ? "."
                         : "; " + CountedNouns.of(waiting, "commit waits", "commits wait") + "."))
-            .typed(" To go on: " + settings.command("gitops resume")));
+            .typed(" To resume: " + settings.command("gitops resume")));
   }
 
   /**
@@ -218,7 +218,7 @@ public final class GitAgent {
       return rest(state, checks, ending).besides(refusal.status(time.now()));
     } catch (IOException unwritable) {
       throw new UncheckedIOException(
-          "the folder that holds the commits' manifests can't be used", unwritable);
+          "the folder for checked-out manifests can't be used", unwritable);
     }
   }
 

@@ -215,7 +215,7 @@ public record MergePreview(
         throw wrong.failure();
       } catch (IOException unreadable) {
         throw new UncheckedIOException(
-            "the folder that holds the commits' manifests can't be used", unreadable);
+            "the folder for checked-out manifests can't be used", unreadable);
       }
     }
   }

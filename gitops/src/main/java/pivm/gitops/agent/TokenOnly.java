@@ -25,8 +25,7 @@ final class TokenOnly {
       throw new PivmException(
           ExitCode.WRONG_USAGE,
           List.of(
-              "A cluster that follows a repository needs its own API token: as root, a"
-                  + " commit could do anything.",
+              "A cluster that follows a repository needs its own API token: if PIVM ran as root, a commit could do anything.",
               byCommands
                   ? "These settings make PIVM act as root (via cli). Remove the 'via' setting."
                   : "Set PIVM_ENDPOINT and PIVM_TOKEN. On a node, pivm setup does this;"

@@ -229,7 +229,7 @@ public final class ManagedClusters {
                 List.of(
                     "There is no cluster "
                         + name
-                        + " that follows git and is managed from this machine.",
+                        + " among the git-following clusters that this machine manages.",
                     all.isEmpty() ? "No cluster does." : "There are: " + names(all)),
                 null));
   }

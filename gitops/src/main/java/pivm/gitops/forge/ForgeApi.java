@@ -159,7 +159,7 @@ final class ForgeApi {
       return answer(response);
     } catch (IOException | UnresolvedAddressException away) {
       throw new GitException(
-          GitException.Kind.UNREACHABLE, base.getHost() + " can't be asked: " + why(away));
+          GitException.Kind.UNREACHABLE, base.getHost() + " can't be reached: " + why(away));
     }
   }
 

@@ -87,7 +87,7 @@ final class GitLab implements Forge {
     return api
         .list(
             project + "/members/all?query=" + PathText.part(login) + "&" + PAGE,
-            "the forge didn't return who has write access")
+            "the forge didn't return the list of users with write access")
         .stream()
         .filter(member -> member.text("username", "").equals(login))
         .anyMatch(member -> member.integer("access_level", 0) >= DEVELOPER);

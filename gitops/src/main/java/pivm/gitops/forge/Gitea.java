@@ -60,7 +60,7 @@ final class Gitea extends PullForge {
     // Most versions show write access only to administrators. Users who can be assigned usually
     // have it.
     return api
-        .list(repository + "/assignees", "the forge didn't return who has write access")
+        .list(repository + "/assignees", "the forge didn't return the list of users with write access")
         .stream()
         .anyMatch(one -> one.text("login", "").equals(login));
   }

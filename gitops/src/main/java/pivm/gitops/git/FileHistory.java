@@ -171,7 +171,7 @@ public final class FileHistory {
   private static GitException tooLong() {
     return new GitException(
         GitException.Kind.UNUSABLE,
-        "the manifest's lines have been edited too many times since the value was set");
+        "the manifest has been edited too many times to trace the value back to its commit");
   }
 
   private @Nullable FieldSource find(

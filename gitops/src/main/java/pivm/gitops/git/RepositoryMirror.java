@@ -61,7 +61,7 @@ public final class RepositoryMirror {
       Files.createDirectories(folder);
     } catch (IOException unwritable) {
       throw new GitException(
-          GitException.Kind.FAILED, folder + " can't be made: " + unwritable.getMessage());
+          GitException.Kind.FAILED, folder + " can't be created: " + unwritable.getMessage());
     }
     local(List.of("init", "--quiet", "--bare", "--template="));
   }
@@ -101,7 +101,7 @@ public final class RepositoryMirror {
       }
     } catch (IOException | UncheckedIOException held) {
       throw new GitException(
-          GitException.Kind.FAILED, "its damaged copy can't be removed: " + held.getMessage());
+          GitException.Kind.FAILED, "the damaged local copy can't be removed: " + held.getMessage());
     }
     begin();
     return true;

@@ -113,12 +113,12 @@ public record ApprovalNeed(Needs needs, String why) {
     }
     if (policy.stopped()) {
       return new ApprovalNeed(
-          Needs.PERSON, "A person has stopped all assistants and must allow them again.");
+          Needs.PERSON, "A person has stopped all assistants. They stay stopped until a person allows them to continue.");
     }
     boolean asks = asks(draft);
     if (kept.approved()) {
       return asks
-          ? new ApprovalNeed(Needs.PERSON, "It would lose more than was approved.")
+          ? new ApprovalNeed(Needs.PERSON, "The plan would now destroy more than was approved.")
           : new ApprovalNeed(Needs.NOTHING, "");
     }
     // An answer given for another plan, or on another day, doesn't count for this plan.
@@ -174,7 +174,7 @@ public record ApprovalNeed(Needs needs, String why) {
       return new ApprovalNeed(
           Needs.RIGHT,
           blocking.isEmpty()
-              ? "This account doesn't have permission in Proxmox to do it."
+              ? "This account doesn't have the Proxmox permissions that the plan needs."
               : blocking.getFirst().message() + ".");
     }
     boolean window =
@@ -211,10 +211,10 @@ public record ApprovalNeed(Needs needs, String why) {
     if (planned != null
         && planned.plan().changes().stream()
             .anyMatch(one -> !RequestedChanges.beside(kept.resolved(), one).isEmpty())) {
-      return "It also reverts manual changes.";
+      return "The plan also reverts manual changes.";
     }
     if (planned != null && !kept.resolved().has("task") && takes(planned)) {
-      return "It reduces a guest's memory or CPUs.";
+      return "The plan reduces a guest's memory or CPU count.";
     }
     String task = kept.resolved().text("task", "");
     if (!task.isEmpty() && !USUAL_TASKS.contains(task)) {
@@ -225,12 +225,12 @@ public record ApprovalNeed(Needs needs, String why) {
       return field + " needs a person's decision.";
     }
     if (undoesPeople(kept.resolved(), records)) {
-      return "It reverts something that a person did or approved.";
+      return "The plan reverts a change that a person made or approved.";
     }
     int most = policy.limits().perHour();
     return records.unattended(now) >= most
         ? CountedNouns.of(most, "plan was", "plans were")
-            + " applied within an hour without approval."
+            + " already applied without approval in the last hour."
         : null;
   }
 

@@ -31,7 +31,7 @@ final class AssistantRequests {
   private static final String CONTAINERS = "all_containers";
   private static final String VMS = "all_vms";
   private static final String APART =
-      "Update containers, VMs and nodes in separate calls, or all together with the single target all. It includes the VMs selected by the vms field of container_updates (vms=* selects every VM).";
+      "Update containers, VMs and nodes in separate calls, or update everything in one call with \"all\" as the only target. That target includes the VMs selected by the vms field of container_updates (vms=* selects every VM).";
   private static final String NODES = "all_nodes";
   private static final String IMAGES = "all_images";
 
@@ -95,7 +95,7 @@ final class AssistantRequests {
             .count();
     if (removed > 0 && removed < changes.size()) {
       throw AssistantChanges.refused(
-          "Remove guests in a separate call, so that the user can review it on its own.");
+          "Remove guests in a separate call, so that the user can review the removal on its own.");
     }
     return removed > 0;
   }
@@ -120,7 +120,7 @@ final class AssistantRequests {
     String task = resolved.text("task", "");
     if (task.equals("move") && !resolved.has("to")) {
       throw AssistantChanges.refused(
-          "move needs the target node in the field to. To spread a node's guests over the"
+          "For move, put the target node in the \"to\" field. To spread a node's guests over the"
               + " other nodes, use empty_node.");
     }
     return switch (task) {
@@ -130,7 +130,7 @@ final class AssistantRequests {
         String name = resolved.text("to", "");
         if (!GuestActionPlanner.isSnapshotName(name)) {
           throw AssistantChanges.refused(
-              "delete_snapshot needs the snapshot's name in the field to.");
+              "For delete_snapshot, put the snapshot's name in the \"to\" field.");
         }
         yield new Request.Act(manager.guests(targets), new GuestActionPlanner.DeleteSnapshot(name));
       }

@@ -62,8 +62,7 @@ public record GitPlanRecords(
       throw new PivmException(
           ExitCode.NOT_PERMITTED,
           List.of(
-              "Assistants have opened too many proposals in the last hour. They can open"
-                  + " more later, once people have had time to review these."),
+              "Assistants have opened too many proposals in the last hour. They can open more later; the limit gives people time to review the existing proposals."),
           null);
     }
     Proposals.Sent sent = proposals.send(draft);

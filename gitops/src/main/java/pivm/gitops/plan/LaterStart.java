@@ -45,12 +45,12 @@ public record LaterStart(Instant at) {
   public static Json.Obj resolve(Json.Obj task, Instant now) {
     if (!task.text("task", "").equals("update")) {
       throw AssistantChanges.refused(
-          "Only update takes at. Other tasks start when they are applied; an approval lasts 7 days.");
+          "Only the update task accepts the \"at\" field. Other tasks start when they are applied; an approval lasts 7 days.");
     }
     Instant start = next(task.text("at", ""), now);
     if (start == null || start.isAfter(now.plus(Answer.VALID))) {
       throw AssistantChanges.refused(
-          "at must be a time within the next 7 days, such as 22:00, Sat 22:00 or "
+          "The \"at\" field must be a time within the next 7 days, such as 22:00, Sat 22:00 or "
               + now.plus(Duration.ofDays(1)).atZone(ZoneId.systemDefault()).toLocalDate()
               + " 22:00. For regular updates, set schedule in container_updates and host_updates.");
     }
@@ -102,14 +102,14 @@ public record LaterStart(Instant at) {
       words.addAll(cluster == null ? List.of() : List.of(Workspace.CLUSTER, cluster));
     }
     return List.of(
-        "Approving doesn't start it. To start it once, on "
+        "Approving the plan doesn't start the update. To schedule a single run for "
             + calendar()
             + ", run this as root on "
-            + (draft.installs() ? "the node where it was approved:" : "a node with PIVM:"),
+            + (draft.installs() ? "the node where the plan was approved:" : "a node with PIVM:"),
         PrintableText.line(
             words.stream().map(NodeCommand::quoted).collect(Collectors.joining(" "))),
-        "It installs the updates available then; whatever needs a new approval by then is left out."
-            + " An earlier update can use the approval too. The timer is lost if that node restarts first. To cancel: systemctl stop "
+        "The run installs the updates that are available at that time, and skips anything that would need a new approval."
+            + " The approval also applies to an update that runs before then. The timer is lost if that node restarts first. To cancel: systemctl stop "
             + unit
             + ".timer");
   }
@@ -121,7 +121,7 @@ public record LaterStart(Instant at) {
       case Request.UpdateHosts hosts -> update("hosts", hosts.nodes());
       case Request.UpdateContainers containers -> update("containers", containers.vmids());
       case Request.UpdateVms vms -> update("vms", vms.vmids());
-      case null, default -> throw new IllegalArgumentException("only updates can start later");
+      case null, default -> throw new IllegalArgumentException("only updates can be scheduled for later");
     };
   }
 

@@ -141,7 +141,7 @@ public final class PlanDraft implements AutoCloseable {
   public String whyChanged(PlanRecord kept) {
     Proposal planned = proposal;
     return planned == null
-        ? "Its manifest has been edited since it was planned."
+        ? "The manifest has been edited since the plan was made."
         : PlanEffect.whyChanged(
             kept, planned.planned().plan(), new History(manager.around().store()));
   }

@@ -71,7 +71,7 @@ final class PlanEffect {
     }
     return causes.isEmpty()
         ? "The cluster or a manifest has changed since the plan was made; check for manual changes and commits."
-        : "Since it was planned, other runs have changed "
+        : "Since the plan was made, other runs have changed "
             + NameList.some(causes.stream().distinct().toList(), MOST_NAMED)
             + ".";
   }

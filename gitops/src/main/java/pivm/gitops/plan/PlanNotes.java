@@ -38,8 +38,8 @@ public final class PlanNotes {
   /** Says how an approved plan starts. */
   public static String onceApproved(Json.Obj resolved) {
     return LaterStart.of(resolved) == null
-        ? "The assistant can apply it once, within 7 days."
-        : "It only starts if you also run the systemd-run command that is shown with the plan.";
+        ? "The assistant can apply the plan once within the next 7 days."
+        : "The update only starts if you also run the systemd-run command that is shown with the plan.";
   }
 
   /** Says which of the upgraded nodes reboot; empty if none is upgraded. */
@@ -67,7 +67,7 @@ public final class PlanNotes {
     if (!kept.isEmpty()) {
       lines.add(
           (rebooted.isEmpty() ? "No node reboots" : "No reboot of " + String.join(", ", kept))
-              + ", so a new kernel only runs after a later reboot.");
+              + ", so a new kernel won't take effect until the next reboot.");
     }
     return lines;
   }

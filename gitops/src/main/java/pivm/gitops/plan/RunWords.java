@@ -48,7 +48,7 @@ record RunWords(State state, String run, String told, boolean untouched) {
     }
     told.addAll(working(outcome, result));
     if (result.interrupted()) {
-      told.add("A person has stopped it.");
+      told.add("A person stopped the run.");
     }
     PlanningResult left = outcome.left();
     if (left != null) {
@@ -139,6 +139,6 @@ record RunWords(State state, String run, String told, boolean untouched) {
         + (waiting == 0
             ? ""
             : CountedNouns.of(waiting, "change waits", "changes wait")
-                + " for a restart: not done yet.");
+                + " for a restart to take effect.");
   }
 }

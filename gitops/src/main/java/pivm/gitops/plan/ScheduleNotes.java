@@ -61,12 +61,12 @@ public record ScheduleNotes(Workspace site) {
   /** Says if guests restart, and which VMs the schedule updates. */
   public String guests(ContainerUpdates manifest) {
     return (manifest.reboot()
-            ? "Guests restart without asking if an update requires it. "
+            ? "If an update requires a restart, PIVM restarts the guest without asking. "
             : "Updates never restart guests. ")
         + timer(UnitKeys.VM_UP)
         + (manifest.vms().isEmpty()
-            ? " updates no VM until the field vms selects some: vms=* for all."
-            : " updates only the VMs that the field vms selects, on the same schedule.");
+            ? " doesn't update any VMs until you select some in the vms field; vms=* selects all of them."
+            : " runs on the same schedule and updates only the VMs selected in the vms field.");
   }
 
   /** Says which timers of these kinds are off, and how to enable them; empty for other kinds. */

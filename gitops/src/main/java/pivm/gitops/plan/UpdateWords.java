@@ -67,7 +67,7 @@ final class UpdateWords {
         "Packages changed: " + String.join(", ", changed) + ".",
         pending.isEmpty()
             ? "None of them reports a pending restart."
-            : "Still need a restart: " + NameList.some(pending, MOST_NAMED) + ".");
+            : "These still need a restart: " + NameList.some(pending, MOST_NAMED) + ".");
   }
 
   private static String vmid(Json.Obj result) {

@@ -39,7 +39,7 @@ public record UserRights(String user, AccessRights rights) {
     }
     AccessRights rights = UserPermissions.rights(proxmox, kept.person(), now);
     if (rights == null) {
-      return kept.person() + " approved it, but can no longer log in.";
+      return kept.person() + " approved the plan, but can no longer log in.";
     }
     String against = new UserRights(kept.person(), rights).against(draft);
     return against.isEmpty() ? null : against;

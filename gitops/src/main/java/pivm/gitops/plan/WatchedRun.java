@@ -68,7 +68,7 @@ final class WatchedRun implements ApplyClient {
     if (!proposal.planned().plan().id().equals(agreed)) {
       left = "The plan has changed: plan again.";
     } else if (!reviewed.openConfirmations().isEmpty()) {
-      left = "It would lose more than was approved.";
+      left = "The plan would now destroy more than was approved.";
     } else if (AssistantPolicy.of(store).stopped()) {
       left = "A person has stopped all assistants.";
     } else if (nothing && !proposal.planned().plan().steps().isEmpty()) {

@@ -68,7 +68,7 @@ record MergeEffects(
       }
       Commit merged = OutgoingCommits.merged(first.mirror(), base, head);
       if (merged == null) {
-        return failed("It conflicts with changes that were merged since.", List.of());
+        return failed("This pull request conflicts with changes that have been merged in the meantime.", List.of());
       }
       Answer answer = clusters.size() == 1 ? one(first, pull, merged) : all(pull, merged);
       return answer == null || (clusters.size() == 1 && !answer.good())
@@ -107,7 +107,7 @@ record MergeEffects(
         // An internal error doesn't belong in a comment.
         throw wrong;
       }
-      return failed("Its manifests have errors, so nothing would be applied.", wrong.lines());
+      return failed("The manifests in this pull request have errors, so nothing would be applied.", wrong.lines());
     } catch (ProxmoxException away) {
       return null;
     } catch (GitException unusable) {
@@ -148,7 +148,7 @@ record MergeEffects(
     if (reason.kind() != GitException.Kind.UNUSABLE) {
       throw reason;
     }
-    return failed("It can't be planned: " + reason.reason() + ".", List.of());
+    return failed("This pull request can't be planned: " + reason.reason() + ".", List.of());
   }
 
   /** Adds a section for each affected cluster. */
@@ -173,7 +173,7 @@ record MergeEffects(
       }
       String said =
           answer == null
-              ? "It can't be reached right now, and will be planned later.\n"
+              ? "This cluster can't be reached right now; its plan will be added later.\n"
               : answer.text();
       good &= answer == null || answer.good();
       whole &= answer != null;
@@ -185,7 +185,7 @@ record MergeEffects(
       }
     }
     if (!more.isEmpty()) {
-      text.append("There are more changes than fit here: ")
+      text.append("The plans for these clusters don't fit in this comment: ")
           .append(String.join(", ", more))
           .append("\n");
     }

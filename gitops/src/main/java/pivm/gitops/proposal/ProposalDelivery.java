@@ -88,10 +88,10 @@ public record ProposalDelivery(OutgoingCommits outgoing, String into, @Nullable 
           List.of(
               "This login could change the cluster without a person's approval: " + tooMuch + ".",
               (forge == null
-                      ? "PIVM needs branch "
-                      : "PIVM needs a user with only write access, and branch ")
+                      ? "Branch "
+                      : "PIVM's user must have no more than write access, and branch ")
                   + into
-                  + " protected: no pushes, and one approval before a merge."),
+                  + " must be protected: block direct pushes, and require one approval before a merge."),
           null);
     }
   }

@@ -67,7 +67,7 @@ public record ReasonText(DateText dates, UnaryOperator<String> foreign) {
       lines.add(
           one.value() == null && !one.field().isEmpty()
               ? "Proxmox's default applies"
-              : "No recorded PIVM run set this value, and there is no record of who did");
+              : "There is no record of a PIVM run or a user setting this value");
     }
     return lines;
   }

@@ -98,7 +98,7 @@ public final class CommandProxmox implements Proxmox {
       throw ProxmoxErrors.of(
           call,
           501,
-          "the node's commands would expose the secret of this call to other users",
+          "running this call as a command on the node would expose the secret to other users",
           Map.of());
     }
     CommandRunner.Result result = run(call, command, lines);

@@ -175,7 +175,7 @@ public record PropertyString(
       refuse(
           "'"
               + value
-              + "' has no name, and this key has no part that can be written without a name");
+              + "' has no name; every part of this key must be written as name=value");
     }
 
     private void named(String name, String value) {

@@ -104,7 +104,7 @@ final class MultipartEntity extends AbstractHttpEntity {
 
   @Override
   public InputStream getContent() {
-    throw new UnsupportedOperationException("it is written, not read");
+    throw new UnsupportedOperationException("this entity can only be written to a stream; it can't be read");
   }
 
   @Override

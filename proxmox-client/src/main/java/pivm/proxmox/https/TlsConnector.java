@@ -166,9 +166,7 @@ public final class TlsConnector {
                 + got
                 + ", not the pinned "
                 + String.join(" or ", trusted)
-                + ". If the node's certificate was renewed, check with 'pvenode cert info' on the"
-                + " node and pin the new fingerprint; otherwise another machine may be answering in its"
-                + " place",
+                + ". If the node's certificate was renewed, verify the new fingerprint with 'pvenode cert info' on the node and pin it. If it wasn't renewed, another machine may be impersonating the node",
             new ProxmoxException.Certificate(got.text(), trusted),
             null);
       }
