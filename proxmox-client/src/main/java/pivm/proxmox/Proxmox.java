@@ -6,10 +6,9 @@ import java.util.function.Consumer;
 import pivm.proxmox.json.Json;
 
 /**
- * A connection to a Proxmox VE cluster: sends calls and returns Proxmox's answers.
+ * A connection to a Proxmox VE cluster, which sends API calls and returns Proxmox's responses.
  *
- * <p>A call that starts a task returns the task's {@link Upid} as text; {@code ProxmoxTasks}
- * follows it. Implementations that run commands on a node return only when the task has ended. They
+ * <p>A call that starts a task returns the task's {@link Upid} as text; use {@code ProxmoxTasks} to follow the task. Implementations that run commands on a node return only when the task has ended. They
  * return {@link Json.Null} if they don't know the task's ID, and throw {@link
  * ProxmoxException.TaskFailed} if the task failed.
  */
@@ -26,7 +25,7 @@ public interface Proxmox extends AutoCloseable {
   }
 
   /**
-   * Sends a call and returns the whole answer, including members beside {@code data} (such as
+   * Sends a call and returns the whole answer, including members other than {@code data} (such as
    * {@code changes} of a pending network configuration, or {@code total} of a log).
    *
    * @throws ProxmoxException if Proxmox refuses the call, fails or can't be reached
@@ -68,8 +67,7 @@ public interface Proxmox extends AutoCloseable {
     }
 
     /**
-     * The log of a task that had already ended when the answer arrived; empty if the answer only
-     * names the task.
+     * The task's log, if the task had already ended when the answer arrived; empty if the answer only contains the task's ID.
      */
     public List<String> log() {
       return whole.get("log").elements().stream()

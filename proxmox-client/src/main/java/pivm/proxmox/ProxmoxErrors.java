@@ -31,7 +31,7 @@ public final class ProxmoxErrors {
   public static ProxmoxException of(
       ApiCall call, int status, String text, Map<String, String> errors) {
     String words = text.strip();
-    // 506 comes from Proxmox itself; the others come from a reverse proxy in front of it.
+    // Status 506 comes from Proxmox itself; the other statuses come from a reverse proxy in front of it.
     if (status >= 502 && status < 595 && status != 506) {
       return new ProxmoxException.Unreachable(
           call, "Proxmox VE cannot be reached: " + status + " " + words, !call.isRead(), null);
@@ -39,7 +39,7 @@ public final class ProxmoxErrors {
     return switch (status) {
       case 401 -> new ProxmoxException.Unauthenticated(call, words);
       case 400 -> parameters(call, words, stripped(errors));
-      // With 595, no connection was established; with the others, the request may have been sent.
+      // Status 595 means that no connection was established; with the other statuses, the request may have been sent.
       case 595 -> new ProxmoxException.NodeUnreachable(call, unreachable(call, words), false);
       case 596, 597, 598, 599 ->
           new ProxmoxException.NodeUnreachable(call, unreachable(call, words), !call.isRead());
@@ -103,7 +103,7 @@ public final class ProxmoxErrors {
   }
 
   /**
-   * Returns the exception for a failed task, meaning one that ended with neither OK nor warnings.
+   * Returns the exception for a failed task, that is, a task whose exit status is neither OK nor WARNINGS.
    *
    * @param exitStatus the task's exit status
    */

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  */
 public abstract sealed class ProxmoxException extends RuntimeException {
 
-  /** Ways to make a failed call succeed. */
+  /** The possible remedies for a failed call. */
   public enum Remedy {
     /** A person has to change something: the manifest, a privilege or a certificate. */
     PERSON,
@@ -163,7 +163,7 @@ public abstract sealed class ProxmoxException extends RuntimeException {
     }
   }
 
-  /** The object to create already exists. */
+  /** The call tried to create an object that already exists. */
   public static final class AlreadyExists extends ProxmoxException {
     public AlreadyExists(ApiCall call, String message) {
       super(call, message, Remedy.PERSON, null);

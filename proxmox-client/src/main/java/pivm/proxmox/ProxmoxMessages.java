@@ -13,7 +13,7 @@ public enum ProxmoxMessages {
           + " with API token|Only root may use this option|only root@pam can set"),
   /** The object was changed since it was read. */
   CHANGED("checksum mismatch|detected modified configuration"),
-  /** Nothing can be written; without quorum the cluster file system refuses even root. */
+  /** The cluster has no quorum, so its file system is read-only, even for root. */
   NO_QUORUM("no quorum|cluster not ready|/etc/pve/[^\\n]*Permission denied"),
   /** The object is locked, or a lock file could not be acquired in time; nothing was changed. */
   LOCKED(

@@ -9,7 +9,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import pivm.proxmox.json.Json;
 
-/** Follows tasks until they end, and looks up a task if the answer with its ID was lost. */
+/** Follows tasks until they end. It can also find a task when the response that contained the task's ID was lost. */
 public final class ProxmoxTasks {
   private static final Duration FIRST_WAIT = Duration.ofMillis(100);
   private static final Duration LONGEST_WAIT = Duration.ofMillis(1500);
@@ -100,8 +100,7 @@ public final class ProxmoxTasks {
   }
 
   /**
-   * Lengthens the polling interval as the task runs longer. This limits the number of calls. The
-   * end of a task is noticed with a delay of at most about a sixth of the task's duration.
+   * Lengthens the polling interval as the task runs longer. This limits the number of calls. The delay in noticing that a task has ended is at most about a sixth of the task's duration.
    */
   private static Duration longer(Duration wait) {
     Duration longer = wait.multipliedBy(6).dividedBy(5);
@@ -167,7 +166,7 @@ public final class ProxmoxTasks {
     proxmox.call(ApiCall.delete(path(upid)));
   }
 
-  /** Returns the status of a task, or null if its node no longer knows it. */
+  /** Returns the status of a task, or null if its node no longer has a record of it. */
   public @Nullable Listed status(Upid upid) {
     try {
       Json.Obj status = proxmox.call(ApiCall.get(path(upid) + "/status")).asObject();
@@ -181,7 +180,7 @@ public final class ProxmoxTasks {
   }
 
   /**
-   * Finds a task if the answer with its UPID was lost.
+   * Finds a task when the response that contained its UPID was lost.
    *
    * @param type such as {@code qmcreate}
    * @param id the object that it works on, such as {@code 310}

@@ -18,7 +18,7 @@ final class Seeding {
   private Seeding() {}
 
   /**
-   * Creates local, thin-provisioned, shared and backup storages, with a template and some images.
+   * Creates local, thin-provisioned, shared and backup storages, and adds a template and some images to them.
    */
   static void standardStorages(Cluster cluster) {
     var storages = cluster.storages();

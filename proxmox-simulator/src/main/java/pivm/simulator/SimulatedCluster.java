@@ -82,7 +82,7 @@ public final class SimulatedCluster {
   }
 
   /**
-   * Returns a node's simulated commands, which run as root in this process. Waiting for a task
+   * Returns a node's simulated commands. They run inside this process and act as the node's root user. Waiting for a task
    * advances the clock.
    */
   public NodeShell shell(String node) {
@@ -297,7 +297,7 @@ public final class SimulatedCluster {
     }
 
     /**
-     * Adds a guest from the text of its config file, and creates its volumes.
+     * Adds a guest, given the text of its config file, and creates its volumes.
      *
      * @param running true to start it
      */
@@ -307,7 +307,7 @@ public final class SimulatedCluster {
     }
 
     /**
-     * Adds an API token with the permissions of its user.
+     * Adds an API token that has the same permissions as its user.
      *
      * @param id {@code user@realm!name}
      */

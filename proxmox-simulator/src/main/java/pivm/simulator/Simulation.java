@@ -28,7 +28,7 @@ public final class Simulation implements AutoCloseable {
   private static final String TOKEN = "root@pam!pivm";
   private static final Duration TICK = Duration.ofMillis(100);
 
-  /** The minimum memory of a node, and the memory of the largest guests. */
+  /** The minimum amount of memory for a node, and the amount that the largest guests have. */
   private static final long LEAST = 64L << 30;
 
   private static final long LARGEST = 2L << 30;
@@ -58,7 +58,7 @@ public final class Simulation implements AutoCloseable {
       double speed,
       Duration refusalDelay) {
 
-    /** Three nodes with a few guests, on a free local port, in real time. */
+    /** Returns the options for a three-node cluster with a few guests that runs in real time and listens on a free local port. */
     public static Options standard() {
       return new Options("127.0.0.1", 0, 3, 6, 1, 1, Duration.ZERO);
     }
@@ -208,8 +208,7 @@ public final class Simulation implements AutoCloseable {
   }
 
   /**
-   * Creates all commands of the first node: {@link #commands}, and {@code sh} and {@code ssh},
-   * which support only the commands that PIVM sends.
+   * Creates scripts for all of the first node's commands: those of {@link #commands}, plus {@code sh} and {@code ssh}. The last two only support the commands that PIVM sends.
    *
    * @return the folder
    * @throws IOException if the folder can't be written
@@ -222,12 +221,12 @@ public final class Simulation implements AutoCloseable {
     return written;
   }
 
-  /** Returns the first node's simulated commands, which run as root in this process. */
+  /** Returns the first node's simulated commands. They run inside this process and act as the node's root user. */
   public NodeShell shell() {
     return shell(nodeNames().getFirst());
   }
 
-  /** Returns a node's simulated commands, which run as root in this process. */
+  /** Returns a node's simulated commands. They run inside this process and act as the node's root user. */
   public NodeShell shell(String node) {
     return new NodeShell(new RootShell(node));
   }

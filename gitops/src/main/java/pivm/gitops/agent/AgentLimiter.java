@@ -4,7 +4,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Limits how many agents work at the same time, because a machine has few processors. An agent only
+ * Limits how many agents work at the same time, because the machine may have only a few processors. An agent only
  * waits briefly for a slot, so that an unreachable or busy cluster doesn't delay the other
  * clusters.
  */
@@ -14,7 +14,7 @@ final class AgentLimiter {
   private final Semaphore room =
       new Semaphore(2 * Runtime.getRuntime().availableProcessors(), true);
 
-  /** Waits for a free slot; returns true if it got one. {@link #leave} frees it. */
+  /** Waits for a free slot; returns true if one was acquired. {@link #leave} releases the slot. */
   boolean enter() throws InterruptedException {
     return room.tryAcquire(PATIENCE_SECONDS, TimeUnit.SECONDS);
   }

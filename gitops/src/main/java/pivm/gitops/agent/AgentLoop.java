@@ -63,7 +63,7 @@ public final class AgentLoop {
   }
 
   /**
-   * Variant for one of several agents.
+   * Creates the loop for an agent that runs alongside other agents.
    *
    * @param gate shared by all agents
    */
@@ -97,7 +97,7 @@ public final class AgentLoop {
       boolean away = mine(turn) && isAway(look(ending, false));
       failures = away ? Math.min(failures + 1, MOST_DOUBLINGS) : 0;
       Duration pause = interval.multipliedBy(1L << failures);
-      // Spreads the requests of many managers over time.
+      // Staggers the checks, so that many PIVM instances don't send their requests at the same time.
       long spread = ThreadLocalRandom.current().nextLong(interval.toMillis() / 10 + 1);
       Duration whole = (pause.compareTo(LONGEST) > 0 ? LONGEST : pause).plusMillis(spread);
       pause(ending, whole, () -> !hint.given().equals(before));
@@ -143,7 +143,7 @@ public final class AgentLoop {
     }
   }
 
-  /** Checks once, at a person's request. */
+  /** Checks the repository once, at a person's request. */
   public SyncStatus look(ShutdownSignal ending) throws InterruptedException {
     return look(ending, true);
   }
@@ -161,7 +161,7 @@ public final class AgentLoop {
     } catch (ProxmoxException refused) {
       now = failed(SyncStatus.State.UNREACHABLE, refused);
     } catch (RuntimeException refused) {
-      // An error in one commit must not stop the checks of later ones.
+      // An error in one commit must not prevent later commits from being checked.
       now = failed(SyncStatus.State.FAILED, refused);
     } finally {
       if (entered) {
@@ -201,7 +201,7 @@ public final class AgentLoop {
   }
 
   /**
-   * If the report fails, for example because the disk is full, it is repeated after the next check.
+   * If the status can't be reported, for example because the disk is full, the agent tries again after the next check.
    */
   private boolean tell(SyncStatus status) {
     try {

@@ -51,7 +51,7 @@ public record AgentState(
   /**
    * The differences that remain between the cluster and a commit.
    *
-   * @param resources other than guests, by their words
+   * @param resources the names of the resource kinds that still differ, excluding guests
    */
   public record Left(SortedSet<Integer> guests, SortedSet<String> resources) {
     static final Left NOTHING = new Left(new TreeSet<>(), new TreeSet<>());
@@ -69,7 +69,7 @@ public record AgentState(
   /**
    * A commit that was applied completely.
    *
-   * @param since the last change that it made
+   * @param since the time of the last change that the commit made
    */
   public record Reached(String commit, Instant since) {}
 
@@ -121,7 +121,7 @@ public record AgentState(
         applied, commit, seen, left, 0, Instant.EPOCH, compared, outcome, status, reached);
   }
 
-  /** Returns true if it is time for another attempt. The wait doubles each time. */
+  /** Returns true if it is time for another attempt. The delay doubles after each attempt. */
   boolean due(Instant now) {
     Duration pause = Duration.ofMinutes(Math.min(MOST_MINUTES, 1L << Math.min(tries, 10)));
     // A clock that was set back must not prolong the wait.
@@ -146,7 +146,7 @@ public record AgentState(
         reached);
   }
 
-  /** This variant keeps the report of manual changes. */
+  /** This variant keeps any manual changes that the status already reports. */
   AgentState besides(SyncStatus other) {
     return with(
         outcome.state() == SyncStatus.State.DIFFERS ? other.and(outcome.sentence()) : other);
@@ -169,15 +169,14 @@ public record AgentState(
         applied, accepted, head, left, same ? tries : 0, tried, compared, outcome, status, reached);
   }
 
-  /** The state after an attempt that could not start. */
+  /** Returns the state after an attempt to apply a commit failed to start. */
   AgentState again(Instant now) {
     return new AgentState(
         applied, accepted, seen, left, tries + 1, now, compared, outcome, status, reached);
   }
 
   /**
-   * The state after a commit was applied, at least in part. The rest of the cluster was not
-   * compared; if a difference was seen, a full comparison follows soon.
+   * Returns the state after a commit was applied, at least in part. Applying a commit doesn't check the rest of the cluster, so if drift was reported earlier, a full comparison is scheduled to run soon.
    */
   AgentState applied(String commit, Left rest, SyncStatus result, Instant now) {
     int more = rest.isEmpty() ? 0 : commit.equals(applied) ? tries + 1 : 1;
@@ -227,7 +226,7 @@ public record AgentState(
             || result.state() == SyncStatus.State.DIFFERS);
   }
 
-  /** Returns the guests that the applied commit changes in the next maintenance window. */
+  /** Returns the guests whose changes from the applied commit are waiting for the next maintenance window. */
   public SortedSet<Integer> scheduled() {
     return outcome.state() == SyncStatus.State.SCHEDULED ? left.guests() : Left.NOTHING.guests();
   }
@@ -238,7 +237,7 @@ public record AgentState(
     return !only ? applied : reached.isEmpty() ? null : reached.getLast().commit();
   }
 
-  /** Returns true if the applied commit has been applied completely. */
+  /** Returns true if no part of the applied commit remains to be done. */
   boolean isWhole() {
     return applied != null && isWhole(left, outcome);
   }
@@ -263,7 +262,7 @@ public record AgentState(
     return new AgentState(applied, accepted, seen, left, tries, tried, now, same, same, reached);
   }
 
-  /** Returns true if there are differences other than the remaining part of the commit. */
+  /** Returns true if the cluster has differences that the unapplied part of the commit doesn't explain. */
   private boolean isBeside(SyncStatus result) {
     return !left.isEmpty()
         && result.state() == SyncStatus.State.DIFFERS

@@ -27,8 +27,7 @@ import pivm.gitops.git.RepositoryMirror;
 import pivm.proxmox.ProxmoxException;
 
 /**
- * The clusters that receive a change before this cluster does. On each of them, the change must be
- * applied, the affected guests must work, and a waiting period must have passed.
+ * The clusters that receive a change before this cluster does. Before this cluster applies a change, each of those clusters must have applied it, the affected guests there must be healthy, and a waiting period must have passed.
  *
  * @param before those clusters
  * @param rest the waiting time after a commit
@@ -184,15 +183,14 @@ record ClusterRings(List<ManagedCluster> before, Duration rest, String version) 
   }
 
   /**
-   * Returns the reason why the change must not spread any further. A guest may only turn out to be
-   * broken after a while.
+   * Returns the reason why the change must not be rolled out to further clusters. It may take a while before a broken guest is detected.
    */
   private String ill(Instant now) throws InterruptedException {
     for (ManagedCluster ring : before) {
       var caller = new ManagerCaller(new Actor.Timer("rings"), version, NetworkConfirmation.NOBODY);
       try (ClusterManager manager =
           ClusterManager.open(FollowedManifests.site(ring.settings(), ring.store()), caller)) {
-        // The order matters: guests that were rolled back are held before they leave that record.
+        // Check this before the holds: a rolled-back guest is put on hold before it stops counting as unsettled.
         if (ClusterManager.isUnsettled(manager.around().store())) {
           return ring.name() + ", where some guests still need their health check after the change";
         }

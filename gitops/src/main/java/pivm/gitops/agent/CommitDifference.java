@@ -20,7 +20,7 @@ import pivm.engine.model.manifest.DesiredState;
 record CommitDifference(
     SortedSet<Integer> guests, SortedSet<ResourceKind<?>> resources, int dropped) {
 
-  /** Returns everything that a first commit declares. */
+  /** Returns the difference for the first commit, which consists of everything that the commit declares. */
   static CommitDifference all(DesiredState declared) {
     var guests = new TreeSet<Integer>();
     declared.guests().forEach(guest -> guests.add(guest.vmid()));
@@ -41,7 +41,7 @@ record CommitDifference(
       }
     }
     for (int vmid : guests) {
-      // The job that a guest named before may lose it.
+      // The guest may have to be removed from the backup job that its entry used to name.
       DesiredGuest was = before.guest(vmid);
       DesiredGuest is = now.guest(vmid);
       if (was != null
@@ -75,7 +75,7 @@ record CommitDifference(
     return Files.mismatch(one, other) >= 0;
   }
 
-  /** Adds the remaining part of an earlier commit. */
+  /** Adds the changes from an earlier commit that haven't been applied yet. */
   CommitDifference and(AgentState.Left left) {
     var all = new TreeSet<>(guests);
     all.addAll(left.guests());

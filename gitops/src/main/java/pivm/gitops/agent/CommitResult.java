@@ -30,7 +30,7 @@ import pivm.engine.run.progress.StepResult;
 import pivm.gitops.git.Commit;
 
 /**
- * The result of applying a whole commit or its remaining part.
+ * The result of applying a commit, or of applying the changes that were left over from an earlier attempt.
  *
  * @param declines the changes that people have declined
  */
@@ -50,7 +50,7 @@ record CommitResult(
         commit, again, outcome, left == null ? outcome.proposal().planned() : left, declines);
   }
 
-  /** Returns the remaining differences, which are tried again. */
+  /** Returns the changes that are still unapplied and will be retried. */
   AgentState.Left left(CommitDifference wanted) {
     SortedSet<Integer> guests = new TreeSet<>();
     SortedSet<String> resources = new TreeSet<>();
@@ -73,8 +73,7 @@ record CommitResult(
         resources.add(change.kind().word());
       }
     }
-    // All other guests matched their entries, so that later changes to them are not a part of the
-    // commit.
+    // All other guests matched their entries, so any later change to them counts as drift, not as part of the commit.
     for (UnreadPart unseen : now.plan().coverage().unseen()) {
       Matcher guest = GUEST.matcher(unseen.subject());
       if (guest.matches()) {
@@ -192,7 +191,7 @@ record CommitResult(
             .toList();
   }
 
-  /** Returns a sentence for each held guest, such as one that failed after its change. */
+  /** Returns a sentence for each held guest, such as a guest that stopped working after it was changed. */
   private List<String> held() {
     return now.reviewed().verdicts().stream()
         .filter(Verdict::isBlocked)

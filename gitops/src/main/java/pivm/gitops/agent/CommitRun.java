@@ -60,8 +60,7 @@ record CommitRun(
    * the cluster.
    *
    * @param before the manifests of the applied commit; null for none
-   * @return null if there is no error and the cluster could be read, otherwise the state while the
-   *     commit waits
+   * @return null if the check passed; if the cluster couldn't be read, a state in which the commit is waiting
    * @throws CommitRefusal if there is an error
    */
   @Nullable AgentState check(
@@ -106,11 +105,11 @@ record CommitRun(
     try (ClusterManager manager = ClusterManager.open(tree.site(), caller(tree.commit()))) {
       manager.settle(new UnattendedClient(ending, events));
     } catch (PivmException | ProxmoxException later) {
-      // The following plan reports the cause.
+      // The planning step that follows will report the cause.
     }
   }
 
-  /** Returns true if the maintenance window was closed at that time and has opened since. */
+  /** Returns true if the maintenance window was closed at the given time and has opened since. */
   boolean opened(Instant since) {
     RailPolicy.MaintenanceWindow set = settings.settings().railPolicy().maintenanceWindow();
     ZoneId zone = ZoneId.systemDefault();
@@ -149,7 +148,7 @@ record CommitRun(
   private SyncStatus scheduled(
       Commit commit, CommitResult foreseen, String plan, WindowState window) {
     List<String> asked = foreseen.questions().stream().map(Question::question).toList();
-    // The date must not depend on the current day, because each different text is reported again.
+    // Use an absolute date: a relative one would change the text from day to day, and every new text is reported again.
     var dates = new DateText(ZoneId.systemDefault(), time.now(), false);
     StatusSentence told =
         StatusSentence.of(
@@ -209,8 +208,7 @@ record CommitRun(
   }
 
   /**
-   * Applies approved changes separately. Changes that are added later may trigger a question about
-   * all changes together, and that question must not delay the approved ones.
+   * Applies approved changes in a separate run. Changes that were added later may require a new approval for the plan as a whole, and waiting for that approval must not delay the changes that are already approved.
    */
   private void approvedFirst(ClusterManager manager, CommitDifference delta, ShutdownSignal ending)
       throws InterruptedException {

@@ -29,8 +29,7 @@ import pivm.engine.store.Store;
 import pivm.engine.workspace.Workspace;
 
 /**
- * Compares the cluster with the applied commit at intervals. Differences are manual changes: they
- * are reported, and reverted only if settings say so.
+ * Compares the cluster with the applied commit at intervals. Any difference counts as a manual change. It is always reported, but it is only reverted if the settings say so.
  */
 record DriftWatch(CommitRun runs, Store store) {
   private static final Duration PAUSE = Duration.ofMinutes(10);
@@ -78,7 +77,7 @@ record DriftWatch(CommitRun runs, Store store) {
     }
     SortedSet<Field> back = new TreeSet<>(differ);
     back.removeIf(field -> !corrected.contains(field.vmid()));
-    // A person or program keeps changing it, and someone has to resolve that conflict.
+    // Don't revert the same field again: a person or program keeps changing it, so someone has to resolve the conflict.
     back.stream()
         .filter(field -> log.wasCorrected(field, now))
         .map(Field::vmid)
@@ -88,14 +87,14 @@ record DriftWatch(CommitRun runs, Store store) {
       log.correct(back, now);
       var guests = new TreeSet<Integer>();
       back.forEach(field -> guests.add(field.vmid()));
-      // The part of the commit that was waiting is still pending.
+      // Include the commit's unapplied changes, so that they stay pending.
       CommitDifference both = new CommitDifference(guests, new TreeSet<>(), 0).and(state.left());
       return runs.apply(tree, both, state, ending).comparedAt(now);
     }
     return state.compared(status(tree, planned, since, state, now), now);
   }
 
-  /** Returns the guests that are reverted automatically. */
+  /** Returns the guests whose manual changes are reverted automatically. */
   private SortedSet<Integer> corrected(ClusterManager manager) {
     String said = runs.settings().settings().text(GitKeys.CORRECT);
     if (said == null || said.equals("none")) {

@@ -84,7 +84,7 @@ public final class FollowedManifests {
   public record Manifested(Commit commit, Path folder, Workspace site) {}
 
   /**
-   * This variant is for displaying the cluster. The workspace it returns is empty until the first
+   * This variant is for callers that only display the cluster. The workspace it returns is empty until the first
    * commit is applied.
    */
   public static Workspace shown(Workspace settings, Store store) throws InterruptedException {
@@ -105,7 +105,7 @@ public final class FollowedManifests {
   /**
    * Finds a commit of the watched branch.
    *
-   * @param id or its beginning
+   * @param id the commit's id, or a prefix of it
    * @throws PivmException if the branch has no such commit
    */
   public static Commit commit(Workspace settings, String id) throws InterruptedException {

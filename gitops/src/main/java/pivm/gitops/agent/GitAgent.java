@@ -25,8 +25,7 @@ import pivm.gitops.git.RepositoryMirror;
 import pivm.proxmox.TimeSource;
 
 /**
- * Applies a repository to a cluster: checks the newest commit, applies its difference from the
- * previous one, and retries what had to wait.
+ * Applies a repository to a cluster: checks the newest commit, applies what changed since the previous commit, and retries any changes that had to wait.
  */
 public final class GitAgent {
   private static final Duration KEPT = Duration.ofDays(8);
@@ -68,7 +67,7 @@ public final class GitAgent {
   /**
    * Checks the repository once, and applies whatever is due.
    *
-   * @param asked true if a person asked for it; waiting times are skipped then
+   * @param asked true if a person requested the check, in which case waiting times are skipped
    */
   public SyncStatus look(ShutdownSignal ending, boolean asked) throws InterruptedException {
     AgentState before = AgentState.of(store);
@@ -150,8 +149,7 @@ public final class GitAgent {
   }
 
   /**
-   * Handles the newest commit or, if other clusters come first, the newest commit that works on
-   * those clusters.
+   * Handles the newest commit. If this cluster waits for other clusters, it handles the newest commit that works on those clusters instead.
    */
   private AgentState through(
       Commit head, AgentState state, CommitChecks checks, ShutdownSignal ending)
@@ -169,7 +167,7 @@ public final class GitAgent {
         passage.commit() == null
             ? rest(state, checks, ending)
             : follow(passage.commit(), state, checks, ending);
-    // Changes that need a person come first.
+    // A status that needs a person's attention takes priority over the message about waiting.
     boolean quiet = after.applied() == null || after.outcome().state() == SyncStatus.State.APPLIED;
     return passage.waits().isEmpty() || !quiet
         ? after
@@ -245,8 +243,7 @@ public final class GitAgent {
   }
 
   /**
-   * Continues with the applied commit. Applies its remaining part if that is due or was approved,
-   * and checks for manual changes.
+   * Continues work on the applied commit: applies the remaining changes if a retry is due or they have been approved, and checks for manual changes.
    */
   private AgentState rest(AgentState state, CommitChecks checks, ShutdownSignal ending)
       throws GitException, InterruptedException {
@@ -274,7 +271,7 @@ public final class GitAgent {
     try {
       return drift.look(applied, state, ending);
     } catch (CommitRefusal unreadable) {
-      // It was valid when it was applied; a newer PIVM may find more errors.
+      // The commit was valid when it was applied, but a newer version of PIVM may find errors in it.
       return state.with(unreadable.status(time.now()));
     }
   }

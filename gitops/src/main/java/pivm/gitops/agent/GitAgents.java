@@ -39,7 +39,7 @@ public final class GitAgents {
   public interface Listener {
     void told(ManagedCluster cluster, SyncStatus status);
 
-    /** Returns the listener for the runs on a cluster. */
+    /** Returns the listener that receives the events of a cluster's runs. */
     RunEventListener events(ManagedCluster cluster);
   }
 
@@ -49,7 +49,7 @@ public final class GitAgents {
 
   /**
    * @param clusters read repeatedly
-   * @param beside a task after checks, such as comments on a forge
+   * @param beside a task that runs after each check, such as posting comments on a forge
    * @param version of PIVM, for the record
    * @param atOnce true if a person asked not to wait for the maintenance window
    */
@@ -83,7 +83,7 @@ public final class GitAgents {
         gate);
   }
 
-  /** Checks all clusters once, at the same time. */
+  /** Checks every cluster once; the checks run in parallel. */
   public List<SyncStatus> look() throws InterruptedException {
     List<Callable<SyncStatus>> looks = new ArrayList<>();
     for (ManagedCluster cluster : clusters.get()) {
@@ -164,7 +164,7 @@ public final class GitAgents {
     running.remove(one.cluster().name(), one);
   }
 
-  /** Invalid settings are read again when they change. */
+  /** If the settings are invalid, they are read again once they have been edited. */
   private SyncStatus wrong(ManagedCluster cluster, PivmException why) {
     String first = String.valueOf(why.getMessage()).lines().findFirst().orElse("");
     SyncStatus status = SyncStatus.of(SyncStatus.State.FAILED, first, TimeSource.system().now());

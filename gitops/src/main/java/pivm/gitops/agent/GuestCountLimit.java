@@ -21,7 +21,7 @@ final class GuestCountLimit {
 
   /**
    * @param folder of a commit
-   * @throws PivmException if there are more than any cluster can have
+   * @throws PivmException if the commit declares more guests than any cluster can have
    */
   static void check(Path folder) {
     long guests = 0;

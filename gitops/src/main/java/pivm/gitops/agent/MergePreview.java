@@ -63,7 +63,7 @@ public record MergePreview(
     return new MergePreview(other, RepositorySettings.of(other), mirror, version);
   }
 
-  /** Returns true if a commit changes files that this cluster follows. */
+  /** Returns true if a commit changes any of the files that this cluster takes its manifests from. */
   public boolean isTouched(List<String> files) {
     String below = repository.below();
     return below.isEmpty() || files.stream().anyMatch(file -> file.startsWith(below + "/"));
@@ -87,7 +87,7 @@ public record MergePreview(
   /**
    * Plans a merge against the current state of the cluster.
    *
-   * @return null if the manifests declare the same as before
+   * @return null if the merge doesn't change what the manifests declare
    * @throws PivmException if the new commit's manifests have errors; the message lists them all
    */
   public @Nullable PlanningResult plan(Commit before, Commit after)
@@ -127,9 +127,7 @@ public record MergePreview(
   }
 
   /**
-   * Plans the guest changes in a commit whose author has no write access. The commit's untrusted
-   * text triggers no requests: it is compared only with data about guests that were declared
-   * before.
+   * Plans the guest changes in a commit whose author has no write access. The commit is untrusted, so its content never determines which API requests are sent. It is only compared with data about guests that were already declared.
    */
   public @Nullable PlanningResult planOfStranger(Commit before, Commit after)
       throws GitException, InterruptedException {

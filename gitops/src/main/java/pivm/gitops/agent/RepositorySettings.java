@@ -28,9 +28,9 @@ import pivm.gitops.git.RepositoryMirror;
 /**
  * The settings for the repository that a cluster follows.
  *
- * @param below the folder in it with the manifests; empty for the top
+ * @param below the folder in the repository that contains the manifests; empty for the top level
  * @param interval between two checks
- * @param state the folder for its copy
+ * @param state the folder for the local copy of the repository
  */
 public record RepositorySettings(
     RepositoryAddress address,
@@ -87,7 +87,7 @@ public record RepositorySettings(
     return RepositoryMirror.open(state.resolve("mirror.git"), address, access);
   }
 
-  /** Returns the record of who requested PIVM's proposals. */
+  /** Returns the log that records who requested each of PIVM's proposals. */
   public ProposedCommits proposed() {
     return new ProposedCommits(state.resolve("proposed"));
   }

@@ -1,7 +1,7 @@
 package pivm.gitops.agent;
 
 /**
- * A sentence of the agent's status, in two forms.
+ * The agent's status message, in one form with commands and one without.
  *
  * @param sentence with commands, for a terminal or a message
  * @param plain without commands, for a page with buttons

@@ -41,8 +41,8 @@ public record SyncStatus(
     SUSPENDED
   }
 
-  /** A stored status may lack the plain version of its sentence and its start time. */
-  @SuppressWarnings("NullAway") // A component that isn't stored is read as null.
+  /** In a stored status, the start time and the plain version of the sentence may be missing. */
+  @SuppressWarnings("NullAway") // A record component that is missing from the stored JSON is read as null.
   public SyncStatus {
     plain = Objects.requireNonNullElse(plain, sentence);
     details = List.copyOf(details);

@@ -8,13 +8,12 @@ import pivm.engine.model.settings.Settings;
 import pivm.engine.workspace.Workspace;
 
 /**
- * Ensures that a repository's changes are applied through the API, using a token. With node
- * commands, they would be applied as root, which would give root access to everyone who can merge.
+ * Ensures that a repository's changes are applied through the API, using a token. If PIVM ran commands on a node instead, the changes would be applied as root, which would give root access to everyone who can merge.
  */
 final class TokenOnly {
 
   /**
-   * @throws PivmException if settings select another way
+   * @throws PivmException if the settings select another way to connect
    */
   static void check(Workspace site) {
     Settings settings = site.settings();

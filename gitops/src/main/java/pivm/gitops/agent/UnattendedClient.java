@@ -18,7 +18,7 @@ record UnattendedClient(ShutdownSignal ending, RunEventListener told) implements
 
   @Override
   public void settled(List<RunResumer.Report> reports) {
-    // It is in the history of that run.
+    // Nothing to report: the outcome is recorded in the history of the interrupted run.
   }
 
   @Override

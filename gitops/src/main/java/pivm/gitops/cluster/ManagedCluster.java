@@ -27,7 +27,7 @@ public record ManagedCluster(String name, boolean alone, Workspace settings) {
     return ManagedClusters.file(settings.directory());
   }
 
-  /** Returns the time at which its settings were last changed. They can be edited at any time. */
+  /** Returns the time at which the cluster's settings were last changed. They can be edited at any time. */
   public FileTime written() {
     try {
       return Files.getLastModifiedTime(file());
@@ -36,13 +36,13 @@ public record ManagedCluster(String name, boolean alone, Workspace settings) {
     }
   }
 
-  /** Adds the cluster's name to a message if there are several. */
+  /** Adds the cluster's name to a message if this machine manages several clusters. */
   public String sentence(String text) {
     return alone ? text : name + ": " + text;
   }
 
   /**
-   * Opens its store. This works without a connection as long as the cluster has been reached
+   * Opens the cluster's store. This works without a connection as long as the cluster has been reached
    * before.
    */
   public Store store() {
@@ -67,7 +67,7 @@ public record ManagedCluster(String name, boolean alone, Workspace settings) {
   String identity() {
     try {
       List<String> lines = Files.isRegularFile(note()) ? Files.readAllLines(note()) : List.of();
-      // The settings may name another cluster now.
+      // Ignore the stored id if the endpoint has changed, since the settings may now point to another cluster.
       return lines.size() == 2 && lines.getFirst().equals(endpoint()) ? lines.getLast() : "";
     } catch (IOException unreadable) {
       return "";

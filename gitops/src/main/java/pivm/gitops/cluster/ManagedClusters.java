@@ -22,11 +22,10 @@ import pivm.engine.workspace.Workspace;
 
 /**
  * The git-following clusters that this machine manages. Their settings are in PIVM's state folder,
- * outside every repository: {@code gitops/variables.json}, and {@code gitops/clusters/NAME/} for
- * named ones.
+ * outside every repository: {@code gitops/variables.json}, or {@code gitops/clusters/NAME/} if the cluster has a name.
  */
 public final class ManagedClusters {
-  /** The name of the unnamed cluster. */
+  /** The placeholder name for the cluster that wasn't given a name. */
   public static final String FIRST = "default";
 
   private static final Pattern NAME = Pattern.compile("[a-z0-9][a-z0-9-]{0,30}");
@@ -153,7 +152,7 @@ public final class ManagedClusters {
     return around;
   }
 
-  /** Returns the cluster named in the options; all clusters if none is named. */
+  /** Returns the cluster named in the options, or all clusters if the options don't name one. */
   public List<ManagedCluster> meant() {
     String name = site.option(Workspace.CLUSTER);
     return name == null ? all() : List.of(find(name));
@@ -162,7 +161,7 @@ public final class ManagedClusters {
   /**
    * Returns the selected cluster.
    *
-   * @throws PivmException if there is none, or several and none is named
+   * @throws PivmException if there is no cluster, or if there are several and the options don't name one
    */
   public ManagedCluster one() {
     List<ManagedCluster> meant = some();
@@ -198,7 +197,7 @@ public final class ManagedClusters {
   }
 
   /**
-   * Variant of {@link #meant} that requires a cluster.
+   * Like {@link #meant}, but throws an exception instead of returning null.
    *
    * @throws PivmException if there is none
    */
@@ -248,8 +247,7 @@ public final class ManagedClusters {
   }
 
   /**
-   * Returns a workspace with the settings of the cluster named in its options; the same workspace
-   * if none is named.
+   * Returns a workspace with the settings of the cluster that the given workspace's options name. If they don't name a cluster, returns the given workspace.
    *
    * @throws PivmException if there is no cluster with that name
    */

@@ -35,21 +35,21 @@ public interface Forge {
   /**
    * A comment on a pull request.
    *
-   * @param author as the forge names them; other users with write access may have edited the text
+   * @param author the author's login on the forge; other users with write access may have edited the text
    */
   record Comment(long id, String author, String text) {}
 
   /** Returns the login of the token's owner. */
   String login() throws GitException, InterruptedException;
 
-  /** The address to which branches are pushed, using the same token as the API. */
+  /** The address to which branches are pushed. Pushes use the same token as API calls. */
   RepositoryAddress address();
 
   /**
    * Explains how this token could change a branch without a person's approval; returns null if it
    * can't.
    *
-   * @throws GitException also if it can't open pull requests at all
+   * @throws GitException if the check fails, or if the token can't open pull requests at all
    */
   @Nullable String tooMuch(String branch) throws GitException, InterruptedException;
 
@@ -70,7 +70,7 @@ public interface Forge {
   List<Comment> comments(long pull) throws GitException, InterruptedException;
 
   /**
-   * Comments on a pull request.
+   * Posts a comment on a pull request.
    *
    * @param instead the id of one of PIVM's own comments to replace; null for a new one
    */

@@ -36,8 +36,7 @@ final class ForgeApi {
   private static final DateTimeFormatter CLOCK = DateTimeFormatter.ofPattern("HH:mm");
 
   /**
-   * The time at which each server's rate limit ends, keyed by address. Clients that ignore the
-   * limit are banned.
+   * The time at which each server's rate limit ends, keyed by address. Forges ban clients that ignore the limit.
    */
   private static final Map<String, Instant> PAUSES = new ConcurrentHashMap<>();
 

@@ -5,11 +5,11 @@ import org.jspecify.annotations.Nullable;
 import pivm.gitops.git.GitException;
 import pivm.gitops.git.RepositoryAddress;
 
-/** Detects the forge of a repository. */
+/** Detects which forge hosts a repository. */
 public final class ForgeDetector {
 
   /**
-   * Returns the repository on its forge; null if the forge is unknown.
+   * Returns a client for the forge that hosts the repository; null if the forge is unknown.
    *
    * @param web the forge's web address; null if it is that of the git server
    * @param token that can open pull requests
@@ -36,7 +36,7 @@ public final class ForgeDetector {
   }
 
   /**
-   * Returns the address of a commit's page, which GitHub, GitLab, Gitea and Forgejo all understand.
+   * Returns the address of a commit's web page, in a form that works on GitHub, GitLab, Gitea and Forgejo.
    * The address is empty if the repository is a local folder, or uses an ssh account that doesn't
    * look like a forge's account.
    *

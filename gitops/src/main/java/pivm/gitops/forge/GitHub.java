@@ -56,8 +56,7 @@ final class GitHub extends PullForge {
           + " is an administrator of the repository and could change the rules of "
           + branch;
     }
-    // If an approval is required, pushes are refused, and authors can't approve their own
-    // requests.
+    // A required approval is enough: GitHub then refuses direct pushes, and it doesn't let authors approve their own pull requests.
     return ruled(branch) || protects(branch)
         ? null
         : login() + " can change " + branch + " without approval";

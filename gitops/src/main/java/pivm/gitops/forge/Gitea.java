@@ -57,8 +57,7 @@ final class Gitea extends PullForge {
           && List.of("owner", "admin", "write")
               .contains(answer.body().asObject().text("permission", "none"));
     }
-    // Most versions show write access only to administrators. Users who can be assigned usually
-    // have it.
+    // Most versions only tell administrators who has write access. PIVM uses the list of possible assignees instead, because they usually have write access.
     return api
         .list(repository + "/assignees", "the forge didn't return the list of users with write access")
         .stream()

@@ -83,7 +83,7 @@ abstract sealed class PullForge implements Forge permits Gitea, GitHub {
   private Pull pull(Json.Obj pull) {
     long number = pull.integer("number", 0);
     Json.Obj head = pull.get("head").asObject();
-    // A deleted fork has no repository.
+    // If the fork has been deleted, the pull request has no source repository.
     String from = head.get("repo").asObject().text("full_name", "");
     return new Pull(
         number,

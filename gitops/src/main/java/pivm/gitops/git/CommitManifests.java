@@ -53,8 +53,7 @@ public final class CommitManifests {
   }
 
   /**
-   * Returns the folder with the manifests of a commit. The manifests are written only once, and are
-   * never left incomplete, even if the process is killed.
+   * Returns the folder with the manifests of a commit. The manifests are written only once, and the folder is never left incomplete, even if the process is killed.
    *
    * @param below the folder in the repository that contains them; empty for the top
    * @throws GitException if there are no manifests, or some can't be used
@@ -94,7 +93,7 @@ public final class CommitManifests {
       if (name.equals(SETTINGS)) {
         continue;
       }
-      // A skipped manifest would look as if its objects were no longer declared.
+      // Don't skip the manifest, or its objects would appear to be no longer declared.
       if (file.manifest() && (!file.regular() || file.size() > LARGEST_MANIFEST)) {
         throw new GitException(
             GitException.Kind.UNUSABLE,

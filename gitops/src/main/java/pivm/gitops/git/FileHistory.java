@@ -59,10 +59,9 @@ public final class FileHistory {
   }
 
   /**
-   * The history of a file in the working folder of a repository.
+   * Reads the history of a file in a repository's working tree.
    *
-   * @throws GitException of kind {@link GitException.Kind#MISSING} if it is in none; others if git
-   *     refuses to read it
+   * @throws GitException of kind {@link GitException.Kind#MISSING} if the file isn't in a repository; of another kind if git refuses to read the repository
    */
   public static FileHistory of(Path file) throws GitException, InterruptedException {
     Path folder = Objects.requireNonNull(file.toAbsolutePath().getParent());
@@ -91,7 +90,7 @@ public final class FileHistory {
   }
 
   /**
-   * Finds the commit that gave the file its current value.
+   * Finds the commit that introduced a value that is currently in the file.
    *
    * @param value its current value
    * @param reader finds it in a version of the file; null if it isn't there
@@ -147,7 +146,7 @@ public final class FileHistory {
   }
 
   /**
-   * Returns the lines of a commit's diff of the file or folder, with enough context for an entry.
+   * Returns the lines of a commit's diff of the file or folder, with enough context to show a whole manifest entry.
    */
   public List<String> diff(Commit one) throws GitException, InterruptedException {
     return read(
@@ -197,7 +196,7 @@ public final class FileHistory {
   }
 
   /**
-   * Returns the last change to the lines: its {@code commit}, {@code filename}, {@code previous}.
+   * Returns the last change to the given lines, as the git blame fields {@code commit}, {@code filename} and {@code previous}.
    */
   private Map<String, String> blame(Version version, FieldSource lines)
       throws GitException, InterruptedException {

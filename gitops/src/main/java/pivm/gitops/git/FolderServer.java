@@ -6,7 +6,7 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * The server side of git for a repository in a local folder. Git refuses to serve another user's
+ * Builds the server-side git commands for a repository in a local folder. Git refuses to serve another user's
  * repository, because that user's hooks and settings could run as the caller.
  */
 final class FolderServer {
@@ -44,7 +44,7 @@ final class FolderServer {
         && id(folder(address), "uid") != id(Path.of("/proc/self"), "uid");
   }
 
-  /** A work tree contains its repository. */
+  /** Returns the .git folder if the address is a working tree, and otherwise the folder itself. */
   private static Path folder(RepositoryAddress address) {
     Path inside = Path.of(address.path()).resolve(".git");
     return Files.isDirectory(inside) ? inside : Path.of(address.path());

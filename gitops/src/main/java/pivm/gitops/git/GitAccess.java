@@ -29,7 +29,7 @@ public record GitAccess(Path key, Path knownHosts, @Nullable String token) {
       environment.put("GIT_CONFIG_COUNT", "2");
       environment.put("GIT_CONFIG_KEY_0", "http." + address.text() + ".extraHeader");
       environment.put("GIT_CONFIG_VALUE_0", "Authorization: Basic " + basic);
-      // After a redirect, another server would receive the token.
+      // Don't follow redirects, because they could send the token to another server.
       environment.put("GIT_CONFIG_KEY_1", "http.followRedirects");
       environment.put("GIT_CONFIG_VALUE_1", "false");
     }

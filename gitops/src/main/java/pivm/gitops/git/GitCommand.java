@@ -16,7 +16,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** Runs git on a repository, without the settings, hooks and helpers of users or the system. */
+/** Runs git on a repository, ignoring all user and system settings, hooks and helpers. */
 final class GitCommand {
   private static final int MOST_BYTES = 256 << 20;
 
@@ -146,7 +146,7 @@ final class GitCommand {
 
   /** Also kills ssh's child processes, which would otherwise keep the pipes open. */
   private static void end(Process process) {
-    // Searching reads all of /proc, and a process that has exited has no children.
+    // Skip the search for child processes if the process has exited: it has none, and the search reads all of /proc.
     if (process.isAlive()) {
       process.descendants().forEach(ProcessHandle::destroyForcibly);
     }

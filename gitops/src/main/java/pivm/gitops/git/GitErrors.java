@@ -14,7 +14,7 @@ final class GitErrors {
   }
 
   /**
-   * Variant for another kind of access.
+   * This variant lets the caller name the kind of access that failed.
    *
    * @param access what PIVM tried to do with the repository, as the end of a sentence
    */

@@ -11,7 +11,7 @@ public final class GitException extends Exception {
     REFUSED,
     /** The branch or commit doesn't exist. */
     MISSING,
-    /** The content can't be used, such as a path that leads out of its folder. */
+    /** The repository's content can't be used, for example because a path leads out of its folder. */
     UNUSABLE,
     /** Another cause, such as a full disk. */
     FAILED
@@ -28,7 +28,7 @@ public final class GitException extends Exception {
     return kind;
   }
 
-  /** Returns the reason as part of a sentence. */
+  /** Returns the reason as a phrase that can be embedded in a sentence. */
   public String reason() {
     return String.valueOf(getMessage());
   }

@@ -10,8 +10,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
- * Limits the growth of a folder of git objects while a command runs, because git accepts any amount
- * of data.
+ * Limits how much git's object folder can grow while a command runs, because git itself accepts any amount of data.
  *
  * @param most the limit in bytes, including the existing files
  */
@@ -64,7 +63,7 @@ record ObjectStoreLimit(Path folder, long most) {
   private void clear() {
     for (Path file : files(folder)) {
       if (file.toFile().getName().startsWith("tmp_")) {
-        // Git cleans up files that can't be deleted here.
+        // If a file can't be deleted now, git will clean it up later.
         file.toFile().delete();
       }
     }

@@ -34,7 +34,7 @@ public record ProposedCommits(Path file) {
 
   /** Records who requested a commit, before it is pushed. */
   public void note(RepositoryMirror mirror, Commit commit, String by) throws InterruptedException {
-    // An assistant chooses its own name, so the name must not be able to add a second line.
+    // An assistant chooses its own name, so make sure that the name can't inject an extra line into the file.
     String who = PrintableText.line(by);
     try {
       Set<String> patches = patches(mirror, List.of("-1", commit.id()));
@@ -75,8 +75,7 @@ public record ProposedCommits(Path file) {
   }
 
   /**
-   * Adds the users who requested the changes in a commit. A forge either merges a proposal or
-   * creates a new commit with the same patch.
+   * Looks up who requested a commit's changes, and adds those users to the commit. A forge either merges the proposed commit or creates a new commit with the same patch.
    *
    * @param earlier the previous commit of the branch; null for the first parent
    */
@@ -97,7 +96,7 @@ public record ProposedCommits(Path file) {
               .distinct()
               .toList());
     } catch (GitException firstOrTooLong) {
-      // A missing name must not delay the commit.
+      // Failing to find the requester's name must not delay the commit.
       return commit;
     }
   }

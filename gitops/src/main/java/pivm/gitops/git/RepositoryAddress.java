@@ -22,7 +22,7 @@ public record RepositoryAddress(String text, String protocol, String host, int p
       Pattern.compile("(?:([A-Za-z0-9._-]+)@)?([A-Za-z0-9][A-Za-z0-9._-]*):(?!/?/)(\\S+)");
 
   /**
-   * @throws IllegalArgumentException if the address is invalid, with an example
+   * @throws IllegalArgumentException if the address is invalid; the message gives an example
    */
   public static RepositoryAddress of(String text) {
     Matcher url = URL.matcher(text);

@@ -91,7 +91,7 @@ public final class RepositoryMirror {
    * @return true if it was damaged
    */
   boolean mend() throws GitException, InterruptedException {
-    // Errors within objects come from the author, and would only be fetched again.
+    // Only check connectivity: a malformed object was pushed that way, so fetching it again wouldn't help.
     if (git.run(HERE, NOTHING, List.of("fsck", "--connectivity-only", "--no-dangling")).done()) {
       return false;
     }
@@ -158,7 +158,7 @@ public final class RepositoryMirror {
     }
   }
 
-  /** Lists the existing branches, because the default branch is often called master. */
+  /** Lists the existing branches for the error message, since the user may have meant another one, such as master. */
   private GitException missing(String reason) throws GitException, InterruptedException {
     var words = new ArrayList<>(List.of("ls-remote", "--heads"));
     words.addAll(FolderServer.toRead(address));
@@ -221,7 +221,7 @@ public final class RepositoryMirror {
   }
 
   /**
-   * Returns the commits after one commit, up to and including another. The list is limited in
+   * Returns the commits between two commits, excluding the older one and including the newer one. The list is limited in
    * length and sorted newest first.
    */
   public List<Commit> between(String earlier, Commit later, int most)
@@ -301,7 +301,7 @@ public final class RepositoryMirror {
     }
     // Without a separate keyring, git would use root's keyring.
     Path keyring = signers.keyring() == null ? folder.resolve("no-keys") : signers.keyring();
-    // With gpgsm, a self-made certificate would be accepted as a good signature of unknown trust.
+    // With gpgsm, a signature made with a self-signed certificate would count as a good signature of unknown trust.
     List<String> words = new ArrayList<>(List.of("-c", "gpg.x509.program=false"));
     if (ssh) {
       words.addAll(List.of("-c", "gpg.ssh.allowedSignersFile=" + signers.file()));
@@ -330,7 +330,7 @@ public final class RepositoryMirror {
     return result;
   }
 
-  /** Returns the files of a commit below a folder. */
+  /** Returns the files that a commit has in a folder and its subfolders. */
   List<TreeFile> files(Commit commit, String below) throws GitException, InterruptedException {
     var words = new ArrayList<>(List.of("ls-tree", "-r", "-z", "-l", "--full-tree", commit.id()));
     if (!below.isEmpty()) {

@@ -29,8 +29,7 @@ public record ApprovalNeed(Needs needs, String why) {
   private static final String FEATURES = "options.features";
 
   /**
-   * The fields of a new guest that an assistant may set without approval. Other fields give
-   * permanent permissions, run commands, or give access to the guest.
+   * The fields of a new guest that an assistant may set without approval. The remaining fields grant permanent permissions, run commands, or give access to the guest.
    */
   private static final Set<String> OF_NEW =
       Set.of(
@@ -53,8 +52,7 @@ public record ApprovalNeed(Needs needs, String why) {
           "options.description");
 
   /**
-   * The fields of an existing guest that an assistant may set without approval. Fields that could
-   * cut the guest off are excluded, as are changes that can't be undone, such as a larger disk.
+   * The fields of an existing guest that an assistant may set without approval. Fields that could make the guest unreachable are excluded, as are changes that can't be undone, such as a larger disk.
    */
   private static final Set<String> OF_EXISTING =
       Set.of(
@@ -142,7 +140,7 @@ public record ApprovalNeed(Needs needs, String why) {
     return kept.approved() && asks(draft);
   }
 
-  /** Returns why no approval could let an assistant apply the plan; null if it can be approved. */
+  /** Returns the reason why an assistant may not apply the plan even with approval; null if an approval would be enough. */
   public static @Nullable String outside(AssistantPolicy policy, PlanDraft draft) {
     Proposal proposal = draft.proposal();
     return outside(policy, draft.resolved(), proposal == null ? null : proposal.planned());
@@ -160,7 +158,7 @@ public record ApprovalNeed(Needs needs, String why) {
     return proposal.planned().reviewed();
   }
 
-  /** Returns why nothing in the plan can be done, even with an approval; null if something can. */
+  /** Returns the reason why the whole plan is blocked even with approval; null if at least part of it can run. */
   private static @Nullable ApprovalNeed blocked(Proposal proposal) {
     ReviewedPlan reviewed = reviewed(proposal);
     boolean nothing =
@@ -280,7 +278,7 @@ public record ApprovalNeed(Needs needs, String why) {
       Set<String> plain = action.equals("create") ? OF_NEW : OF_EXISTING;
       for (String word : AssistantChanges.words(change)) {
         String field = word.replaceFirst("=.*", "");
-        // Other features open the node to the container.
+        // Other features would give the container access to the node.
         boolean opens = field.equals(FEATURES) && !word.equals(FEATURES + "=nesting=1");
         if (opens || !plain.contains(field)) {
           return field;

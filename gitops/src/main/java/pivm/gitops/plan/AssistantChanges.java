@@ -101,7 +101,7 @@ final class AssistantChanges {
     return refused("Action " + action + " only applies to guests.");
   }
 
-  /** Returns the fields of a change as they were typed. */
+  /** Returns the fields of a change exactly as the assistant sent them. */
   static List<String> words(Json.Obj change) {
     return change.list("set").stream().map(one -> String.valueOf(one.asText())).toList();
   }

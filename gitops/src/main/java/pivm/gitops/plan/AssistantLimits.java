@@ -25,7 +25,7 @@ import pivm.proxmox.json.Json;
 
 /**
  * Limits the objects that assistants may change, regardless of any approval. An empty set means no
- * limit. If pools or tags are given, only guests may be changed, unless kinds are given too.
+ * limit. If the limits name pools or tags but no kinds, assistants may only change guests.
  *
  * @param kinds as in the tools: {@code guest}, {@code image}, {@code network}, {@code
  *     container_updates}, {@code host_updates}
@@ -94,8 +94,7 @@ public record AssistantLimits(
   }
 
   /**
-   * Returns the part of a plan that exceeds the limits, as the start of a sentence; null if nothing
-   * does.
+   * Describes the part of a plan that exceeds the limits, worded as the start of a sentence; returns null if the plan is within the limits.
    *
    * @param planned null if only manifests change
    */
@@ -123,8 +122,7 @@ public record AssistantLimits(
   }
 
   /**
-   * Returns the declared object if it is outside the limits and represents a node, all guests or
-   * all nodes.
+   * Names what a declaration affects (a node, all containers, all nodes or the whole cluster) if that is outside the limits; otherwise returns null.
    */
   private @Nullable String wide(String kind, String id) {
     String node = id.replaceFirst("/.*", "");

@@ -8,7 +8,7 @@ import pivm.proxmox.json.Json;
 
 /**
  * The permissions of AI assistants on a cluster. They are stored with the cluster's approvals,
- * where no tool can extend them.
+ * where an assistant's tools can't change them.
  *
  * @param stopped true if no plan of an assistant may start
  * @param hasRead true if an assistant has read untrusted text, which may contain instructions
@@ -63,7 +63,7 @@ public record AssistantPolicy(Mode mode, boolean stopped, boolean hasRead, Assis
     change(store, "mode", Json.of(mode.word()));
   }
 
-  /** Sets or lifts the emergency stop. */
+  /** Turns the emergency stop on or off. */
   public static void stop(Store store, boolean stopped) {
     change(store, "stopped", Json.of(stopped));
   }

@@ -85,7 +85,7 @@ final class AssistantRequests {
     return GuestChoice.plain(List.of(change.text("id", "").split(",")));
   }
 
-  /** Returns true if guests are destroyed, which needs a separate plan. */
+  /** Returns true if the request destroys guests; such a request needs a plan of its own. */
   static boolean removes(Json.Obj resolved) {
     List<Json.Obj> changes = resolved.get("changes").objects();
     long removed =
@@ -100,7 +100,7 @@ final class AssistantRequests {
     return removed > 0;
   }
 
-  /** Recognises a removal by its action or by {@code state=absent}. */
+  /** Returns true if a change is a removal, judging by its action or by {@code state=absent}. */
   static boolean removesOne(Json.Obj change) {
     boolean absent = AssistantChanges.words(change).contains("state=absent");
     return switch (change.text("action", "")) {

@@ -23,7 +23,7 @@ import pivm.proxmox.json.Json;
 import pivm.proxmox.json.JsonText;
 
 /**
- * Turns requests of assistants into proposals, on clusters that follow git. People then merge the
+ * Turns assistants' requests into proposals when the cluster follows a git repository. People then merge the
  * proposals in git.
  *
  * @param settings of the git agent
@@ -45,8 +45,7 @@ public record GitPlanRecords(
    *
    * @param asked the request as the assistant sent it
    * @param resolved the complete request
-   * @throws pivm.engine.PivmException if manifests can't declare it, or declare it already, or PIVM
-   *     has no login that may propose
+   * @throws pivm.engine.PivmException if the request can't be expressed in manifests, if the manifests already declare it, or if PIVM has no login for sending proposals
    */
   public Proposed propose(Json.Obj asked, Json.Obj resolved) throws InterruptedException {
     GitProposals proposals = proposals();
@@ -104,7 +103,7 @@ public record GitPlanRecords(
     }
     try (ClusterManager manager = ClusterManager.open(settings, caller)) {
       AgentState state = AgentState.of(manager.around().store());
-      // Until the agent has seen this commit, its state describes an earlier commit.
+      // Until the agent has seen this commit, the agent's state still describes an earlier commit.
       return state.seen() != null && proposals().merged(proposal.run(), state.seen())
           ? state.status().state()
           : SyncStatus.State.WAITS;

@@ -21,8 +21,7 @@ import pivm.proxmox.command.NodeCommand;
 import pivm.proxmox.json.Json;
 
 /**
- * The start of an update at a later time. No assistant is there to apply the plan then, so a person
- * sets a systemd timer that runs the same update once.
+ * A later start time for an update. No assistant will be there to apply the plan at that time, so a person sets up a one-off systemd timer that runs the same update.
  */
 public record LaterStart(Instant at) {
   private static final String MEMBER = "start";
@@ -31,7 +30,7 @@ public record LaterStart(Instant at) {
   private static final DateTimeFormatter UNIT =
       DateTimeFormatter.ofPattern("uuuuMMdd-HHmm", Locale.ROOT);
 
-  /** Returns the start of a complete request; null if it starts when it is applied. */
+  /** Returns the start time of a resolved request; null if the request starts as soon as it is applied. */
   public static @Nullable LaterStart of(Json.Obj resolved) {
     String start = resolved.text(MEMBER);
     return start == null ? null : new LaterStart(Instant.parse(start));
@@ -70,12 +69,12 @@ public record LaterStart(Instant at) {
     }
   }
 
-  /** Returns the start as a calendar expression that matches once, on a machine in any zone. */
+  /** Returns the start time as a calendar expression that matches exactly once, regardless of the machine's time zone. */
   public String calendar() {
     return DAY.format(at.atZone(zone()));
   }
 
-  /** Systemd only knows the zones that have names. */
+  /** Returns the local time zone if it has a name, and otherwise UTC, because systemd only accepts named zones. */
   private static ZoneId zone() {
     ZoneId local = ZoneId.systemDefault();
     return local.getId().contains("/") && !local.getId().equals("Etc/UTC")
@@ -83,7 +82,7 @@ public record LaterStart(Instant at) {
         : ZoneId.of("UTC");
   }
 
-  /** Says how a person sets the timer, what it does, and how to cancel it. */
+  /** Returns instructions that explain how to set the timer, what the timer does, and how to cancel it. */
   public List<String> instructions(PlanDraft draft) {
     List<String> update = update(draft.request());
     String unit = "pivm-" + update.get(1) + "-" + UNIT.format(at.atZone(zone()));

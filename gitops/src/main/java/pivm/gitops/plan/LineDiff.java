@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Compares two texts line by line. A moved line is shown in both places, so that an approval covers
+ * Compares two texts line by line. A moved line is shown at both its old and its new position, so that an approval covers
  * every change.
  */
 final class LineDiff {

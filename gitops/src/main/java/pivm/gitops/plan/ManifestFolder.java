@@ -42,7 +42,7 @@ record ManifestFolder(Workspace site, Path root) {
     String named = site.settings().text(SettingKeys.MANIFEST);
     Path root = named == null ? site.manifests() : site.directory().resolve(named);
     if (site.borrowsSources()) {
-      // As for people, PIVM's own sources count only once they declare guests.
+      // PIVM's own source folder only counts as a manifest folder if it declares guests; the same rule applies to human users.
       GuestManifests.of(site).main();
     }
     if (!Files.isDirectory(root)) {
@@ -133,7 +133,7 @@ record ManifestFolder(Workspace site, Path root) {
         : null;
   }
 
-  /** Returns the manifests by their paths. */
+  /** Returns the manifests, keyed by path. */
   SortedMap<String, String> texts() throws IOException {
     var texts = new TreeMap<String, String>();
     try (Stream<Path> files = Files.walk(root)) {

@@ -131,13 +131,13 @@ public final class PlanDraft implements AutoCloseable {
    */
   public boolean isStill(PlanRecord kept) {
     Proposal planned = proposal;
-    // Earlier versions bound every plan to the whole configuration of its guests.
+    // Earlier versions of PIVM tied every plan to the whole configuration of the affected guests.
     return id(kept.by(), kept.user()).equals(kept.id())
         || (planned != null
             && id(kept.by(), kept.user(), planned.planned().plan().id()).equals(kept.id()));
   }
 
-  /** Explains why the plan is no longer the one that was stored. */
+  /** Explains why the current plan differs from the stored one. */
   public String whyChanged(PlanRecord kept) {
     Proposal planned = proposal;
     return planned == null
@@ -237,12 +237,12 @@ public final class PlanDraft implements AutoCloseable {
     return !manager.declared().of(ResourceKinds.IMAGES).images().isEmpty();
   }
 
-  /** The host update settings after the request. */
+  /** The host update settings as they will be once the request is applied. */
   public HostUpdates hostUpdates() {
     return manager.declared().of(ResourceKinds.HOST_UPDATES);
   }
 
-  /** The update settings for containers and VMs after the request. */
+  /** The update settings for containers and VMs as they will be once the request is applied. */
   public ContainerUpdates containerUpdates() {
     return manager.declared().of(ResourceKinds.CONTAINER_UPDATES);
   }
@@ -256,7 +256,7 @@ public final class PlanDraft implements AutoCloseable {
     return request;
   }
 
-  /** Returns true if guests are destroyed; their entries are removed afterwards. */
+  /** Returns true if the plan destroys guests. Their manifest entries are removed after the run. */
   boolean removes() {
     return !resolved.has("task") && AssistantRequests.removes(resolved);
   }
@@ -266,14 +266,14 @@ public final class PlanDraft implements AutoCloseable {
     return folder.site();
   }
 
-  /** Returns true if there is nothing to do and nothing to declare. */
+  /** Returns true if the request changes neither the cluster nor the manifests. */
   public boolean isEmpty() {
     Proposal planned = proposal;
     return changed().isEmpty()
         && (planned == null || (planned.planned().plan().isEmpty() && !planned.editsManifests()));
   }
 
-  /** Returns the manifests that differ, by their paths. */
+  /** Returns the manifests that the request changes, keyed by path. */
   private SortedMap<String, String> changed() {
     try {
       var changed = new TreeMap<>(copy.texts());
@@ -300,7 +300,7 @@ public final class PlanDraft implements AutoCloseable {
    * Writes the changes to the real manifests.
    *
    * @return an action that undoes it
-   * @throws PivmException if one of them has changed since
+   * @throws PivmException if one of the manifests has changed since it was copied
    */
   Runnable declare() throws IOException {
     var edits = new FileEdits();

@@ -19,17 +19,16 @@ import pivm.engine.run.history.Run;
 import pivm.engine.run.history.RunChanges;
 import pivm.proxmox.json.Json;
 
-/** Identifies the effect of an assistant's plan, and explains why it has changed. */
+/** Identifies the effect of an assistant's plan, and explains why that effect has changed since the plan was made. */
 final class PlanEffect {
   private static final int MOST_NAMED = 4;
 
-  /** Tasks that do the same whatever else a guest's configuration contains. */
+  /** Tasks whose effect doesn't depend on the rest of a guest's configuration. */
   private static final Set<String> WITHOUT_CONFIG =
       Set.of("update", "start", "shut_down", "restart", "snapshot");
 
   /**
-   * Returns a text that stays the same as long as the plan does the same to the same guests. Unlike
-   * the plan's id, it survives changes of a guest that don't matter for the task.
+   * Returns a string that stays the same as long as the plan makes the same changes to the same guests. Unlike the plan's id, the string isn't affected by guest changes that are irrelevant to the task.
    */
   static String of(Json.Obj resolved, PlanningResult planned) {
     Plan plan = planned.plan();
@@ -39,7 +38,7 @@ final class PlanEffect {
     var parts = new TreeSet<String>();
     plan.steps()
         .forEach(step -> parts.add(step.id() + step.after() + step.node() + step.operation()));
-    // The fields include pending changes that a restart applies.
+    // The fields include any pending changes that would take effect on a restart.
     plan.changes().stream()
         .filter(change -> change.vmid() != null)
         .forEach(change -> parts.add(change.subject() + change.fields()));
@@ -51,7 +50,7 @@ final class PlanEffect {
   }
 
   /**
-   * Explains why a plan is out of date, as far as the history tells.
+   * Explains why a plan is out of date, based on what the history shows.
    *
    * @param now the current plan for the same request
    */

@@ -13,7 +13,7 @@ import pivm.engine.report.NameList;
 import pivm.engine.report.PrintableText;
 import pivm.proxmox.json.Json;
 
-/** The consequences of an assistant's plan that its list of changes doesn't show. */
+/** Describes consequences of an assistant's plan that aren't apparent from the list of changes. */
 public final class PlanNotes {
   private static final int MOST_NAMED = 12;
 
@@ -35,14 +35,14 @@ public final class PlanNotes {
     return lines;
   }
 
-  /** Says how an approved plan starts. */
+  /** Explains how the plan is started once it has been approved. */
   public static String onceApproved(Json.Obj resolved) {
     return LaterStart.of(resolved) == null
         ? "The assistant can apply the plan once within the next 7 days."
         : "The update only starts if you also run the systemd-run command that is shown with the plan.";
   }
 
-  /** Says which of the upgraded nodes reboot; empty if none is upgraded. */
+  /** Lists which of the upgraded nodes will reboot; returns an empty list if the plan upgrades no nodes. */
   private static List<String> reboots(List<Step> steps) {
     var kept = new TreeSet<String>();
     var rebooted = new TreeSet<String>();

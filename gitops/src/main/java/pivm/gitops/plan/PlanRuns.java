@@ -116,7 +116,7 @@ public final class PlanRuns implements AutoCloseable {
     }
   }
 
-  /** Updates the entries after a start, stop or move, so that the next apply doesn't revert it. */
+  /** Updates the manifest entries after guests were started, stopped or moved, so that the next apply doesn't undo that action. */
   private static void declare(Request.Act act, ApplyOutcome outcome, ClusterManager manager)
       throws IOException {
     SortedSet<Integer> done = outcome.wellDone(act.vmids());
@@ -136,7 +136,7 @@ public final class PlanRuns implements AutoCloseable {
     return one == null ? null : one.face().done();
   }
 
-  /** Returns the number of steps in a plan; 0 if this process isn't running any of them yet. */
+  /** Returns the number of steps in a plan; 0 if this process hasn't started running the plan. */
   public int total(String id) {
     Running one = running.get(id);
     return one == null ? 0 : one.face().total();

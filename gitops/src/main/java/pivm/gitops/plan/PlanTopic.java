@@ -41,7 +41,7 @@ public final class PlanTopic {
     return words.length() <= LONGEST_TITLE ? words : words.substring(0, LONGEST_TITLE - 1) + "…";
   }
 
-  /** Describes the request from its fields only, without free text. */
+  /** Describes the request using only its structured fields, and leaves out any free text. */
   private static String words(Json.Obj resolved) {
     List<String> titles = new ArrayList<>();
     if (resolved.has("task")) {
@@ -68,12 +68,12 @@ public final class PlanTopic {
         String.join("; ", titles) + (resolved.flag("one_by_one") ? ", one by one" : ""));
   }
 
-  /** Stores an assistant's plan; it replaces open plans on the same topic. */
+  /** Stores an assistant's plan, replacing any open plans on the same topic. */
   public static PlanRecord keep(PlanRecords records, PlanRecord plan, Instant now) {
     return records.keep(plan, older -> isReplaced(older, plan), now);
   }
 
-  /** Returns true if a newer plan of the same client includes everything in an open older one. */
+  /** Returns true if a newer plan from the same client includes everything in an older plan that is still open. */
   static boolean isReplaced(PlanRecord older, PlanRecord newer) {
     SortedSet<String> topics = of(older.asked());
     return older.state() == State.OPEN

@@ -13,8 +13,7 @@ import pivm.engine.model.plan.NetworkOperation;
 import pivm.proxmox.json.Json;
 
 /**
- * Compares a request with its plan. The plan can do more than was requested, because the whole
- * guest is reset to its entry. Conversely, the manifests can contain changes that the plan doesn't
+ * Compares a request with its plan. The plan can do more than was requested, because it makes the whole guest match its manifest entry. Conversely, the manifests can contain changes that the plan doesn't
  * make yet.
  */
 public final class RequestedChanges {
@@ -122,7 +121,7 @@ public final class RequestedChanges {
   }
 
   /**
-   * Returns true if a manifest's field is the changed one: {@code options.tags} is {@code tags}.
+   * Returns true if a manifest field corresponds to the changed field; for example, {@code options.tags} corresponds to {@code tags}.
    */
   private static boolean is(String name, FieldChange field) {
     String key = first(field.path());

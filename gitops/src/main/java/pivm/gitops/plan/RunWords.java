@@ -23,7 +23,7 @@ import pivm.engine.run.progress.StepResult;
 import pivm.engine.store.Store;
 
 /**
- * The result of a run, without the output of tasks, which is untrusted text.
+ * The result of a run. Task output is left out because it is untrusted text.
  *
  * @param run its name in the history; empty if there is none
  * @param untouched true if nothing was done
@@ -63,7 +63,7 @@ record RunWords(State state, String run, String told, boolean untouched) {
   }
 
   /**
-   * Adds the results of a rehearsal. The reason for a failure may quote the guest, so it is
+   * Adds the results of a rehearsal. The reason for a failure may contain output from the guest, so it is
    * omitted.
    */
   RunWords withRehearsals(Request.Rehearse request, Store store, Instant since) {

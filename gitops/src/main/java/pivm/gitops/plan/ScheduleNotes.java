@@ -40,7 +40,7 @@ public record ScheduleNotes(Workspace site) {
     return timer(unit) + " updates " + what + " (" + PrintableText.line(schedule) + "). ";
   }
 
-  /** Returns the kinds that a request changes. */
+  /** Returns the kinds of object that a request changes. */
   public static List<String> kinds(Json.Obj resolved) {
     return resolved.get("changes").objects().stream()
         .map(change -> change.text("kind", ""))
@@ -58,7 +58,7 @@ public record ScheduleNotes(Workspace site) {
         + " For updates without reboots: reboot=never.";
   }
 
-  /** Says if guests restart, and which VMs the schedule updates. */
+  /** Explains whether updates restart guests, and which VMs the scheduled updates cover. */
   public String guests(ContainerUpdates manifest) {
     return (manifest.reboot()
             ? "If an update requires a restart, PIVM restarts the guest without asking. "
@@ -69,7 +69,7 @@ public record ScheduleNotes(Workspace site) {
             : " runs on the same schedule and updates only the VMs selected in the vms field.");
   }
 
-  /** Says which timers of these kinds are off, and how to enable them; empty for other kinds. */
+  /** Explains which of the timers for the given kinds are disabled, and how to enable them. Returns an empty list if none of the kinds has a timer. */
   public List<String> timers(List<String> kinds) {
     List<String> all = new ArrayList<>();
     if (kinds.contains(HOSTS)) {

@@ -15,7 +15,7 @@ import pivm.proxmox.GuestType;
 import pivm.proxmox.json.Json;
 
 /**
- * Summarizes an update in numbers. Package names and reasons come from guests, so they are left
+ * Summarizes an update using only counts. Package names and reasons come from guests, so they are left
  * out.
  */
 final class UpdateWords {

@@ -36,7 +36,7 @@ final class WatchedRun implements ApplyClient {
     this.time = time;
   }
 
-  /** Returns the number of steps; 0 until the run has been planned again. */
+  /** Returns the number of steps. This is 0 until the plan has been recomputed at the start of the run. */
   int total() {
     return total;
   }
@@ -50,14 +50,14 @@ final class WatchedRun implements ApplyClient {
     return touched;
   }
 
-  /** Returns why nothing was started; empty if something was. */
+  /** Returns the reason why the run didn't start; empty if it did start. */
   String left() {
     return left;
   }
 
   @Override
   public void settled(List<RunResumer.Report> reports) {
-    // It is in the history of that run.
+    // Nothing to report: the outcome is recorded in the history of the interrupted run.
   }
 
   @Override

@@ -63,7 +63,7 @@ record MergeEffects(
     try {
       Commit head = first.mirror().fetchOther(pull.ref());
       if (!head.id().equals(pull.head())) {
-        // It was pushed a moment ago, and the forge doesn't list the new commit yet.
+        // A new commit was pushed a moment ago, and the forge doesn't list it yet.
         return null;
       }
       Commit merged = OutgoingCommits.merged(first.mirror(), base, head);

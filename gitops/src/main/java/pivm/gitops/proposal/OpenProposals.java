@@ -21,7 +21,7 @@ import pivm.gitops.proposal.Proposals.Open;
 final class OpenProposals {
   private static final int MOST = 30;
 
-  /** The first line of a comment by {@link PlanComments}. */
+  /** Matches the summary line of a comment that {@link PlanComments} posted. */
   private static final Pattern ANSWER = Pattern.compile("(?m)^\\*\\*(.{1,200})\\*\\*$");
 
   /**

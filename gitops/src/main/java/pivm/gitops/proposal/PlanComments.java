@@ -44,7 +44,7 @@ public final class PlanComments {
    */
   private static final int MOST_PLANS = 5;
 
-  /** The delay before a pull request is planned again if a cluster was unreachable. */
+  /** How long to wait before replanning a pull request after a cluster was unreachable. */
   private static final Duration AWAY = Duration.ofMinutes(10);
 
   /**
@@ -70,8 +70,7 @@ public final class PlanComments {
   private final Map<String, Integer> said = new HashMap<>();
 
   /**
-   * The time at which each pull request will be planned again, for those where a cluster was
-   * unreachable.
+   * The retry times for pull requests that couldn't be fully planned because a cluster was unreachable.
    */
   private final Map<String, Instant> again = new HashMap<>();
 
@@ -101,7 +100,7 @@ public final class PlanComments {
   }
 
   /**
-   * Checks all open requests once. Does nothing if PIVM has no login on a forge. If several agents
+   * Checks all open pull requests once. Does nothing if PIVM has no login on a forge. If several agents
    * call it at the same time, only one of them does the work.
    *
    * @throws GitException if the forge can't be reached
@@ -172,9 +171,7 @@ public final class PlanComments {
   }
 
   /**
-   * Returns true if neither the pull request nor its target branch has changed since the last check
-   * found nothing to comment on. The result expires, because some forges don't list edited comments
-   * as changes.
+   * Returns true if the last check found nothing to comment on, and neither the pull request nor its target branch has changed since. The cached result expires, because some forges don't count an edited comment as a change.
    */
   private boolean isSettled(String place, Pull pull, Commit base) {
     Settled known = settled.get(place + pull.number());
@@ -212,7 +209,7 @@ public final class PlanComments {
             plans++;
           }
         } catch (GitException one) {
-          // An error in one request must not delay the others.
+          // An error in one pull request must not delay the others.
           refused = one;
         }
       }
@@ -297,8 +294,7 @@ public final class PlanComments {
     }
 
     /**
-     * Anyone with write access can edit a comment in PIVM's name, but only PIVM has the token that
-     * signs it.
+     * Anyone with write access can edit a comment in PIVM's name, but only PIVM has the token that is needed to sign the comment.
      */
     private String seal(String about, String text) {
       try {
@@ -312,7 +308,7 @@ public final class PlanComments {
     }
 
     /**
-     * The request for a plan has to name the commit, since the pull request's author can replace
+     * A comment that asks for a plan has to name the commit, since the pull request's author can replace
      * the commit at any time.
      */
     private boolean asked(List<Comment> comments, Pull pull, String verb)

@@ -12,8 +12,7 @@ import pivm.gitops.git.Commit;
 import pivm.gitops.reason.GuestReasons;
 
 /**
- * Changes to the manifests of a followed repository. Any user may propose one; it takes effect
- * after a person has merged it.
+ * Proposed changes to the manifests of a followed repository. Any user may propose a change, but it only takes effect after a person has merged it.
  */
 public interface Proposals {
 
@@ -24,7 +23,7 @@ public interface Proposals {
    * @param commit with the change
    * @param by the user who requested it
    * @param lines the removed and added lines: {@code -…}, {@code +…}
-   * @param planned the plan after a merge; null if nothing would be done, such as for a comment
+   * @param planned the plan after a merge; null if the cluster wouldn't change, for example because only a comment was edited
    */
   record Draft(
       Commit base, Commit commit, String by, List<String> lines, @Nullable PlanningResult planned) {
@@ -43,7 +42,7 @@ public interface Proposals {
   record Sent(String branch, String into, @Nullable String page, String merging) {}
 
   /**
-   * An open proposal, by PIVM or anyone else.
+   * An open proposal, whether it was created by PIVM or by someone else.
    *
    * @param title untrusted text
    * @param by the user who requested it from PIVM; empty for proposals of others
@@ -94,7 +93,7 @@ public interface Proposals {
   /**
    * Sends a draft as a branch or pull request.
    *
-   * @throws PivmException if PIVM has no login for it, or one with too many rights
+   * @throws PivmException if PIVM has no login for sending proposals, or if that login has too many rights
    */
   Sent send(Draft draft) throws InterruptedException;
 }

@@ -14,8 +14,7 @@ public final class CommitOrigin {
   private static final int MOST_MERGED = 20;
 
   /**
-   * Describes a commit. For a merge, it uses the authors of the commits that the merge adds. If the
-   * merge adds only one commit, it uses that commit's title too.
+   * Describes a commit. For a merge commit, the description names the authors of the merged commits. If only one commit was merged, the description also uses that commit's title.
    *
    * @return null if this machine's copy of the repository doesn't have it
    */

@@ -30,7 +30,7 @@ final class DeclaredReason {
   private final GuestType type;
   private final Set<String> unknown;
 
-  // All fields of a guest are in one file, and most come from the same commit.
+  // Cached because all of a guest's fields are in one file, and most of them come from the same commit.
   private final Map<String, Origin> origins = new HashMap<>();
   private @Nullable Path file;
   private @Nullable FileHistory versions;

@@ -23,13 +23,13 @@ public record GuestReasons(int vmid, String guest, List<Reason> fields, List<Str
   }
 
   /**
-   * The reason for one value.
+   * Explains why one field has its current value.
    *
    * @param field {@code memory}; empty for the guest as a whole
    * @param value in Proxmox; null if it isn't set
    * @param declared null if no manifest declares it
    * @param run the last run that set it; null if there is none
-   * @param manual a later change without PIVM; null if none is known
+   * @param manual a later change that was made outside PIVM; null if none is known
    */
   public record Reason(
       String field,
@@ -80,7 +80,7 @@ public record GuestReasons(int vmid, String guest, List<Reason> fields, List<Str
       @Nullable String to) {}
 
   /**
-   * A change without PIVM.
+   * A change that was made outside PIVM.
    *
    * @param at null if not recorded
    * @param by several users if Proxmox's records fit more than one; empty if not recorded

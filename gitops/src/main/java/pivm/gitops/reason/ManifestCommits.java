@@ -19,8 +19,7 @@ import pivm.gitops.git.FileHistory;
 import pivm.gitops.git.GitException;
 
 /**
- * Reads the commits that changed the manifests, from the followed repository or, if there is none,
- * from the manifest folder.
+ * Reads the commits that changed the manifests. They come from the followed repository or, if the cluster doesn't follow one, from the manifest folder's own repository.
  */
 public final class ManifestCommits {
   private static final Pattern VMID = Pattern.compile("\"vmid\"\\s*:\\s*\"?(\\d{3,9})");
@@ -34,7 +33,7 @@ public final class ManifestCommits {
   }
 
   /**
-   * Opens the history of the manifests in force.
+   * Opens the git history of the manifests that are currently in force.
    *
    * @throws GitException if it can't be read
    */

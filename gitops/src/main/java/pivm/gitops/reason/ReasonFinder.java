@@ -110,7 +110,7 @@ public final class ReasonFinder {
   }
 
   /**
-   * @param typed true if a person typed the field names, which may therefore be invalid
+   * @param typed true if the field names are user input and may therefore be invalid
    */
   private GuestReasons find(List<String> named, boolean typed) throws InterruptedException {
     List<String> fields =
@@ -193,7 +193,7 @@ public final class ReasonFinder {
     return fields.isEmpty() ? List.of("") : fields;
   }
 
-  /** Returns the current value, or the one that applies after a restart. */
+  /** Returns the value that will apply after a restart if a change is pending, and otherwise the current value. */
   private @Nullable String value(String field) {
     GuestConfig config = guest.config();
     HaResource ha = guest.ha();

@@ -11,9 +11,7 @@ import pivm.proxmox.json.Json;
 import pivm.proxmox.json.JsonText;
 
 /**
- * Runs commands on this node directly, and on the other nodes by ssh with the options that Proxmox
- * uses (pve-cluster, src/PVE/SSHInfo.pm): the host key is looked up by node name in the cluster's
- * known hosts.
+ * Runs commands directly on this node, and over ssh on the other nodes. It uses the same ssh options as Proxmox (pve-cluster, src/PVE/SSHInfo.pm), so host keys are looked up by node name in the cluster's known hosts.
  */
 record ClusterShell(String local, Path pmxcfs, @Nullable Path folder) implements NodeShell {
   /**
@@ -58,7 +56,7 @@ record ClusterShell(String local, Path pmxcfs, @Nullable Path folder) implements
     }
     line.add("root@" + address);
     line.add("--");
-    // The remote shell splits the command line into words again.
+    // Quote the arguments, because the remote shell splits the command line into words again.
     command.forEach(word -> line.add(NodeCommand.quoted(word)));
     return line;
   }

@@ -20,9 +20,9 @@ import pivm.proxmox.json.Json;
 import pivm.proxmox.json.JsonText;
 
 /**
- * Connects to Proxmox through the commands of a node, run as root@pam.
+ * Accesses Proxmox by running its command-line tools on a node, as root@pam.
  *
- * <p>Commands wait for the task that they start. Direct commands don't print the task's ID, so the
+ * <p>Commands wait for the task that they start. The direct commands, such as {@code qm} and {@code pct}, don't print the task's ID, so the
  * answer contains {@link Json.Null} and the task's log. {@code pvesh} prints the ID, but exits with
  * 0 even if the task failed, so the task's status must be read. Exit codes other than 0 have no
  * specific meaning; errors are classified by message.
@@ -53,7 +53,7 @@ public final class CommandProxmox implements Proxmox {
   }
 
   /**
-   * Connects through the commands of a node.
+   * Connects by running Proxmox's commands on a node.
    *
    * @param localNode the node's name; calls for other nodes go through {@code pvesh}, which
    *     forwards them
@@ -89,7 +89,7 @@ public final class CommandProxmox implements Proxmox {
   }
 
   /**
-   * Commands print the log of their task while it runs (pve-common, src/PVE/RESTEnvironment.pm).
+   * A command prints its task's log while the task is running (pve-common, src/PVE/RESTEnvironment.pm).
    */
   @Override
   public Answer answer(ApiCall call, Consumer<String> lines) {
@@ -193,8 +193,7 @@ public final class CommandProxmox implements Proxmox {
   }
 
   /**
-   * Converts a command's standard error to the exception that the same call would have thrown over
-   * the API.
+   * Converts a command's error output to the exception that would have been thrown if the call had been made over the API.
    */
   static ProxmoxException failure(ApiCall call, String standardError) {
     List<String> lines = new ArrayList<>();

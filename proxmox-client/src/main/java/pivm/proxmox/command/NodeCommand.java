@@ -27,7 +27,7 @@ public final class NodeCommand {
   private static final Pattern PLAIN = Pattern.compile("[A-Za-z0-9_@%+=:,./-]+");
 
   /**
-   * Secrets, which must not be passed as arguments because every process can read them. If no value
+   * Secret parameters. They must not be passed as arguments, because any process can read a command's arguments. If no value
    * is given, the direct commands prompt for the secret and read two lines of standard input, the
    * value and its confirmation (pve-common, src/PVE/CLIHandler.pm pve-password and src/PVE/PTY.pm);
    * {@code pvesh} does not prompt.
@@ -245,7 +245,7 @@ public final class NodeCommand {
     return this;
   }
 
-  /** Moves a parameter to the positional arguments. */
+  /** Passes a parameter as a positional argument instead of as an option. */
   private NodeCommand take(String name) {
     String value = left.remove(name);
     return value == null ? this : word(value);
@@ -293,7 +293,7 @@ public final class NodeCommand {
     }
   }
 
-  /** The API expects a VM's SSH keys percent-encoded; the command encodes them itself. */
+  /** The API expects a VM's SSH keys to be percent-encoded, but the command takes plain keys and encodes them itself. */
   private void file(String name, String value) {
     String text =
         name.equals("sshkeys")

@@ -48,7 +48,7 @@ public interface NodeShell {
       this(command, input, null, limit);
     }
 
-    /** A command whose standard input is a local file, even if the command runs on another node. */
+    /** Creates a command that reads its standard input from a local file. This also works if the command runs on another node. */
     public static Task reading(Path file, List<String> command) {
       return new Task(command, null, file, null);
     }
@@ -102,7 +102,7 @@ public interface NodeShell {
   }
 
   /**
-   * The shells of a cluster's nodes, for a process that runs as root on one of them. Like Proxmox,
+   * Returns a shell that can reach all nodes of a cluster. The calling process must run as root on one of the nodes. Like Proxmox,
    * it uses ssh to reach the other nodes.
    *
    * @param local the name of this node

@@ -15,7 +15,7 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** A local process, from start to exit. */
+/** Manages a local process from the time it starts until it exits. */
 final class RunningCommand {
   /** The maximum length of a forwarded line; longer lines are truncated. */
   private static final int LONGEST_LINE = 1 << 16;
@@ -149,8 +149,7 @@ final class RunningCommand {
   }
 
   /**
-   * Doesn't look for child processes if the process has exited, because it no longer has any and
-   * the search reads all of {@code /proc}.
+   * Skips the search for child processes if the process has exited: an exited process has no children, and the search reads all of {@code /proc}.
    */
   private Stream<ProcessHandle> children() {
     return process.isAlive() ? process.descendants() : Stream.of();

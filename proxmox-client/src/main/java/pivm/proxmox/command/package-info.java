@@ -1,4 +1,4 @@
-/** Access to Proxmox VE through the commands of a node, as root. */
+/** Accesses Proxmox VE by running its command-line tools as root on a node. */
 @NullMarked
 package pivm.proxmox.command;
 

@@ -44,7 +44,7 @@ public record DiskValue(String volumePart, VolumeRef volume, PropertyString stri
     return volume instanceof VolumeRef.CloudInit || CLOUD_INIT.matcher(volume.toString()).matches();
   }
 
-  /** The size in the config or, for a new volume, the requested size; null if not set. */
+  /** Returns the size given in the config, or the requested size if the volume is new; null if no size is set. */
   public @Nullable ByteSize size() {
     if (volume instanceof VolumeRef.Allocation allocation) {
       return ByteSize.parse(allocation.gib().toPlainString() + "G");
@@ -52,7 +52,7 @@ public record DiskValue(String volumePart, VolumeRef volume, PropertyString stri
     return ByteSize.parse(string.get("size"));
   }
 
-  /** All parts except the volume and its size. */
+  /** Returns all parts of the property string except the volume and its size. */
   public SequencedMap<String, String> options() {
     var options = new LinkedHashMap<>(string.values());
     options.remove(volumePart);

@@ -4,7 +4,7 @@ import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 
-/** Percent-encoding for URL-encoded keys and for description lines in config files. */
+/** Percent-encodes the values of URL-encoded config keys, and the description lines in config files. */
 public final class PercentEscapes {
   private static final HexFormat HEX = HexFormat.of().withUpperCase();
 
@@ -44,7 +44,7 @@ public final class PercentEscapes {
     }
   }
 
-  /** Decodes either encoding; keeps percent signs that don't start a valid escape. */
+  /** Decodes a URL-encoded value or a description line. A percent sign that doesn't start a valid escape is left as it is. */
   public static String decode(String text) {
     if (text.indexOf('%') < 0) {
       return text;

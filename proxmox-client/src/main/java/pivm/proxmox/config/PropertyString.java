@@ -14,7 +14,7 @@ import pivm.proxmox.schema.SubKey;
 import pivm.proxmox.schema.ValueKind;
 
 /**
- * Several values in one string, such as {@code virtio=BC:24:11:00:00:01,bridge=vmbr0} (pve-common,
+ * A string that holds several values, such as {@code virtio=BC:24:11:00:00:01,bridge=vmbr0} (pve-common,
  * src/PVE/JSONSchema.pm, {@code parse_property_string} and {@code print_property_string}).
  *
  * @param values by part name, with aliases resolved, in the original order; booleans are 0 and 1
@@ -116,8 +116,7 @@ public record PropertyString(
   }
 
   /**
-   * Returns the part whose value is appended to this part's value, such as the MAC address after
-   * the network card's model.
+   * Returns the part whose value is written directly after this part's value. For example, a network card's MAC address is written after its model.
    */
   private @Nullable String combinedWith(String name) {
     for (SubKey part : parts.values()) {

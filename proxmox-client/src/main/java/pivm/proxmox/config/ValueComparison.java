@@ -43,7 +43,7 @@ public final class ValueComparison {
   }
 
   /**
-   * Returns the same text for all equivalent values. Use the result only for comparisons, not in
+   * Returns a normalised form of the value, which is the same for all equivalent values. Use the result only for comparisons, not in
    * API calls.
    */
   public static String normal(GuestKey key, String value) {
@@ -77,7 +77,7 @@ public final class ValueComparison {
             normal.put(name, base64 && !name.equals("uuid") ? decoded(text) : text);
           }
         });
-    // The flag base64 in smbios1 only describes the encoding of the other values.
+    // The base64 flag in smbios1 only describes the encoding of the other values.
     if (string.parts().containsKey("base64")) {
       normal.remove("base64");
     }

@@ -148,8 +148,7 @@ public record ClusterFilesystem(Path root) {
   }
 
   /**
-   * The latest entries of the cluster log ({@code .clusterlog}), each with {@code time} in seconds
-   * since 1970 and {@code msg}; null if there is no log.
+   * The latest entries in the cluster log ({@code .clusterlog}); null if there is no log. Each entry has a {@code msg}, and a {@code time} in seconds since 1970.
    */
   public Json.@Nullable Obj log() {
     return text(".clusterlog") == null ? null : object(".clusterlog");
@@ -165,7 +164,7 @@ public record ClusterFilesystem(Path root) {
     return object(".vmlist").get("ids").asObject();
   }
 
-  /** A counter for each config file, which increases with every change ({@code .version}). */
+  /** The version counter of each config file, which increases whenever that file changes ({@code .version}). */
   public Json.Obj versions() {
     return object(".version");
   }

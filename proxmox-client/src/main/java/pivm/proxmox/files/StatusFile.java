@@ -5,8 +5,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The file {@code .rrd} with the status of nodes, guests and storages, which each node updates
- * every ten seconds. Each object has one line of the form {@code KIND-VERSION/NAME:FIELD:FIELD:…},
+ * The {@code .rrd} file, which contains the status of nodes, guests and storages. Each node updates the file every ten seconds. Each object has one line of the form {@code KIND-VERSION/NAME:FIELD:FIELD:…},
  * with {@code U} for an unknown field (pve-cluster src/pmxcfs/status.c; the fields as in
  * pve-manager PVE/API2Tools.pm and PVE/Service/pvestatd.pm).
  */
@@ -76,7 +75,7 @@ public final class StatusFile {
     }
   }
 
-  /** Returns true if there is no status at all. */
+  /** Returns true if the file contains no status entries. */
   public boolean isEmpty() {
     return lines.isEmpty();
   }

@@ -34,7 +34,7 @@ final class CallFailure extends Exception {
     return TlsConnector.refusal(getCause()) != null;
   }
 
-  /** Returns true if a retry with the same endpoint can't succeed. */
+  /** Returns true if there is no point in retrying the same endpoint. */
   boolean hopeless() {
     return untrusted()
         || getCause() instanceof UnknownHostException

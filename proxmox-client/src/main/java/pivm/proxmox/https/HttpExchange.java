@@ -22,7 +22,7 @@ import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.json.Json;
 import pivm.proxmox.json.JsonText;
 
-/** A request and its answer on one connection. */
+/** Sends one request over a connection and reads the response. */
 final class HttpExchange {
   private static final Timeout EARLY_ANSWER = Timeout.ofSeconds(2);
 
@@ -55,8 +55,7 @@ final class HttpExchange {
   }
 
   /**
-   * Sends the request and reads the whole answer. The connection returns to the pool if it can be
-   * reused. After an I/O or HTTP exception, the caller must close it.
+   * Sends the request and reads the whole answer. The connection is returned to the pool if it can be reused. After an I/O or HTTP exception, the caller must close the connection.
    *
    * @throws ProxmoxException if the answer is an error
    */

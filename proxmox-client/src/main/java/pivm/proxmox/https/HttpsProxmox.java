@@ -18,7 +18,7 @@ import pivm.proxmox.json.JsonText;
  * Connects to Proxmox over its HTTPS API. Thread-safe; calls that exceed the configured concurrency
  * limit have to wait.
  *
- * <p>A read is retried after a connection failure, on the next node if there is one. A write is
+ * <p>After a connection failure, a read is retried, using the next node if there is one. A write is
  * retried only if it definitely wasn't sent; otherwise the exception reports that the write may
  * have taken effect. Proxmox delays the answer to a failed login by 3 seconds.
  */
@@ -242,7 +242,7 @@ public final class HttpsProxmox implements Proxmox {
     }
   }
 
-  /** Proxmox acts only on a complete file, so an interrupted upload had no effect. */
+  /** Proxmox only acts on an upload once the file is complete, so an interrupted upload has no effect. */
   private Answer upload(ConnectionPool node, ApiCall call, MultipartEntity body)
       throws CallFailure {
     ClassicHttpRequest request = HttpExchange.request(node.endpoint(), call, body);

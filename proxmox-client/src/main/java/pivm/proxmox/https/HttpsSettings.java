@@ -27,7 +27,7 @@ public record HttpsSettings(
     int concurrency,
     TimeSource time) {
 
-  /** Three times the size of the resource list of a cluster with 100,000 guests. */
+  /** This limit is three times the size of the resource list for a cluster with 100,000 guests. */
   private static final int LARGEST = 64 << 20;
 
   public HttpsSettings {
@@ -39,8 +39,8 @@ public record HttpsSettings(
 
   /**
    * Uses the default limits: 5 s to connect, 40 s without data, 50 s for a call, 8 concurrent
-   * calls. A node gives up on its own worker, or on another node, after 30 s (pve-http-server,
-   * src/PVE/APIServer/AnyEvent.pm, proxy_request), so a node that stays silent for longer is down.
+   * calls. A node waits at most 30 s for its own worker process or for another node (pve-http-server,
+   * src/PVE/APIServer/AnyEvent.pm, proxy_request), so a node that takes longer to respond is considered down.
    */
   public static HttpsSettings of(List<Endpoint> endpoints, Credentials credentials) {
     return new HttpsSettings(

@@ -15,7 +15,7 @@ import pivm.proxmox.ApiCall;
 import pivm.proxmox.FileUpload;
 
 /**
- * A streamed multipart form with a file. The parts are in the order that Proxmox requires: {@code
+ * A multipart form that streams a file. The parts are in the order that Proxmox requires: {@code
  * content}, {@code checksum-algorithm}, {@code checksum}, and finally the file as {@code filename}
  * (pve-http-server, src/PVE/APIServer/AnyEvent.pm).
  */

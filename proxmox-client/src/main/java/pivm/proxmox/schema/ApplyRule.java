@@ -22,7 +22,7 @@ public enum ApplyRule {
   AGENT,
   /** Takes effect immediately, unless the balloon device is added or removed. */
   BALLOON,
-  /** Takes effect immediately, unless the old or new value contains memory or cpu. */
+  /** Takes effect immediately, unless the old or new list of hotplug features contains {@code memory} or {@code cpu}. */
   HOTPLUG,
   /** Takes effect immediately if hotplug is enabled for usb. */
   TABLET,
@@ -32,9 +32,9 @@ public enum ApplyRule {
   VM_MEMORY,
   /** For a VM's network card, the effect depends on which part changes. */
   VM_NET,
-  /** For a disk on a bus with hotplug, the effect depends on which part changes. */
+  /** For a disk on a bus that supports hotplug, the effect depends on which part changes. */
   DISK,
-  /** For a disk on a bus without hotplug, the effect depends on which part changes. */
+  /** For a disk on a bus that doesn't support hotplug, the effect depends on which part changes. */
   FIXED_DISK,
   /**
    * Takes effect immediately if hotplug is enabled for usb and the guest's operating system

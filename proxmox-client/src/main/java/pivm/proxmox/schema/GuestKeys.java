@@ -52,7 +52,7 @@ public final class GuestKeys {
   }
 
   /**
-   * Finds the key for a name in a config.
+   * Looks up a key by the name that it has in a config file.
    *
    * @param name such as {@code memory} or {@code net0}
    * @return null if Proxmox has no such key, or the number is out of range

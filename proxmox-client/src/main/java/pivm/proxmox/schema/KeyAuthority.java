@@ -1,8 +1,7 @@
 package pivm.proxmox.schema;
 
 /**
- * The permission needed to set a key: a rule that depends on the value, or a privilege on {@code
- * /vms/VMID}.
+ * The permission needed to set a key. It is either a fixed privilege on {@code /vms/VMID}, or a rule that depends on the value.
  *
  * <p>The rules are taken from {@code check_vm_modify_config_perm} of qemu-server
  * (src/PVE/API2/Qemu.pm) and {@code check_ct_modify_config_perm} of pve-container (src/PVE/LXC.pm).
@@ -58,7 +57,7 @@ public enum KeyAuthority {
     this.privilege = privilege;
   }
 
-  /** The privilege needed in the usual case; empty if no privilege is sufficient. */
+  /** The privilege needed in the usual case; empty if only root may set the key. */
   public String privilege() {
     return privilege;
   }

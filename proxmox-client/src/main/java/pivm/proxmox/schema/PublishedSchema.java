@@ -21,7 +21,7 @@ public final class PublishedSchema {
   /** The script's path in the node's file system. */
   public static final String FILE = "/usr/share/pve-docs/api-viewer/apidoc.js";
 
-  /** Parameters that control the call and are not config keys. */
+  /** Parameters that only control how the call behaves, and aren't config keys. */
   private static final Set<String> OF_THE_CALL =
       Set.of(
           "node",

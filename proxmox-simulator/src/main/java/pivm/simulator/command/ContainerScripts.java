@@ -114,7 +114,7 @@ final class ContainerScripts {
     }
   }
 
-  /** Waits up to the given number of seconds for the upgrade in a container to end. */
+  /** Waits for a container's upgrade to finish, but no longer than the given number of seconds. */
   private void await(String vmid, int seconds) {
     long until =
         caller.with(cluster -> {

@@ -96,8 +96,7 @@ public final class NodeShell {
   }
 
   /**
-   * Returns the number of words that make up the name of the disk import command, or 0 for any
-   * other command.
+   * If this is the disk import command, returns the number of words in the command's name; otherwise returns 0.
    */
   private static int importWords(List<String> words) {
     return words.getFirst().equals("importdisk")
@@ -142,7 +141,7 @@ public final class NodeShell {
   }
 
   /**
-   * Prompts for passwords that have no value, and reads keys from files (qemu-server,
+   * Prompts for a password if its option was given without a value, and reads keys from files (qemu-server,
    * src/PVE/CLI/qm.pm and pve-container, src/PVE/CLI/pct.pm param_mapping).
    *
    * @return the error message; empty if there is no error

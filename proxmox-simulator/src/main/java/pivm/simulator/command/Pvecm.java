@@ -11,7 +11,7 @@ final class Pvecm {
     this.caller = caller;
   }
 
-  /** Runs a read-only command; returns null for others. */
+  /** Runs a read-only command; returns null for any other command. */
   @Nullable Integer run(String verb, Terminal terminal) {
     if (!verb.equals("status") && !verb.equals("nodes")) {
       return null;

@@ -12,7 +12,7 @@ import pivm.simulator.json.JsonOut;
 final class Table {
   private Table() {}
 
-  /** Formats an object with one row for each member. */
+  /** Formats an object as a table that has one row for each member. */
   static String of(Doc doc) {
     List<List<String>> rows = new ArrayList<>();
     members(doc).forEach((name, value) -> rows.add(List.of(name, value)));
@@ -31,7 +31,7 @@ final class Table {
         : value == null ? "" : value.toString();
   }
 
-  /** Formats a list of objects with one column for each member. */
+  /** Formats a list of objects as a table that has one column for each member. */
   static String of(List<?> list) {
     var names = new TreeSet<String>();
     for (var item : list) {

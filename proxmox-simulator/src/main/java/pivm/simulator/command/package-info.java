@@ -1,5 +1,5 @@
 /**
- * The node as seen by root: simulated {@code qm}, {@code pct}, {@code pvesh}, {@code pvesm} and
+ * Simulates what root can use on a node: the {@code qm}, {@code pct}, {@code pvesh}, {@code pvesm} and
  * {@code pvecm} commands, and the cluster file system {@code /etc/pve}.
  */
 @NullMarked

@@ -19,7 +19,7 @@ public record Drive(String volume, Map<String, String> options) {
     options = new TreeMap<>(options);
   }
 
-  /** Parses {@code volume,option=value,…}; the volume may have a name ({@code file=}). */
+  /** Parses {@code volume,option=value,…}; the volume may be preceded by a key ({@code file=}). */
   public static Drive parse(String text) {
     String volume = "none";
     Map<String, String> options = new TreeMap<>();

@@ -111,7 +111,7 @@ public final class GuestConfig {
     digest = null;
   }
 
-  /** Variant of {@link #deleteLater} that keeps a pending value of the key. */
+  /** Like {@link #deleteLater}, but doesn't discard the key's pending value. */
   public void deleteLaterKeepingPending(String key) {
     pendingDelete.put(key, false);
     digest = null;

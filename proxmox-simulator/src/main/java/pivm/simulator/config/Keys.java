@@ -28,7 +28,7 @@ public final class Keys {
     return NET.matcher(key).matches();
   }
 
-  /** Returns true if the key can contain a volume. */
+  /** Returns true if the key's value can refer to a volume. */
   public static boolean holdsVolume(Kind kind, String key) {
     return isDrive(kind, key) || isUnused(key) || key.equals("vmstate");
   }

@@ -32,7 +32,7 @@ public enum Kind {
     return label;
   }
 
-  /** The header of the pending changes in a config file. */
+  /** The header of the config file section that holds pending changes. */
   String pendingSection() {
     return pendingSection;
   }

@@ -102,7 +102,7 @@ public enum FaultKind {
   };
 
   /**
-   * When an overload fault begins, the load is backdated by this amount in the guest's statistics.
+   * When an overload fault is injected, the guest's statistics show the load as having started this long ago.
    */
   private static final Duration STRAINED = Duration.ofMinutes(40);
 

@@ -70,7 +70,7 @@ public final class Faults {
     return this;
   }
 
-  /** Injects a fault at the next matching call. */
+  /** Injects a fault into the next call that matches the condition. */
   public Faults once(Predicate<SimRequest> when, Fault fault) {
     once.add(new Conditional(when, fault));
     return this;

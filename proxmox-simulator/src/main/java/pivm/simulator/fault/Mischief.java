@@ -151,7 +151,7 @@ public final class Mischief {
     }
   }
 
-  /** Returns a random fault that is possible for this request. */
+  /** Returns a random fault from among those that can affect this request. */
   static Fault random(Random random, Cluster cluster, SimRequest request) {
     List<Fault> choices = new ArrayList<>();
     if (request.isWrite()) {

@@ -14,8 +14,7 @@ import pivm.simulator.json.Doc;
 import pivm.simulator.state.ApiError;
 
 /**
- * Manages faults that are injected into a running cluster from outside and last until they are
- * explicitly ended. These faults show how scripts, safety rails and alerts react to an outage.
+ * Manages faults that an external client injects into a running cluster. Each fault lasts until it is explicitly ended. These faults show how scripts, safety rails and alerts react to an outage.
  */
 public final class Rehearsal {
   /** The path of the fault API, separate from the Proxmox API. */
@@ -59,7 +58,7 @@ public final class Rehearsal {
   }
 
   /**
-   * Returns true if the node that receives the requests is off, in which case no request is
+   * Returns true if the node that receives API requests is powered off, in which case no request is
    * answered.
    */
   private boolean isEntryOff() {

@@ -27,7 +27,7 @@ import pivm.simulator.api.call.SimRequest;
 import pivm.simulator.api.call.SimResponse;
 import pivm.simulator.json.Doc;
 
-/** Converts HTTP requests to API requests, and their answers to HTTP. */
+/** Converts HTTP requests to API requests, and converts the API's answers to HTTP responses. */
 final class Front implements HttpRequestHandler {
   private static final Set<String> METHODS = Set.of("GET", "POST", "PUT", "DELETE");
 
@@ -132,7 +132,7 @@ final class Front implements HttpRequestHandler {
     return header == null ? "" : header.getValue();
   }
 
-  /** Parses the body into parameters; returns false after sending an error. */
+  /** Parses the body into parameters. If that fails, it sends an error response and returns false. */
   private static boolean read(
       ClassicHttpRequest request,
       String body,

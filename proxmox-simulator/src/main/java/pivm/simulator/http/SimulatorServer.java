@@ -31,7 +31,7 @@ import pivm.simulator.state.Certificate;
 public final class SimulatorServer implements AutoCloseable {
   private static final int BACKLOG = 256;
 
-  /** The maximum time for which a closing server may still occupy the port. */
+  /** How long to wait for a server that is shutting down to release the port. */
   private static final Duration PORT_FREED = Duration.ofSeconds(3);
 
   private final HttpServer server;
@@ -49,7 +49,7 @@ public final class SimulatorServer implements AutoCloseable {
    */
   public record Options(String host, int port, boolean tls, Duration refusalDelay) {
 
-    /** HTTPS on a free local port, without delays. */
+    /** Returns the options for an HTTPS server that listens on a free local port and doesn't delay any responses. */
     public static Options local() {
       return new Options("127.0.0.1", 0, true, Duration.ZERO);
     }
@@ -102,8 +102,7 @@ public final class SimulatorServer implements AutoCloseable {
     }
   }
 
-  // Retries, because the port of a closed server becomes free only after its listening thread has
-  // left the kernel.
+  // Retries binding the port, because a closed server only releases its port once its listening thread has returned from the system call.
   private static HttpServer listening(Options options, Site site, @Nullable SSLContext context)
       throws IOException {
     long began = System.nanoTime();

@@ -38,9 +38,9 @@ public sealed interface Behaviour {
   /** Returns an error with an HTML page. */
   record Refused(int status) implements Behaviour {}
 
-  /** Returns an HTML page with a success status instead of the file. */
+  /** Returns an HTML page instead of the file, but still reports success. */
   record LoginPage() implements Behaviour {}
 
-  /** Reports no length; the end of the connection marks the end of the file. */
+  /** Sends no content length; the server closes the connection to mark the end of the file. */
   record WithoutLength() implements Behaviour {}
 }

@@ -90,7 +90,7 @@ public final class Mirror implements AutoCloseable {
     }
   }
 
-  /** Starts a mirror that uses TLS with the socket factory's certificate. */
+  /** Starts a TLS mirror that presents the certificate from the given socket factory. */
   public static Mirror startEncrypted(Look look, ServerSocketFactory sockets) {
     try {
       ServerSocket server = sockets.createServerSocket(0, 50, InetAddress.getLoopbackAddress());

@@ -40,7 +40,7 @@ public final class Method {
     return permissions;
   }
 
-  /** Returns true if the call runs on the node that its path names. */
+  /** Returns true if the call is forwarded to the node named in its path. */
   public boolean runsOnNode() {
     return flags.indexOf('n') >= 0;
   }
@@ -79,7 +79,7 @@ public final class Method {
     return parameters.keySet();
   }
 
-  /** Returns true if the call has this parameter, including numbered ones such as {@code net3}. */
+  /** Returns true if the call accepts this parameter, which may be a numbered one such as {@code net3}. */
   public boolean knows(String name) {
     return find(name) != null;
   }

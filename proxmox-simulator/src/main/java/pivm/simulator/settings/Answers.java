@@ -26,7 +26,7 @@ public final class Answers {
 
   private Answers() {}
 
-  /** Passes each path with its answer to the consumer. */
+  /** Calls the consumer once for each path, passing the path and its answer. */
   public static void forEach(BiConsumer<String, Answer> each) {
     for (String line : Lines.of("answers.txt")) {
       int space = line.indexOf(' ');

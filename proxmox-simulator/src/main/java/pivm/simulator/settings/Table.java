@@ -20,7 +20,7 @@ import pivm.simulator.state.Settings;
 
 /** A type of row, as defined in {@code tables.txt}. */
 public final class Table {
-  /** Parameters that control the call and are not stored. */
+  /** Parameters that only control how the call behaves, and aren't stored. */
   private static final Set<String> MANNER =
       Set.of(
           "digest",
@@ -79,7 +79,7 @@ public final class Table {
       return value == null ? "" : Checker.text(value);
     }
 
-    /** Returns the names in a list parameter, in any format. */
+    /** Returns the names in a list parameter, regardless of how the list is formatted. */
     List<String> names(String name) {
       return values.get(name) instanceof List<?> items
           ? items.stream().map(Checker::text).toList()
@@ -105,7 +105,7 @@ public final class Table {
     return Refusal.fill(own != null ? own : list != null ? list : path, asked.values());
   }
 
-  /** Adds the table's built-in rows, if it has one. */
+  /** Adds the table's built-in rows, if there are any. */
   void fill(Settings settings) {
     var given = rules.get("given");
     if (given != null) {
@@ -296,7 +296,7 @@ public final class Table {
     return row;
   }
 
-  /** Decodes Base64 in either alphabet, like decode_base64url. */
+  /** Decodes standard or URL-safe Base64, like decode_base64url. */
   private static String unpacked(String text) {
     byte[] data = Base64.getMimeDecoder().decode(text.replace('-', '+').replace('_', '/'));
     return new String(data, StandardCharsets.UTF_8);

@@ -313,7 +313,7 @@ public final class Access {
     return steps;
   }
 
-  /** Returns the paths for which a user's permissions are listed. */
+  /** Returns the paths that appear in the listing of a user's permissions. */
   public Set<String> listedPaths() {
     var paths =
         new TreeSet<>(

@@ -15,12 +15,12 @@ public final class ApiError extends RuntimeException {
     this.errors = errors;
   }
 
-  /** Returns a 500 error, as for Perl's {@code die}. */
+  /** Returns a 500 error, as Proxmox does when its Perl code calls {@code die}. */
   public static ApiError die(String message) {
     return new ApiError(500, message, Map.of());
   }
 
-  /** Returns a 500 error with reasons by parameter, as for an uncaught format error. */
+  /** Returns a 500 error that gives a reason for each parameter, as Proxmox does for an uncaught format error. */
   public static ApiError format(Map<String, String> errors) {
     return new ApiError(500, "format error", new LinkedHashMap<>(errors));
   }

@@ -24,7 +24,7 @@ public final class Catalogue {
     return appliances;
   }
 
-  /** Returns the tags by repository, in the registry's order. */
+  /** Returns each repository's tags, in the order in which the registry lists them. */
   public Map<String, List<String>> repositories() {
     return repositories;
   }

@@ -9,8 +9,7 @@ import org.jspecify.annotations.Nullable;
 import pivm.simulator.json.Doc;
 
 /**
- * Ceph with a monitor and an OSD on every node of the cluster, and a full copy of the data on each
- * node. Copies are degraded while a node is offline, and recover steadily afterwards. The answers
+ * A simulated Ceph installation in which every node has a monitor, an OSD and a full copy of the data. Copies are degraded while a node is offline, and recover steadily afterwards. The answers
  * contain the same fields and messages as those of a real Ceph cluster.
  */
 public final class Ceph {
@@ -30,7 +29,7 @@ public final class Ceph {
     recovery = toRecover;
   }
 
-  /** Sets the number of copies below which data is unavailable. */
+  /** Sets the minimum number of copies that must be online for data to be available. */
   public void minSize(int copies) {
     minSize = copies;
   }

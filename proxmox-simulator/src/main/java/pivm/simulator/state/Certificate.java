@@ -104,7 +104,7 @@ public final class Certificate {
   }
 
   /**
-   * Reads the first certificate of a chain from another issuer.
+   * Reads the first certificate in an externally issued chain.
    *
    * @param pem the text in PEM format
    */

@@ -76,7 +76,7 @@ public final class Cluster {
     return name;
   }
 
-  /** Guest config keys from a newer Proxmox VE than the table covers; they accept any value. */
+  /** Guest config keys that aren't in the API table because they come from a newer Proxmox VE version. They accept any value. */
   public Set<String> newerKeys() {
     return newerKeys;
   }
@@ -229,7 +229,7 @@ public final class Cluster {
   }
 
   /**
-   * Checks that a file with a cluster-wide lock can be written.
+   * Checks that it is possible to write a file that is protected by a cluster-wide lock.
    *
    * @throws ApiError without quorum
    */
@@ -264,7 +264,7 @@ public final class Cluster {
   }
 
   /**
-   * Returns a guest by type and VMID on a node.
+   * Returns the guest on a node that has the given type and VMID.
    *
    * @throws ApiError if its config file doesn't exist
    */
@@ -281,7 +281,7 @@ public final class Cluster {
     return "nodes/" + node + "/" + kind.folder() + "/" + vmid + ".conf";
   }
 
-  /** Adds a guest; it appears in the statistics after their next update. */
+  /** Adds a guest. It doesn't appear in the statistics until they are next updated. */
   public Guest addGuest(int vmid, GuestConfig config, String node) {
     var guest = new Guest(vmid, config, node);
     guest.cooperative(guestsCooperate || guest.kind() == Kind.LXC);
@@ -304,8 +304,7 @@ public final class Cluster {
 
   /**
    * Controls whether guests have a complete operating system. Such a system configures the guest's
-   * network. In a VM, it also reacts to a shutdown and to the removal of devices. Containers always
-   * react to a shutdown.
+   * network. In a VM, the system also responds to shutdown requests and to the removal of devices. Containers always respond to shutdown requests.
    */
   public void guestsCooperate(boolean on) {
     guestsCooperate = on;

@@ -15,8 +15,7 @@ public final class ContainerSystem {
   private static final List<String> ALWAYS = List.of("cron", "dbus", "ssh");
 
   /**
-   * Services with open ports in Debian's default configuration; databases accept only local
-   * connections.
+   * The services that have open ports in Debian's default configuration. Databases only accept local connections.
    */
   private static final Map<String, Integer> PORTS =
       Map.of("apache2", 80, "caddy", 80, "lighttpd", 80, "nginx", 80, "ssh", 22);
@@ -77,7 +76,7 @@ public final class ContainerSystem {
   private long pid = 999;
 
   /**
-   * Adds a process of the guest agent, and returns its id.
+   * Records a process that the guest agent started, and returns its id.
    *
    * @param status returns null while the process runs
    */
@@ -86,7 +85,7 @@ public final class ContainerSystem {
     return pid;
   }
 
-  /** The guest agent's processes whose exit hasn't been reported yet. */
+  /** The processes that the guest agent started and hasn't yet reported as exited. */
   public Map<Long, Supplier<@Nullable Doc>> processes() {
     return processes;
   }
@@ -258,7 +257,7 @@ public final class ContainerSystem {
     }
   }
 
-  /** Returns a copy of the system as it would be stored in a backup. */
+  /** Returns the copy of the system that a backup would contain. */
   public ContainerSystem copy() {
     var copy = new ContainerSystem(1, id);
     copy.packages = new TreeMap<>(packages);

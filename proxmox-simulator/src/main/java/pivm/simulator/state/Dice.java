@@ -4,7 +4,7 @@ import java.util.Base64;
 import java.util.Random;
 import java.util.UUID;
 
-/** The source of all random values, with a single seed. */
+/** Generates all of the simulation's random values from a single seed. */
 public final class Dice {
   private final Random random;
 

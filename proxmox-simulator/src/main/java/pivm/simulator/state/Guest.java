@@ -142,7 +142,7 @@ public final class Guest {
     return isRunning() ? (nowMillis - startedMillis) / 1000 : 0;
   }
 
-  /** Returns true if the operating system reacts to a shutdown and to the removal of devices. */
+  /** Returns true if the operating system responds to shutdown requests and to the removal of devices. */
   public boolean isCooperative() {
     return cooperative;
   }
@@ -161,8 +161,7 @@ public final class Guest {
   }
 
   /**
-   * Returns the number of bytes on a VM's boot disk that the file system hasn't been extended to
-   * yet.
+   * Returns the number of bytes on a VM's boot disk that aren't part of the file system yet.
    */
   public long unusedDisk() {
     return unusedDisk;

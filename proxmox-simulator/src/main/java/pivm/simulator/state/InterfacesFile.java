@@ -116,7 +116,7 @@ public record InterfacesFile(Map<String, Doc> interfaces, List<Line> lines) {
       return new InterfacesFile(found, kept.stream().flatMap(this::notOfBridge).toList());
     }
 
-    /** A line {@code allow-BRIDGE PORT …} is removed, because the bridge lists its ports. */
+    /** Lines of the form {@code allow-BRIDGE PORT …} are dropped, because the bridge's own entry lists its ports. */
     private Stream<Line> notOfBridge(Line line) {
       Matcher allow = ALLOW.matcher(line.text());
       Doc bridge = allow.matches() ? found.get(allow.group(1)) : null;
@@ -276,7 +276,7 @@ public record InterfacesFile(Map<String, Doc> interfaces, List<Line> lines) {
     }
   }
 
-  /** Returns a copy of the interfaces that can be changed. */
+  /** Returns a mutable copy of the interfaces. */
   public Map<String, Doc> copy() {
     Map<String, Doc> copy = new LinkedHashMap<>();
     interfaces.forEach((name, iface) -> copy.put(name, new Doc().putAll(iface)));

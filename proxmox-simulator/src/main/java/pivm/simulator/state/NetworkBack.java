@@ -72,7 +72,7 @@ public final class NetworkBack {
     previous = saved;
   }
 
-  /** Rolls back immediately if a change is unconfirmed. */
+  /** Immediately rolls back the last change if it hasn't been confirmed. */
   public void now(Node node) {
     if (state == State.ARMED) {
       state = State.REVERTED;
@@ -102,7 +102,7 @@ public final class NetworkBack {
     return InterfacesFile.read(text, network.cards());
   }
 
-  /** Stages the interfaces from before the last confirmed change. */
+  /** Stages the network configuration that was in use before the last confirmed change. */
   public void restage(NodeNetwork network) {
     network.pending(returning(network));
   }

@@ -152,7 +152,7 @@ public final class Node {
     unreachable(null);
   }
 
-  /** Returns true if HA keeps its services off this node. */
+  /** Returns true if the node is in maintenance mode, so that HA doesn't run any services on it. */
   public boolean inMaintenance() {
     return maintenance;
   }

@@ -107,7 +107,7 @@ public final class NodeNetwork {
     hosts = text;
   }
 
-  /** Returns the configured interfaces, including pending changes, with the active ones marked. */
+  /** Returns the configured interfaces, including pending changes, and marks the interfaces that are active. */
   public InterfacesFile configured() {
     return marked(InterfacesFile.read(pending == null ? file : pending, cards));
   }
@@ -166,7 +166,7 @@ public final class NodeNetwork {
     reloadError = error;
   }
 
-  /** Replaces the file with the pending changes. */
+  /** Replaces the interfaces file with the version that contains the pending changes. */
   public void commit() {
     if (pending != null) {
       file = pending;

@@ -10,7 +10,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The space of a storage. A shared storage has a single instance for all nodes; any other storage
+ * Tracks the capacity and usage of a storage. A shared storage has a single instance for all nodes; any other storage
  * has one instance per node.
  */
 public final class Space {
@@ -30,7 +30,7 @@ public final class Space {
     return total;
   }
 
-  /** Returns the used space in bytes, which equals the total while a "full" fault is active. */
+  /** Returns the used space in bytes. While a "full" fault is active, all of the space counts as used. */
   public long used() {
     return full ? total : Math.min(total, used);
   }

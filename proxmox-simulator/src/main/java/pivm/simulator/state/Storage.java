@@ -137,7 +137,7 @@ public final class Storage {
     };
   }
 
-  /** Returns true if new volumes immediately use their full size. */
+  /** Returns true if the full size of a new volume is allocated immediately. */
   boolean isThick() {
     return type.equals("lvm");
   }

@@ -86,7 +86,7 @@ public final class Storages {
     return put(storage, node, kind, vmid, stem + "-" + vmid + "-disk-" + number, form, size);
   }
 
-  /** Creates a volume with a given name, such as a cloud-init drive or saved memory. */
+  /** Creates a volume with the given name, for example to hold a cloud-init drive or saved memory. */
   public Volume put(
       Storage storage, String node, Kind kind, int vmid, String file, String format, long size) {
     String name = storage.hasFiles() ? vmid + "/" + file + "." + format : file;
@@ -202,8 +202,7 @@ public final class Storages {
   }
 
   /**
-   * Searches all of a node's storages and returns the volumes that belong to a guest, judging by
-   * their names.
+   * Searches all of a node's storages for volumes whose names show that they belong to the guest.
    */
   public List<Volume> ownedBy(String node, int vmid) {
     List<Volume> owned = new ArrayList<>();

@@ -7,8 +7,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A task, equivalent to {@code fork_worker} in Proxmox. Its work consists of parts, each of which
- * can schedule the next. It succeeds after the last part, or fails with the first {@link ApiError}.
+ * A task, equivalent to {@code fork_worker} in Proxmox. Its work consists of parts, each of which can schedule the next. The task succeeds once the last part has run, and fails as soon as a part throws an {@link ApiError}.
  */
 public final class Task {
 
@@ -144,7 +143,7 @@ public final class Task {
     cleanups.add(cleanup);
   }
 
-  /** Adds an action that runs after the end of the task, such as starting another task. */
+  /** Adds an action that runs after the task has ended, for example to start another task. */
   public void afterwards(Runnable action) {
     afterwards.add(action);
   }

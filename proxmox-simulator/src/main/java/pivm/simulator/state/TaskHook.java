@@ -23,6 +23,6 @@ public interface TaskHook {
   /** Returns how long a part of a task takes, which may differ from its normal duration. */
   Duration stretch(Task task, Duration duration);
 
-  /** Returns the error with which the next part fails; null for none. */
+  /** Returns the error that makes the task's next part fail; null if that part should succeed. */
   @Nullable String failure(Task task);
 }

@@ -8,7 +8,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The answers of PIVM's upgrade script in a guest or node.
+ * Simulates the output of PIVM's upgrade script in a guest or on a node.
  *
  * @param startedMillis the time at which the system was started
  */

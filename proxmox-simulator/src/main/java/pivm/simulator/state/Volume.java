@@ -19,7 +19,7 @@ public final class Volume {
   private byte @Nullable [] data;
   private boolean stuck;
 
-  /** The guest's configuration in a backup. */
+  /** The guest configuration that is stored in a backup. */
   @Nullable String savedConfig;
 
   @Nullable ContainerSystem savedSystem;

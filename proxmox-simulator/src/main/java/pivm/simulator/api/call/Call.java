@@ -88,7 +88,7 @@ public final class Call {
     return Integer.parseInt(need("vmid"));
   }
 
-  /** Removes and returns a parameter, so that only configuration keys remain. */
+  /** Removes a parameter and returns its value. Callers do this until only configuration keys remain. */
   public @Nullable String take(String name) {
     var value = get(name);
     parameters.remove(name);
@@ -111,7 +111,7 @@ public final class Call {
     return parameters;
   }
 
-  /** Returns the parameters with one more parameter added. Also adds {@code force} if requested. */
+  /** Returns a copy of the parameters with the given one added. Also adds {@code force} if requested. */
   public Map<String, Object> parametersWith(String name, String value, boolean force) {
     Map<String, Object> more = new LinkedHashMap<>(parameters);
     more.put(name, value);

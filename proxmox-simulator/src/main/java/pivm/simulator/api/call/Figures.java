@@ -12,7 +12,7 @@ import pivm.simulator.state.Node;
 import pivm.simulator.state.Statistics;
 import pivm.simulator.state.Strain;
 
-/** Usage statistics of guests and nodes, derived only from their identity and uptime. */
+/** Usage statistics of guests and nodes, computed solely from each one's identity and uptime. */
 public final class Figures {
   private static final long NODE_DISK = 270_553_174_016L;
   private static final long NODE_DISK_USED = 28_170_293_248L;
@@ -119,7 +119,7 @@ public final class Figures {
     return doc;
   }
 
-  /** Returns a guest with the values from the latest statistics that its node reported. */
+  /** Describes a guest using the latest statistics that its node reported. */
   public static Doc told(Cluster cluster, Guest guest, Statistics.Report report) {
     var doc = status(cluster, guest).put("name", report.name()).put("status", report.status());
     doc.put("template", report.template() ? 1 : 0).put("uptime", report.uptime());

@@ -17,7 +17,7 @@ public final class History {
 
   private History() {}
 
-  /** The resolution and number of points of a time frame (pve-cluster, src/PVE/RRD.pm). */
+  /** The resolution of a time frame, and its number of data points (pve-cluster, src/PVE/RRD.pm). */
   private enum Frame {
     HOUR(60, 60),
     DAY(60, 1440),

@@ -6,7 +6,7 @@ import pivm.simulator.state.ApiError;
 import pivm.simulator.state.Guest;
 import pivm.simulator.state.Task;
 
-/** Simulates the lock files of guests, which long tasks hold. */
+/** Simulates the guest lock files that are held by long-running tasks. */
 public final class Locks {
   private static final Duration PATIENCE = Duration.ofSeconds(10);
   private static final Duration ROUND = Duration.ofSeconds(1);
@@ -32,7 +32,7 @@ public final class Locks {
     task.onEnd(() -> guest.unlockFile(task.upid()));
   }
 
-  /** Runs the work as soon as the lock is free; fails after ten seconds. */
+  /** Runs the work as soon as the lock is free, or fails if the lock is still held after ten seconds. */
   public static void with(Guest guest, Task task, Task.Work work) {
     if (!guest.isFileLocked()) {
       work.run(task);

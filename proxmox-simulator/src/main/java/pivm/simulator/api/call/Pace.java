@@ -22,7 +22,7 @@ public final class Pace {
   private Pace() {}
 
   /**
-   * Returns the time to copy data.
+   * Returns how long it takes to copy the given amount of data.
    *
    * @param limit bytes per second; 0 for none
    */

@@ -40,7 +40,7 @@ public final class Permissions {
     return false;
   }
 
-  /** Requires all of the privileges on a path. */
+  /** Checks that the user has all of the given privileges on a path. */
   public void check(String path, String... privileges) {
     var held = cluster.access().permissions(who, path);
     for (String privilege : privileges) {
@@ -50,14 +50,14 @@ public final class Permissions {
     }
   }
 
-  /** Requires one of the privileges on a path. */
+  /** Checks that the user has at least one of the given privileges on a path. */
   public void checkAny(String path, String... privileges) {
     if (!mayAny(path, privileges)) {
       throw ApiError.denied(path + ", " + String.join("|", privileges));
     }
   }
 
-  /** Requires the privileges on a guest, or on the pool that it will join. */
+  /** Checks that the user has the privileges either on a guest or on the pool that the guest will join. */
   public void checkGuest(int vmid, @Nullable String pool, String... privileges) {
     for (String privilege : privileges) {
       if (pool == null || !may("/pool/" + pool, privilege)) {

@@ -50,7 +50,7 @@ public final class Router {
     add("DELETE", template, handler);
   }
 
-  /** Adds a handler, unless the call already has one. */
+  /** Registers a handler for an API call, unless one is already registered. */
   public void otherwise(String method, String template, Handler handler) {
     if (!served.contains(method + " " + template)) {
       add(method, template, handler);

@@ -61,8 +61,7 @@ public final class Values {
       return "**********";
     }
     if (key.equals("description")) {
-      // Descriptions are stored as comment lines, so they end with a line feed for containers and
-      // without one for VMs.
+      // Descriptions are stored as comment lines. When read back, a container's description ends with a line feed, but a VM's doesn't.
       return kind == Kind.QEMU
           ? value.replaceFirst("\\n+$", "")
           : value.endsWith("\n") ? value : value + "\n";

@@ -1,6 +1,5 @@
 /**
- * The parameters and permissions of the API call being processed, and code that is shared by all
- * areas of the API.
+ * Provides the parameters and permissions of the current API call, along with code that all areas of the API share.
  */
 @NullMarked
 package pivm.simulator.api.call;

@@ -100,7 +100,7 @@ final class AcmeApi {
         });
   }
 
-  /** The account file is renamed, and doesn't appear in any list under its new name. */
+  /** Proxmox renames the account file, after which the account no longer appears in any list. */
   private static String deactivate(Call call) {
     existing(call);
     String folder = "/etc/pve/priv/acme/";

@@ -121,7 +121,7 @@ final class BackupApi {
     return chosen && (node == null || node.equals(guest.node()));
   }
 
-  /** Returns the guests that aren't included in any enabled or disabled backup job. */
+  /** Returns the guests that aren't included in any backup job. Disabled jobs count too. */
   private static List<Doc> notBackedUp(Call call) {
     List<Doc> found = new ArrayList<>();
     for (var guest : call.cluster().guests()) {

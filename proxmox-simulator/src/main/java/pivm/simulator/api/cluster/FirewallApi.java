@@ -113,7 +113,7 @@ public final class FirewallApi {
     int position = (int) call.number("pos", 0);
     int target = (int) call.number("moveto", position);
     if (target != position) {
-      // The target position refers to the original list, which includes the moved rule.
+      // The target position is an index into the list as it was before the rule was moved.
       rules.set(position, new Doc());
       rules.add(Math.min(target, rules.size()), old);
       rules.removeIf(Doc::isEmpty);

@@ -92,7 +92,7 @@ final class PoolApi {
     return null;
   }
 
-  /** Values that are false in Perl are not written. */
+  /** Proxmox doesn't store values that Perl treats as false. */
   private static @Nullable String kept(@Nullable String comment) {
     return comment == null || comment.isEmpty() || comment.equals("0") ? null : comment;
   }

@@ -21,11 +21,11 @@ public final class SettingsApi {
   private SettingsApi() {}
 
   public static void register(Router router) {
-    // If a path denotes both a row and the list of that row's children, the list is returned.
+    // If a path could mean either a row or the list of that row's children, the list is returned.
     Tables.all().forEach(table -> serveList(router, table));
     Tables.all().forEach(table -> serveRow(router, table));
     Answers.forEach((path, answer) -> {
-      // Firewall settings of a guest exist even if the guest doesn't.
+      // Firewall settings are available for any VMID, even if no such guest exists.
       boolean ofGuest = path.contains("{vmid}") && !path.contains("/firewall");
       var kind = path.contains("/qemu/") ? Kind.QEMU : Kind.LXC;
       router.otherwise(

@@ -12,7 +12,7 @@ import pivm.simulator.json.Doc;
 import pivm.simulator.state.ApiError;
 import pivm.simulator.state.Guest;
 
-/** Calls for VMs and containers alike: lists, configurations and status. */
+/** The list, configuration and status calls, which are shared by VMs and containers. */
 public final class GuestApi {
   private final Kind kind;
   private final String list;

@@ -71,7 +71,7 @@ public final class HaApi {
     return found;
   }
 
-  /** Returns the full ID of a resource; for a guest, {@code 100} is sufficient. */
+  /** Returns the full ID of a resource. The caller may identify a guest by its VMID alone, such as {@code 100}. */
   private static String sid(Call call) {
     String sid = call.need("sid");
     if (!sid.matches("\\d+")) {
@@ -165,7 +165,7 @@ public final class HaApi {
     return new Doc().put("sid", resource.sid()).put("requested-node", target);
   }
 
-  /** Makes the HA manager migrate a guest in its next cycle, in a separate task. */
+  /** Schedules a guest's migration for the HA manager's next cycle. The migration runs as a separate task. */
   static void later(Cluster cluster, HaResource resource, Guest guest, String target) {
     cluster
         .time()
@@ -180,7 +180,7 @@ public final class HaApi {
             });
   }
 
-  /** Makes the HA manager bring a guest to its requested state in its next cycle. */
+  /** Schedules a guest's change to the requested state for the HA manager's next cycle. */
   static void act(Cluster cluster, HaResource resource, Duration delay) {
     act(cluster, resource, delay, Duration.ofSeconds(60));
   }

@@ -97,7 +97,7 @@ final class HaRuleApi {
         });
   }
 
-  /** A rule can contain only resources that the HA manager manages. */
+  /** A rule may only refer to resources that are managed by HA. */
   private static void checkResources(Call call, String what) {
     var unmanaged = new TreeSet<>(Call.list(call.get("resources")));
     unmanaged.removeAll(call.cluster().haResources().keySet());

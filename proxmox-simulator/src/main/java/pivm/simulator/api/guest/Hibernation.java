@@ -12,7 +12,7 @@ import pivm.simulator.state.Storages;
 import pivm.simulator.state.Task;
 import pivm.simulator.state.Volume;
 
-/** The saved memory of hibernated VMs and of snapshots with memory. */
+/** Handles the saved memory of hibernated VMs and of snapshots that include RAM. */
 public final class Hibernation {
   /** Config keys that are stored along with the saved memory. */
   public static final List<String> RUNNING =

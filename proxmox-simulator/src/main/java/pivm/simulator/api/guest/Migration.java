@@ -167,7 +167,7 @@ final class Migration {
             task -> orAborted(task, () -> prepare(task)));
   }
 
-  /** The cause of an abort only appears in the log, not in the exit status. */
+  /** The reason why a migration was aborted only appears in the log, not in the exit status. */
   private void orAborted(Task task, Runnable work) {
     try {
       work.run();

@@ -47,7 +47,7 @@ final class MigrationScan {
     return guest.kind() == Kind.QEMU;
   }
 
-  /** Performs the checks that the API call makes on a VM before starting a task. */
+  /** Checks a VM in the same way as the API call does before it starts the migration task. */
   void request() {
     if (!vm() || targetStorage != null) {
       return;
@@ -64,7 +64,7 @@ final class MigrationScan {
         });
   }
 
-  /** Performs the checks that the task makes on a container before changing anything. */
+  /** Checks a container in the same way as the migration task does before it changes anything. */
   void mountPoints() {
     guest
         .config()
@@ -105,7 +105,7 @@ final class MigrationScan {
   }
 
   /**
-   * Checks all volumes of the guest: current, pending, unused and in snapshots.
+   * Checks all of the guest's volumes, including pending and unused volumes and those in snapshots.
    *
    * @throws ApiError if one can't be migrated; the log names it
    */

@@ -40,7 +40,7 @@ public final class Pending {
     cluster.changed();
   }
 
-  /** Sets a value; a replaced volume becomes unused. */
+  /** Sets a value. If the old value referred to a volume, that volume becomes an unused disk. */
   public static void put(Cluster cluster, Guest guest, String key, String value) {
     var config = guest.config();
     var old = config.get(key);

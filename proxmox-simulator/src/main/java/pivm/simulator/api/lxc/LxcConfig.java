@@ -38,7 +38,7 @@ final class LxcConfig {
           "tags",
           "lock");
 
-  /** Thrown to leave a key pending. */
+  /** Thrown to signal that the change to a key must stay pending. */
   private static final class Skip extends RuntimeException {
     Skip() {
       super(null, null, false, false);

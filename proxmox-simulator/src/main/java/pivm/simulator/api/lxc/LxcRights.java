@@ -12,7 +12,7 @@ import pivm.simulator.config.Kind;
 import pivm.simulator.state.ApiError;
 
 /**
- * The permissions needed for each key of a container (pve-container, {@code
+ * The permissions needed to change each of a container's config keys (pve-container, {@code
  * check_ct_modify_config_perm}).
  */
 final class LxcRights {

@@ -238,7 +238,7 @@ final class CertificateApi {
     return domains;
   }
 
-  /** Returns the parts of a property string; a part without a name is the domain. */
+  /** Returns the parts of a property string; a part that has no name is treated as the domain. */
   private static Map<String, String> parts(@Nullable String text) {
     Map<String, String> parts = new LinkedHashMap<>();
     for (String part : text == null ? new String[0] : text.split(",")) {

@@ -107,7 +107,7 @@ final class NetworkApi {
     return null;
   }
 
-  /** Returns the parameters after checking them against the other interfaces. */
+  /** Checks the parameters for conflicts with the other interfaces, and returns the parameters. */
   private static Map<String, Object> given(Call call, Map<String, Doc> all) {
     Map<String, Object> given = new LinkedHashMap<>();
     call.rest()

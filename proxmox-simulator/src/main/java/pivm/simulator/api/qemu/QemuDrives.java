@@ -18,7 +18,7 @@ import pivm.simulator.state.Volume;
 final class QemuDrives {
   private QemuDrives() {}
 
-  /** Checks storages, content types and privileges before any change. */
+  /** Checks storages, content types and privileges before anything is changed. */
   static void check(Call call, Map<String, String> keys, @Nullable String defaultStorage) {
     for (var entry : keys.entrySet()) {
       if (Keys.isDrive(Kind.QEMU, entry.getKey())) {

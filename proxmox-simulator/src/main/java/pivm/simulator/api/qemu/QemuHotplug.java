@@ -50,7 +50,7 @@ final class QemuHotplug {
       List.of("aio", "discard", "iothread", "queues", "product", "cache", "ssd", "vendor", "ro");
   private static final Set<String> DEFAULT_FEATURES = Set.of("network", "disk", "usb");
 
-  /** Thrown to leave a key pending. */
+  /** Thrown to signal that the change to a key must stay pending. */
   private static final class Skip extends RuntimeException {
     Skip() {
       super(null, null, false, false);

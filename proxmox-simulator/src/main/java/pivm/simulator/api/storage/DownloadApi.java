@@ -146,7 +146,7 @@ final class DownloadApi {
         });
   }
 
-  /** If the disk is full, the temporary file is deleted. */
+  /** If the disk fills up during the download, the temporary file is deleted. */
   private static void room(Order order, Wget wget, Task task) {
     if (order.storage().space(order.call().node()).available() < wget.size()) {
       String part = order.path() + ".tmp_dwnl." + task.pid();

@@ -139,8 +139,7 @@ final class Wget {
   /** Returns the decompressed file. */
   static byte[] unpacked(byte[] data, String compression) {
     if (!compression.equals("gz")) {
-      // Other formats are not supported, because nothing reads the content; the data is returned
-      // unchanged.
+      // Data in any other compression format is returned unchanged, because the simulator never reads the content.
       return data;
     }
     try (var unpacked = new GZIPInputStream(new ByteArrayInputStream(data))) {
