@@ -37,7 +37,7 @@ class GuestPageTest {
     Visitor root = site.root();
     assertThat(root.get("/guests/100").body())
         .contains("ct100: memory differs from git", "<strong>512 MiB</strong><small>git: 640 MiB")
-        .contains("Not declared, so not compared:", "Reset to git", "Power off immediately");
+        .contains("so PIVM doesn’t compare them:", "Reset to git", "Power off immediately");
     assertThat(root.order(100, "apply", "").headers().firstValue("Location")).hasValue("/run");
     site.await(() -> site.value(100, "memory").equals("640"));
     site.await(() -> root.get("/guests/100").body().contains("ct100: in sync"));

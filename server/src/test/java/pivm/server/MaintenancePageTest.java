@@ -77,7 +77,7 @@ class MaintenancePageTest {
       assertThat(begun.statusCode()).as(begun.body()).isEqualTo(303);
       site.await(() -> root.get(EMPTY).body().contains("pve-1 is empty. You can switch it off."));
       assertThat(root.get(EMPTY).body())
-          .contains("“RAM; &lt;b&gt;größer&lt;/b&gt;”", "Off until it is back");
+          .contains("“RAM; &lt;b&gt;größer&lt;/b&gt;”", "Shut down until the node is back");
       assertThat(site.runs(103)).isFalse();
       site.await(() -> root.get("/").body().contains("out of service"));
 

@@ -69,7 +69,7 @@ class ScheduledPageTest {
       String form = root.answers().replaceAll("&type-[^&]*", "");
       var answer = root.post("/apply", form + "&when=window");
       assertThat(answer.statusCode()).isEqualTo(409);
-      assertThat(answer.body()).contains("Nothing was selected to approve", "aria-label=\"Pages\"");
+      assertThat(answer.body()).contains("select any changes to approve", "aria-label=\"Pages\"");
       assertThat(site.approvals()).isEmpty();
     }
   }

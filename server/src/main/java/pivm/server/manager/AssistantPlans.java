@@ -46,7 +46,7 @@ import pivm.server.service.RequestResult;
 record AssistantPlans(ManagerFactory managers, String version) {
   private static final int DIGITS = 12;
   private static final String CUT_OFF =
-      "It was started, but is no longer being applied. See the history for what was done.";
+      "This plan was started, but its run is no longer active. The history shows which changes were made.";
 
   /** A user who views a plan or answers it. */
   private record Person(LoggedInUser visitor, AccessRights rights) {
@@ -144,11 +144,11 @@ record AssistantPlans(ManagerFactory managers, String version) {
           kept.person()
               + " has approved it. "
               + (LaterStart.of(kept.resolved()) == null
-                  ? "The assistant can apply it once."
-                  : "It only starts if its timer was set.");
+                  ? "The assistant can now apply the plan, but only once."
+                  : "The plan will only start if someone has set its timer.");
       case RUNNING -> "It is being applied.";
       case DONE -> "It is applied.";
-      case FAILED -> "It could only be partly applied.";
+      case FAILED -> "Only part of the plan could be applied.";
       case STALE -> kept.told();
       case PROPOSED -> "It is waiting to be merged: " + kept.told();
       case DECLINED -> kept.told() + " Nothing was done.";
@@ -302,7 +302,7 @@ record AssistantPlans(ManagerFactory managers, String version) {
             if (missing != null) {
               return new RequestResult(
                   false,
-                  "Type the name " + missing.name() + " to approve that. Nothing was approved.");
+                  "Type the name " + missing.name() + " to approve the loss of its data. Nothing was approved.");
             }
             draft.approve(records, kept, person.actor(), answers);
             return new RequestResult(true, PlanNotes.onceApproved(kept.resolved()));

@@ -154,13 +154,12 @@ record BackupsApi(ClusterCache latest) {
         .map(RehearsalResult::at)
         .min(Comparator.naturalOrder())
         .map(oldest ->
-            "Shows each guest’s last rehearsal, which ran on a copy with no network access. The oldest rehearsal is from "
+            "These are the results of each guest’s last rehearsal. Rehearsals run on a copy with no network access. The oldest rehearsal is from "
                 + dates.day(oldest)
                 + ". "
                 + new BackupText(dates).summary(status))
         .orElse(
-            "A rehearsal tests a backup: it restores a copy without a network, checks it"
-                + " and removes it.");
+            "A rehearsal tests a backup: it restores the backup to a copy with no network access, checks the copy and then removes it.");
   }
 
   private static List<BackupsView.Bar> bars(BackupStatus status) {

@@ -25,7 +25,7 @@ record ClusterRisks(GuestOverview fleet, AccessRights rights) {
             new Fact(
                 node.name(),
                 Math.round(100.0 * node.allocated() / node.total())
-                    + " % of its memory is allocated. No more guests can be started there.",
+                    + " % of its memory is allocated. No more guests can be started on this node.",
                 "/nodes/" + node.name()));
       }
     }

@@ -67,7 +67,7 @@ record DatacenterApi(ClusterCache latest) {
                 row.manifest(),
                 listing.problem().isEmpty()
                         && !(whole && row.toSee().holds(planned.inventory().rights()))
-                    ? "This list may be incomplete, because either you or PIVM can't see all objects."
+                    ? "This list may be incomplete, because some objects are hidden from your account or from PIVM's."
                     : listing.problem(),
                 row.toChange().holds(rights),
                 row.fields().values().stream()

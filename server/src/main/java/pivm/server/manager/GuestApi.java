@@ -354,9 +354,8 @@ final class GuestApi implements GuestService {
     return new RequestResult(
         followed.get(),
         !followed.get()
-            ? "This cluster doesn't follow a repository, so nothing changes unless you apply"
-                + " it."
-            : ends ? "Commits are applied again." : "No commits are applied for now.");
+            ? "This cluster doesn't follow a repository, so changes are only made when you apply them."
+            : ends ? "Commits are applied again." : "No commits will be applied until the hold ends.");
   }
 
   /** Users who may power off a guest may also hold it. */

@@ -191,7 +191,7 @@ record MaintenanceApi(
     }
     if (answers.isEmpty()) {
       return new RequestResult(
-          false, "Nothing restarts, so there is no need to wait. Nothing was done.");
+          false, "No guest has to restart, so there is no need to wait for the maintenance window. Nothing was done.");
     }
     RequestResult approved = plans.approve(visitor, request, shown.id(), answers);
     if (approved.begun()) {

@@ -46,7 +46,7 @@ record PageApplyClient(
     List<Answer> given = choice.given(chosen);
     PlanningResult answered = chosen.answering(given);
     if (!answered.reviewed().openConfirmations().isEmpty()) {
-      return refused("This would now cause more data loss than you approved.");
+      return refused("The plan would now destroy more data than you approved.");
     }
     String reason = against.apply(answered);
     List<Answer> answers = new ArrayList<>(given);

@@ -163,7 +163,7 @@ final class PageRequests {
           Request.StartCluster _,
           Request.ChangeOnce _,
           Request.Recreate _ ->
-          throw new AccessRefused(false, "That isn't possible on the web page.");
+          throw new AccessRefused(false, "This action isn't available on the web page.");
     }
   }
 
@@ -194,7 +194,7 @@ final class PageRequests {
     if (!holds) {
       throw new AccessRefused(
           false,
-          "It doesn't exist, or you don't have permission to do that: this requires "
+          "Either the requested object doesn't exist, or you don't have permission to do that: this requires "
               + privilege
               + ".");
     }

@@ -70,8 +70,7 @@ final class PastRuns {
         .isEmpty()) {
       throw new AccessRefused(
           false,
-          "There is no such run to undo, or you don't have permission: this requires"
-              + " VM.Config.* on all its guests.");
+          "There is no such run to undo, or you don't have permission to undo it: this requires VM.Config.* on all guests in the run.");
     }
   }
 

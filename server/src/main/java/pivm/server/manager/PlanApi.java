@@ -217,7 +217,7 @@ final class PlanApi implements PlanService {
     said.removeIf(one -> !one.key().equals(question) || !sheet.sight().sees(PlanSheet.vmid(one)));
     if (said.isEmpty()) {
       return new RequestResult(
-          false, "The approval or refusal no longer exists, so there is nothing to withdraw.");
+          false, "This change is no longer approved or declined, so there is nothing to withdraw.");
     }
     String against =
         sheet.judge().against(PermissionCheck.steps(sheet.planned().plan(), said.getFirst()));
@@ -260,7 +260,7 @@ final class PlanApi implements PlanService {
         return "You no longer have permission to see or change these guests. Nothing was done.";
       }
       String against = rest ? against(sheet.judge(), seen) : "";
-      return against.isEmpty() ? "Nothing was selected to approve. Nothing was done." : against;
+      return against.isEmpty() ? "You didn't select any changes to approve. Nothing was done." : against;
     }
     return "";
   }

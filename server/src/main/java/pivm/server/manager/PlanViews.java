@@ -213,7 +213,7 @@ record PlanViews(
         : !sheet.sight().whole()
             ? "There is nothing to do for the guests that you can see."
             : !seen.next().manual().isEmpty()
-                ? "Manual changes stay until someone decides what to do with them."
+                ? "Manual changes are kept until someone decides what to do with them."
                 : sheet.report().standing();
   }
 }

@@ -166,7 +166,7 @@ final class ProposalApi implements ProposalService {
       plans.put(
           sent.branch(),
           planned == null
-              ? "Guests stay as they are."
+              ? "Merging this proposal won't change any guests."
               : PlanComment.answer(report(planned), fleet.view().dates()));
       return new RequestResult(true, sent.page() == null ? sent.branch() : sent.page());
     } catch (PivmException told) {
@@ -304,7 +304,7 @@ final class ProposalApi implements ProposalService {
       }
     }
     if (fields.isEmpty()) {
-      throw new AccessRefused(false, "Nothing was changed, so there is nothing to propose.");
+      throw new AccessRefused(false, "You didn't change any values, so there is nothing to propose.");
     }
     return List.copyOf(fields);
   }

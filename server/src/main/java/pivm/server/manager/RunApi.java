@@ -88,11 +88,10 @@ record RunApi(
     if (!starter.began(visitor) && !rights.has("/nodes", "Sys.Modify")) {
       throw new AccessRefused(
           false,
-          "You don't have permission to stop this run: someone else started it, so this"
-              + " requires Sys.Modify.");
+          "You don't have permission to stop this run: stopping another user's run requires Sys.Modify.");
     }
     return board.stop()
-        ? new RequestResult(true, "Running steps will finish, but no new ones start.")
+        ? new RequestResult(true, "Running steps will finish, but no new ones will start.")
         : new RequestResult(false, "Nothing runs.");
   }
 }

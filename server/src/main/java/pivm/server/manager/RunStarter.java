@@ -146,7 +146,7 @@ final class RunStarter {
       proposals.propose(changes, holds ? held.title() : "Undo a run", person);
       board.remark(
           "A proposal was opened to restore the old values in git."
-              + (holds ? " The guests are held until that is merged." : ""));
+              + (holds ? " The guests are held until the proposal is merged." : ""));
     } catch (PivmException refused) {
       board.remark(
           (holds ? "The guests are held, but the" : "The")

@@ -53,12 +53,12 @@ record StandingApi(ClusterCache latest) {
         path = first.path();
       } else if (forecast == null && group == Group.WELL) {
         group = Group.NOT_KNOWN;
-        rest = "Its outages have not been predicted yet.";
+        rest = "No outage prediction is available for this cluster yet.";
       }
       rest = (rest + " " + some(dangers)).strip();
     } else if (group == Group.WELL) {
       group = Group.NOT_KNOWN;
-      rest = "You don't have permission to see its risks: this requires Sys.Audit.";
+      rest = "You don't have permission to see this cluster's risks: this requires Sys.Audit.";
     }
     return new ClusterStanding(
         group,

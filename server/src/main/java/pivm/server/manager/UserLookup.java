@@ -93,8 +93,7 @@ final class UserLookup {
       LoginTicket ticket = LoginTicket.of(door, user, password);
       if (ticket.onlyThere()) {
         return LoginResult.refused(
-            "Your second factor only works on Proxmox's own login page. On a node, log in"
-                + " there first; elsewhere, use a recovery key or an authenticator app.");
+            "Your second factor only works on Proxmox's own login page. If PIVM runs on a node, log in to Proxmox first; otherwise, use a recovery key or an authenticator app.");
       }
       if (ticket.needsCode() && code.isBlank()) {
         return new LoginResult(null, true, false, "");
@@ -108,8 +107,7 @@ final class UserLookup {
           true,
           code.isBlank()
               ? "Proxmox rejected this login."
-              : "Proxmox rejected the password or the code. Each code works only once, and"
-                  + " after eight wrong codes, you need a recovery key.");
+              : "Proxmox rejected the password or the code. Each code works only once. After eight wrong codes, you need a recovery key.");
     } catch (ProxmoxException away) {
       return LoginResult.refused("Proxmox can't be reached: " + away.getMessage());
     }
@@ -140,8 +138,7 @@ final class UserLookup {
             null,
             false,
             true,
-            "Proxmox rejected that login. It may have taken longer than ten minutes, or no"
-                + " enabled Proxmox account matches your user name at the provider.")
+            "Proxmox rejected that login. Either the login took longer than ten minutes, or the user name from your provider doesn't match an enabled Proxmox account.")
         : LoginResult.refused(
             "Proxmox can't be reached: "
                 + (last == null ? "no node was specified" : last.getMessage()));

@@ -69,7 +69,7 @@ public final class BackupsPage {
     }
     return Html.of(
         """
-        <section class="slide" tabindex="0" aria-label="Rehearsals"><svg class="time" viewBox="0 0 {} 174" role="img" aria-label="The time until each guest was back; the slowest, {}, took {}">{}<text class="tick" x="2" y="20">{}</text></svg></section>
+        <section class="slide" tabindex="0" aria-label="Rehearsals"><svg class="time" viewBox="0 0 {} 174" role="img" aria-label="The time needed to recover each guest; the slowest, {}, took {}">{}<text class="tick" x="2" y="20">{}</text></svg></section>
         <p class="legend"><span>{}restored</span><span>{}started, until its health check passed</span></p>
         """,
         WIDTH,
@@ -117,7 +117,7 @@ public final class BackupsPage {
           case FAILED_REHEARSAL ->
               List.of("Didn’t come back", "The last rehearsal of their backups failed.");
           case NO_JOB ->
-              List.of("Not in any backup job", "No backup job makes new backups of these guests.");
+              List.of("Not in any backup job", "These guests aren’t backed up by any backup job.");
           case OVERDUE ->
               List.of("Too old", "Their backup job should have made a newer backup by now.");
           case NO_BACKUP_YET ->

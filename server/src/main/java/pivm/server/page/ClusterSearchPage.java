@@ -63,7 +63,7 @@ public final class ClusterSearchPage {
     }
     if (shown.size() < number) {
       notes.add(
-          "Guests that need attention come first. Choose a cluster to see all of its guests.");
+          "Guests that need attention are listed first. Choose a cluster to see all of its guests.");
     }
     return Html.of(
         """

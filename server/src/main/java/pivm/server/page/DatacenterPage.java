@@ -125,7 +125,7 @@ public final class DatacenterPage {
     }
     return Html.of(
         """
-        <header class="lead"><h1>{}</h1><p>Edits its entry in <code>{}</code>. Empty fields aren’t compared; clearing a declared field unsets it. <a href="{}">Back to the list</a></p></header>
+        <header class="lead"><h1>{}</h1><p>This form edits the object’s entry in <code>{}</code>. PIVM doesn’t compare empty fields with Proxmox. If you clear a declared field, its value is unset. <a href="{}">Back to the list</a></p></header>
         <form class="halves" method="post" action="{}">{}<input type="hidden" name="what" value="object"><input type="hidden" name="kind" value="{}">
         <div class="form">{}{}
         <p class="wide-field"><label for="title">Reason</label><input id="title" name="title" value="{}" maxlength="100"><small>used as the title of the proposal</small></p>

@@ -25,7 +25,7 @@ final class DaysChart {
   private static final Html LEGEND =
       new Html(
           """
-          <p class="legend"><span><svg viewBox="0 0 22 12" width="22" height="12" aria-hidden="true"><rect class="g" y="3" width="6" height="6" rx="1"/><rect class="g" x="10" width="12" height="12" rx="1"/></svg>run; the area is the number of guests</span>
+          <p class="legend"><span><svg viewBox="0 0 22 12" width="22" height="12" aria-hidden="true"><rect class="g" y="3" width="6" height="6" rx="1"/><rect class="g" x="10" width="12" height="12" rx="1"/></svg>run; its area represents the number of guests</span>
           <span><svg viewBox="0 0 12 12" width="12" height="12" aria-hidden="true"><circle class="off approval" cx="6" cy="6" r="5"/></svg>changed manually</span>
           <span><svg viewBox="0 0 12 12" width="12" height="12" aria-hidden="true"><rect class="bad" width="12" height="12" rx="1.5"/></svg>run with a failure</span>
           <span><svg viewBox="0 0 24 12" width="24" height="12" aria-hidden="true"><rect class="keep" width="24" height="12"/></svg>maintenance window</span></p>

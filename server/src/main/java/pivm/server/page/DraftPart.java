@@ -22,14 +22,13 @@ record DraftPart(@Nullable EntryEditRequest request, @Nullable DraftView draft) 
       return Html.of(
           "<p class=\"soft\">{}</p>",
           proposes
-              ? "The preview shows the changes to the manifest and the effects of merging them."
+              ? "The preview shows the changes to the manifest and what will happen when they are merged."
               : "This cluster doesn’t follow a git repository, so you can’t open proposals. The"
                   + " preview shows the command that edits the manifest.");
     }
     if (draft == null) {
       return Html.of(
-          "<h2>Run this in the manifest folder</h2><pre>{}</pre><p class=\"small soft after\">To"
-              + " use proposals instead: <code>pivm gitops enable</code></p>",
+          "<h2>Run this in the manifest folder</h2><pre>{}</pre><p class=\"small soft after\">To use proposals instead, run <code>pivm gitops enable</code></p>",
           command(request));
     }
     if (!draft.problem().isEmpty()) {
@@ -39,7 +38,7 @@ record DraftPart(@Nullable EntryEditRequest request, @Nullable DraftView draft) 
         """
         <h2>Changes in git</h2><pre>{}</pre>
         {}
-        <ul class="decide calm-one"><li><button class="main" formaction="/propose">Open proposal</button><small>Pushes the change to a new branch. Nothing changes on the cluster until it is merged.</small></li></ul>
+        <ul class="decide calm-one"><li><button class="main" formaction="/propose">Open proposal</button><small>Pushes the change to a new branch. Nothing changes on the cluster until the branch is merged.</small></li></ul>
         """,
         Html.all(draft.lines().stream().map(DraftPart::line).toList()),
         draft.groups().isEmpty()

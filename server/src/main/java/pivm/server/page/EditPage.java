@@ -55,7 +55,7 @@ public final class EditPage {
         <div>{}</div></form>
         """,
         name,
-        seen.followed() ? "This opens a proposal. The changes are applied when it is merged." : "",
+        seen.followed() ? "This opens a proposal. The changes are applied when the proposal is merged." : "",
         seen.guest().vmid(),
         name,
         seen.guest().vmid(),

@@ -47,7 +47,7 @@ final class GuestConfiguration {
             : seen.left().isEmpty()
                 ? Html.NONE
                 : Html.of(
-                    "<p class=\"small soft after\">Not declared, so not compared: {}</p>",
+                    "<p class=\"small soft after\">These fields aren’t declared, so PIVM doesn’t compare them: {}</p>",
                     String.join(", ", seen.left())));
   }
 

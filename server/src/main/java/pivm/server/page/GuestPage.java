@@ -165,11 +165,11 @@ public final class GuestPage {
             ? Html.NONE
             : !seen.by().isEmpty()
                 ? Html.of(
-                    "<p class=\"soft\">Changed manually by {}, seen since {}.</p>",
+                    "<p class=\"soft\">Changed manually by {}. PIVM has known about this difference since {}.</p>",
                     seen.by(),
                     MomentText.past(seen.since()))
                 : Html.of(
-                    "<p class=\"soft\">Seen since {}. Proxmox doesn’t record who changed a field;"
+                    "<p class=\"soft\">PIVM has known about this difference since {}. Proxmox doesn’t record who changed a field, but"
                         + " <code>/var/log/pveproxy/access.log</code> on {} may show it.</p>",
                     MomentText.past(seen.since()),
                     guest.node()),
@@ -196,13 +196,12 @@ public final class GuestPage {
             Verb.APPLY, "main", new Html(seen.since() == null ? "Apply now" : "Reset to git")),
         guest.why().isEmpty()
             ? "Applies what git declares."
-            : guest.why() + ". Asks first if data would be lost or the guest would restart.");
+            : guest.why() + ". If data would be lost or the guest would restart, PIVM asks for approval first.");
   }
 
   private Html held() {
     return Html.of(
-        "<li><a class=\"button\" href=\"#hold\">Hold</a><small>PIVM doesn’t change {} until a time"
-            + " that you choose.</small></li>",
+        "<li><a class=\"button\" href=\"#hold\">Hold</a><small>PIVM leaves {} unchanged for as long as you choose.</small></li>",
         guest.name());
   }
 
@@ -223,7 +222,7 @@ public final class GuestPage {
         ? Html.of("<p class=\"soft\">{}</p>", growth.note())
         : Html.of(
             """
-            <form class="with-note after" method="post" action="/guests/{}/edit">{}<input type="hidden" name="what" value="set"><input type="hidden" name="of" value="{}"><button class="main" name="{}{}" value="{}">Grow {} to {} GiB</button><small>Shows its plan first. {}</small></form>
+            <form class="with-note after" method="post" action="/guests/{}/edit">{}<input type="hidden" name="what" value="set"><input type="hidden" name="of" value="{}"><button class="main" name="{}{}" value="{}">Grow {} to {} GiB</button><small>Shows the plan first. {}</small></form>
             """,
             guest.vmid(),
             frame.field(),
@@ -240,8 +239,7 @@ public final class GuestPage {
     return seen.plan().isBlank()
         ? Html.NONE
         : Html.of(
-            "<section><details><summary>What the plan does to it, step by"
-                + " step</summary><pre>{}</pre></details></section>",
+            "<section><details><summary>What the plan does to this guest, step by step</summary><pre>{}</pre></details></section>",
             seen.plan());
   }
 }

@@ -85,8 +85,7 @@ final class GuestSidebar {
             forGood,
             Html.of(
                 "<label><input type=\"radio\" name=\"with\""
-                    + " value=\"{}\"><span>permanently<small>proposes this change in git; nothing"
-                    + " changes until it is merged</small></span></label>",
+                    + " value=\"{}\"><span>permanently<small>proposes this change in git; nothing changes until the proposal is merged</small></span></label>",
                 PageRequestForm.FOR_GOOD)));
   }
 
@@ -98,7 +97,7 @@ final class GuestSidebar {
     if (held != null) {
       return Html.of(
           """
-          <section><h2 id="hold">Held</h2><p>{}{}. PIVM doesn’t change it until then.</p>
+          <section><h2 id="hold">Held</h2><p>{}{}. PIVM doesn’t change the guest while it is held.</p>
           <form class="with-note slim after" method="post" action="/release">{}<input type="hidden" name="of" value="{}"><button>Release</button><small>{}</small></form></section>
           """,
           held.reason(),

@@ -132,7 +132,7 @@ public final class HistoryPage {
   private static Html notes(HistoryView seen, int lines) {
     List<String> notes = new ArrayList<>();
     if (seen.reading()) {
-      notes.add("Loading changes made without PIVM. They will appear here shortly.");
+      notes.add("Changes made outside PIVM are still loading. They will appear here shortly.");
     }
     if (lines > MOST) {
       notes.add("The newest " + MOST + " of " + lines + " are shown; search for older ones.");

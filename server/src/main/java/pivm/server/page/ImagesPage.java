@@ -148,8 +148,7 @@ public final class ImagesPage {
         ? Html.NONE
         : Html.of(
             "<section><h2>Fetch now</h2><p class=\"with-note\"><a class=\"button\""
-                + " href=\"{}\">Fetch {}</a><small>Shows the sources first. Doesn’t change any"
-                + " guest.</small></p></section>",
+                + " href=\"{}\">Fetch {}</a><small>Shows the download sources first. No guests are changed.</small></p></section>",
             PageRequestForm.address(new PageRequest(PageRequest.Verb.FETCH_IMAGES, "", "")),
             CountedNouns.of(missing, "file"));
   }

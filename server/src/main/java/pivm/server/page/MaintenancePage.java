@@ -124,7 +124,7 @@ public final class MaintenancePage {
                   "{} once more",
                   NumberText.of(containers.size(), "container")
                       + (containers.size() == 1 ? " restarts" : " restart")),
-              "These guests must restart in order to move",
+              "These guests can only be moved with a restart",
               radios(
                   "Containers",
                   radio("stay", "", false, "Bring them back", "they restart"),
@@ -253,7 +253,7 @@ public final class MaintenancePage {
         "<div class=\"four three-of facts\">{}{}{}</div>",
         fact("Not safe to switch off", seen.risks()),
         fact(
-            seen.returns() ? "Started again" : "Off until it is back",
+            seen.returns() ? "Started again" : "Shut down until the node is back",
             seen.off().isEmpty() ? List.of() : List.of(String.join(", ", seen.off()))),
         fact("Also", seen.remarks()));
   }

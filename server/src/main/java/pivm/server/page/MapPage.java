@@ -31,7 +31,7 @@ public final class MapPage {
   private static final Html PROPOSED =
       new Html(
           """
-          <li><button formaction="/propose" name="what" value="as-it-runs">Update git</button><small>proposes these values</small></li><li><button formaction="/propose" name="what" value="ignore">Ignore</button><small>no longer compared</small></li>
+          <li><button formaction="/propose" name="what" value="as-it-runs">Update git</button><small>proposes these values</small></li><li><button formaction="/propose" name="what" value="ignore">Ignore</button><small>proposes ignoring these fields</small></li>
           """);
 
   public static Html of(Overview seen, PageFrame frame) {
@@ -145,7 +145,7 @@ public final class MapPage {
         ? Html.NONE
         : Html.of(
             "<p><strong>The guests may still be running.</strong> This is their state as"
-                + " of {}. PIVM changes nothing and keeps trying to connect. Last attempt: {}</p>",
+                + " of {}. PIVM keeps trying to connect and makes no changes in the meantime. Last attempt: {}</p>",
             MomentText.past(past.seen()),
             past.why().replaceFirst("\\.?$", "."));
   }

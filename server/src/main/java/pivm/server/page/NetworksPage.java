@@ -30,14 +30,13 @@ public final class NetworksPage {
         """,
         title(seen, differ),
         seen.declared()
-            ? "Nodes are changed one at a time. You confirm each one before the next one starts."
+            ? "Nodes are changed one at a time. You have to confirm the change on each node before the next node is changed."
             : "To manage them with PIVM, declare them in network/host/proxmox_network_state.json.",
         Html.all(seen.nodes().stream().map(NetworksPage::row).toList()),
         Html.when(
             seen.nodes().stream().anyMatch(Node::reverts),
             new Html(
-                "<p class=\"small soft after\"><strong>Revert</strong> restores the interfaces from"
-                    + " before the last confirmed change. A revert also has to be confirmed.</p>")),
+                "<p class=\"small soft after\"><strong>Revert</strong> restores the network configuration that was in place before the last confirmed change. A revert also has to be confirmed.</p>")),
         differ.isEmpty() ? Html.NONE : next(differ));
   }
 
@@ -119,7 +118,7 @@ public final class NetworksPage {
     return Html.of(
         """
         <section><h2>Differences</h2>{}
-        <p class="with-note after"><a class="button" href="{}">Review and apply</a><small>Shows what could go wrong, and asks for approval for each node.</small></p></section>
+        <p class="with-note after"><a class="button" href="{}">Review and apply</a><small>Shows what could go wrong, and asks you to approve each node’s change.</small></p></section>
         """,
         Html.all(nodes),
         PageRequestForm.address(new PageRequest(PageRequest.Verb.APPLY_NETWORK, "", "")));
@@ -144,9 +143,9 @@ public final class NetworksPage {
     return Html.of(
         """
         <form class="urgent" method="post" action="/settle">{}<input type="hidden" name="of" value="{}">{}<div>{}<div><h1><span class="hide">{} </span>seconds to confirm the new network of {}</h1>
-        <p>Unless you confirm by <strong>{}</strong>, {} reverts automatically to its previous network. Closing this page doesn’t stop that.</p>
+        <p>Unless you confirm by <strong>{}</strong>, {} reverts automatically to its previous network. This happens even if you close this page.</p>
         <ul class="row big"><li><button name="do" value="keep">Confirm new network</button></li><li><button class="plain" name="do" value="revert">Revert now</button></li></ul></div></div></form>
-        <section class="later"><h2>Check yourself</h2><p>Can guests on {} still reach their networks? PIVM has only checked that the node accepts a new connection.</p></section>
+        <section class="later"><h2>Check before you confirm</h2><p>Can guests on {} still reach their networks? PIVM has only checked that the node accepts a new connection.</p></section>
         """,
         frame.field(),
         node,

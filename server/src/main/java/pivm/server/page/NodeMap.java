@@ -134,7 +134,7 @@ final class NodeMap {
   private static final String LEGEND =
       """
       <p class="legend"><span><svg viewBox="0 0 30 12" width="30" height="12" aria-hidden="true"><rect class="g" width="30" height="12" rx="1"/></svg>VM</span>
-      <span><svg viewBox="0 0 18 12" width="18" height="12" aria-hidden="true"><rect class="g" width="16" height="12" rx="5"/></svg>container; the area is its memory</span>
+      <span><svg viewBox="0 0 18 12" width="18" height="12" aria-hidden="true"><rect class="g" width="16" height="12" rx="5"/></svg>container; its area represents its memory</span>
       <span><svg viewBox="0 0 24 12" width="24" height="12" aria-hidden="true"><rect class="off" x="1" y="1.5" width="9" height="9" rx="1"/><rect class="off" x="14" y="1.5" width="9" height="9" rx="4.5"/></svg>stopped</span>
       <span><svg viewBox="0 0 24 12" width="24" height="12" aria-hidden="true"><rect class="keep" width="24" height="12"/></svg>{} % must stay free</span></p>
       """;

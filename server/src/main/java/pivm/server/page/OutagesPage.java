@@ -11,7 +11,7 @@ public final class OutagesPage {
   public static Html of(OutagesView seen) {
     return Html.of(
         """
-        <header class="lead"><h1>{}</h1><p>This prediction is based on the cluster as it was {}. Nothing was switched off.</p></header>
+        <header class="lead"><h1>{}</h1><p>This prediction is based on the cluster as it was {}. Nothing was actually switched off.</p></header>
         <div class="stack">{}{}</div>
         """,
         seen.answer(),

@@ -111,8 +111,7 @@ public record PageFrame(
             MomentText.past(past.seen()))
         : Html.of(
             "<p class=\"as-of\" role=\"status\"><strong>{} has been unreachable since"
-                + " {}.</strong> This is its state as of {}. PIVM changes nothing until it is"
-                + " back.</p>",
+                + " {}.</strong> This is its state as of {}. PIVM makes no changes until the cluster is reachable again.</p>",
             banner.cluster(),
             MomentText.since(past.away()),
             MomentText.past(past.seen()));

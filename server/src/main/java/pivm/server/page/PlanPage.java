@@ -124,8 +124,7 @@ public final class PlanPage {
     boolean declined = kind == Kind.DECLINED;
     return Html.of(
         "<p>{} by {} {}{}</p><form class=\"with-note slim\" method=\"post\""
-            + " action=\"/withdraw\">{}<button name=\"question\" value=\"{}\">{}</button><small>You"
-            + " can decide again.</small></form>",
+            + " action=\"/withdraw\">{}<button name=\"question\" value=\"{}\">{}</button><small>You can then approve or decline it again.</small></form>",
         declined ? "Declined" : "Approved",
         said.by(),
         MomentText.past(said.at()),
@@ -195,7 +194,7 @@ public final class PlanPage {
 
   private static Html trial() {
     return Html.of(
-        "<p class=\"with-note slim after\"><a class=\"button\" href=\"{}\">{}</a><small>uses copies restored from the latest backups, with no network; no guest is changed</small></p>",
+        "<p class=\"with-note slim after\"><a class=\"button\" href=\"{}\">{}</a><small>uses isolated copies restored from the latest backups; the original guests aren’t changed</small></p>",
         PageRequestForm.address(PageRequest.TRY_ALL),
         PageRequest.Verb.TRY.title());
   }

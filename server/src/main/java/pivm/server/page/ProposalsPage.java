@@ -16,7 +16,7 @@ public final class ProposalsPage {
         """,
         title(seen),
         seen.followed()
-            ? "A proposal changes a manifest. Nothing changes on the cluster until it is merged."
+            ? "A proposal changes a manifest. Nothing changes on the cluster until the proposal is merged."
             : "To propose and review changes, let the cluster follow a git repository: pivm gitops"
                 + " enable",
         Icons.icon("add"),

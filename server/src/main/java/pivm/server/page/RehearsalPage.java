@@ -69,7 +69,7 @@ public final class RehearsalPage {
           case CAME_BACK ->
               List.of(
                   "The backup is proven",
-                  "A copy restored from it passed the guest’s health check.");
+                  "A copy restored from the backup passed the guest’s health check.");
           case STARTED ->
               List.of(
                   "The backup isn’t proven",
@@ -79,7 +79,7 @@ public final class RehearsalPage {
                 case NEEDS ->
                     List.of(
                         "This backup wasn’t tested",
-                        "The guests listed in its needs field are restored first. Fix the one that failed, then rehearse again.");
+                        "The guests in this guest’s “needs” field are restored first. Fix the one that failed, then rehearse again.");
                 case RESTORE ->
                     List.of(
                         "The backup couldn’t be restored",
@@ -87,11 +87,11 @@ public final class RehearsalPage {
                 case START ->
                     List.of(
                         "The copy didn’t start",
-                        "Copies have no devices, bind mounts or hookscript. The output shows whether the lack of one of these caused the failure.");
+                        "Copies have no devices, bind mounts or hookscript. Check the output to see whether the copy failed because one of these was missing.");
                 case CHECK ->
                     List.of(
                         "The copy failed its health check",
-                        "A copy can only reach the guests listed in its needs field. If its service depends on another guest, add that guest to the list.");
+                        "A copy can only reach the guests listed in the original guest’s “needs” field. If the service depends on another guest, add that guest to the field.");
               };
         };
     return Html.of("<h2>{}</h2><p>{}</p>", words.getFirst(), words.getLast());
@@ -104,7 +104,7 @@ public final class RehearsalPage {
         disk.key() + (disk.size().isEmpty() ? "" : ", " + disk.size() + ","),
         switch (disk.state()) {
           case IMPOSSIBLE ->
-              "It is a folder or device of the node, which Proxmox never backs up with a container. Back it up separately.";
+              "This is a folder or device on the node, and Proxmox never includes those in a container’s backup. Back it up separately.";
           case EXCLUDED -> "Its backup option is off. " + loss;
           case INCLUDED ->
               "Its backup option is now enabled, so it will be included in the next backup.";

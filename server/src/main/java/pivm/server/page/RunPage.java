@@ -17,7 +17,7 @@ public final class RunPage {
   public static Html of(RunView run, PageFrame frame) {
     if (run.id().isEmpty() && run.steps().isEmpty() && !run.going()) {
       return Html.of(
-          "<header class=\"lead\"><h1>{}</h1><p>This page shows changes while PIVM makes them."
+          "<header class=\"lead\"><h1>{}</h1><p>This page shows the progress of changes as PIVM applies them."
               + " <a href=\"/plan\">See the plan</a></p></header>",
           run.title());
     }
@@ -77,7 +77,7 @@ public final class RunPage {
     return run.going() || run.start() == null || !run.start().undoable()
         ? Html.NONE
         : Html.of(
-            "<p class=\"with-note\"><small>shows its plan first</small><a class=\"button\" href=\"{}\">Undo</a></p>",
+            "<p class=\"with-note\"><small>shows the plan first</small><a class=\"button\" href=\"{}\">Undo</a></p>",
             PageRequestForm.address(new PageRequest(PageRequest.Verb.UNDO, run.id(), "")));
   }
 

@@ -18,19 +18,18 @@ public final class UpdatesPage {
     if (seen.nodes().isEmpty()) {
       return new Html(
           "<header class=\"lead\"><h1>You don’t have permission to see the nodes’"
-              + " updates</h1><p>This requires <code>Sys.Audit</code> on the nodes. A container’s"
-              + " own updates are in its history.</p></header>");
+              + " updates</h1><p>This requires <code>Sys.Audit</code> on the nodes. A container’s updates are listed in that container’s history.</p></header>");
     }
     long bad = seen.containers().stream().filter(one -> !one.good()).count();
     long good = seen.containers().size() - bad;
     return Html.of(
         """
-        <header class="lead"><h1>{}</h1><p>Nodes are updated one at a time: each waits until the previous node is back online, healthy and in quorum.</p></header>
+        <header class="lead"><h1>{}</h1><p>Nodes are updated one at a time: the next update only starts once the previous node is back online, healthy and part of the quorum.</p></header>
         <ol class="turns">{}</ol>
         {}
         <div class="split later"><section><h2>{}</h2>{}
         {}</section>
-        <aside class="stack facts"><section><h2>Next for nodes</h2><p>{}</p></section><section><h2>Next for containers</h2><p>{}</p></section>
+        <aside class="stack facts"><section><h2>Next node update</h2><p>{}</p></section><section><h2>Next container update</h2><p>{}</p></section>
         <section><h2>Packages on hold</h2><p>{}</p></section></aside></div>
         """,
         title(seen.nodes()),
@@ -39,8 +38,7 @@ public final class UpdatesPage {
             seen.nodesToo(),
             Html.of(
                 "<p class=\"with-note\"><a class=\"button\" href=\"{}\">Update nodes"
-                    + " now</a><small>Refreshes the package lists, shows what restarts and asks you"
-                    + " first.</small></p>",
+                    + " now</a><small>Refreshes the package lists, shows what would restart, and asks for your approval before updating.</small></p>",
                 PageRequestForm.address(new PageRequest(Verb.UPDATE_NODES, "", "")))),
         seen.containers().isEmpty()
             ? "Containers"
@@ -50,7 +48,7 @@ public final class UpdatesPage {
             seen.containersToo(),
             Html.of(
                 "<p class=\"with-note after\"><a class=\"button\" href=\"{}\">Update"
-                    + " containers now</a><small>Lists the containers first. A snapshot of each is taken before its update.</small></p>",
+                    + " containers now</a><small>Lists the containers first. PIVM takes a snapshot of each container before updating it.</small></p>",
                 PageRequestForm.address(new PageRequest(Verb.UPDATE_CONTAINERS, "", "")))),
         next(seen.nodesNext()),
         next(seen.containersNext()),

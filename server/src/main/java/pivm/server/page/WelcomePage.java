@@ -21,7 +21,7 @@ final class WelcomePage {
         title(first.guests()),
         first.guests() == 0
             ? "Declare your first guest, and PIVM will create it."
-            : "Import them to manage them from git. None of these steps changes anything on"
+            : "Import your guests to manage them from git. None of these steps changes anything on"
                 + " Proxmox.",
         asked.isEmpty()
             ? Html.NONE
@@ -49,20 +49,20 @@ final class WelcomePage {
     return follows(first)
         ? Html.of(
             "<h2>Connect the repository</h2><p>{} This cluster follows <strong>{}</strong>, branch"
-                + " <code>{}</code>.</p><p class=\"soft\">If PIVM can’t open proposals there yet:"
+                + " <code>{}</code>.</p><p class=\"soft\">If PIVM can’t open proposals in this repository yet, run"
                 + " <code class=\"nowrap\">pivm gitops connect</code></p>",
             Icons.icon("ok", "calm"),
             first.repository(),
             first.branch())
         : new Html(
             """
-            <h2>Connect the repository</h2><p>Run this on the machine with PIVM. It shows the key for your git server and a first plan to approve.</p><pre class="fold">pivm gitops enable git@HOST:OWNER/NAME.git</pre><p class="soft">Without git, <code>pivm import</code> writes the manifests into PIVM’s own folder.</p>
+            <h2>Connect the repository</h2><p>Run this command on the machine where PIVM is installed. It shows the key to add to your git server, and the first plan for you to approve.</p><pre class="fold">pivm gitops enable git@HOST:OWNER/NAME.git</pre><p class="soft">Without git, <code>pivm import</code> writes the manifests into PIVM’s own folder.</p>
             """);
   }
 
   private static Html adopt(First first, PageFrame frame) {
     return Html.of(
-        "<h2>Import the guests</h2><p>PIVM writes their current configuration to a manifest and opens a"
+        "<h2>Import the guests</h2><p>PIVM writes the guests’ current configuration to a manifest and opens a"
             + " proposal.</p>{}",
         follows(first)
             ? Html.of(

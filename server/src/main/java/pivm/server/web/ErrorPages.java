@@ -56,7 +56,7 @@ final class ErrorPages extends ErrorHandler {
       }
     }
     return code < HttpStatus.INTERNAL_SERVER_ERROR_500
-        ? "Your browser sent something that PIVM doesn't understand."
+        ? "Your browser sent a request that PIVM can't process."
         : "PIVM failed to show this page.";
   }
 
@@ -64,7 +64,7 @@ final class ErrorPages extends ErrorHandler {
   static String next(Request request) {
     return request.getMethod().equals("GET")
         ? "Nothing was changed. Reload the page in a minute."
-        : "It is unknown whether anything was done. Check the guest and the history before"
+        : "The request may or may not have been carried out. Check the guest and the history before"
             + " you try again.";
   }
 }

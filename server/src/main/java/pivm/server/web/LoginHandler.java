@@ -290,7 +290,7 @@ final class LoginHandler {
       return new Reply(
           HttpStatus.UNAUTHORIZED_401,
           "",
-          page("", false, "This login was not started in this browser. Start it again here.", ""));
+          page("", false, "This login was not started in this browser. Log in again from this page.", ""));
     }
     if (query.text("code").isEmpty()) {
       String why = query.text("error_description");

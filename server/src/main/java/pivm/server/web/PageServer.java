@@ -78,8 +78,7 @@ public final class PageServer implements AutoCloseable {
       throws Exception {
     if (keys == null && !address.getAddress().isLoopbackAddress()) {
       throw new IllegalArgumentException(
-          "without a certificate, pages are only served on this machine, because passwords"
-              + " would be sent unencrypted");
+          "without a certificate, pages are only served on this machine, because passwords would otherwise cross the network unencrypted");
     }
     var threads = new QueuedThreadPool(16, 2);
     threads.setName("pages");
