@@ -20,7 +20,7 @@ final class AlikeLines {
    *
    * @param common the lines shared by all similar objects; the objects are listed after the first
    *     line
-   * @param alone the lines used for this object if only a few objects are similar
+   * @param alone the lines to use for this object if there are too few similar objects to combine
    */
   void add(String subject, List<String> common, List<String> alone) {
     groups.computeIfAbsent(common, _ -> new ArrayList<>()).add(new Line(subject, alone));

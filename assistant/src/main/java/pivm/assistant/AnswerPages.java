@@ -12,7 +12,7 @@ final class AnswerPages {
   /** In characters, about 600 tokens. */
   private static final int PAGE = 2200;
 
-  /** The number of a line, and a hash of its text. */
+  /** A line number and a hash of that line's text. */
   private static final Pattern CURSOR = Pattern.compile("(\\d{1,6})(?:-([0-9a-f]+))?");
 
   /**

@@ -20,7 +20,7 @@ import pivm.proxmox.json.Json;
 import pivm.proxmox.json.JsonText;
 
 /**
- * The tools for AI assistants. Plans and runs are identified by ids, so no tool needs a session.
+ * The tools for AI assistants. Plans and runs are identified by ids, so the tools don't need sessions.
  * Only {@code apply_plan} changes a cluster, and no tool argument counts as approval.
  */
 public final class AssistantTools implements ToolCalls, AutoCloseable {
@@ -28,7 +28,7 @@ public final class AssistantTools implements ToolCalls, AutoCloseable {
   private static final Set<String> COMPARING =
       Set.of("cluster_status", "list_guests", "show_guest", "show_infrastructure", "list_changes");
 
-  /** The tools that are called after planning, and that may wait for a run or for a person. */
+  /** The tools that are called on an existing plan. They may wait for a run to finish or for a person's approval. */
   private static final Set<String> LONG = Set.of(ToolCatalog.APPLY, ToolCatalog.SHOW);
 
   /** Some clients time out after a minute, so calls must return before then. */
@@ -128,7 +128,7 @@ public final class AssistantTools implements ToolCalls, AutoCloseable {
       } catch (PivmException | ProxmoxException | UncheckedIOException refused) {
         answer = refusal(refused);
       } catch (InterruptedException cancelled) {
-        // Any runs that the call has started keep going.
+        // Any runs that the call has started continue in the background.
         note(scene, client, tool, arguments, behalf, "cancelled");
         throw cancelled;
       }

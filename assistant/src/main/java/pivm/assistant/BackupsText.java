@@ -16,7 +16,7 @@ import pivm.engine.report.BackupJson;
 import pivm.engine.report.BackupText;
 import pivm.proxmox.json.Json;
 
-/** Describes guest backups for the tools. */
+/** Describes the guests' backups in the tools' answers. */
 record BackupsText(ToolContext scene) {
   private static final int MOST_SHOWN = 3;
 

@@ -37,7 +37,7 @@ record CallerRights(UserRights user, String page, ToolCalls.Progress progress) {
     }
   }
 
-  /** Returns the page for approving a plan; empty if no pages are served. */
+  /** Returns the page for approving a plan; empty if no web server is running. */
   String link(String plan) {
     return page.isEmpty() ? "" : page + "/plans/" + plan;
   }

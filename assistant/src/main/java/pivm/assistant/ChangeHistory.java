@@ -49,7 +49,7 @@ final class ChangeHistory {
   private record RunLine(Run run, Instant at, SequencedMap<String, SortedSet<String>> objects) {}
 
   /**
-   * @param find only changes that contain this text are kept
+   * @param find the search text; only changes that contain it are listed
    */
   ChangeHistory(ToolContext scene, String find, Instant since) {
     this.undone = scene.manager().undoneSince(since);

@@ -32,8 +32,7 @@ import pivm.engine.report.NameList;
 import pivm.proxmox.GuestType;
 
 /**
- * Builds the remarks below a change in a plan. They never contain text that originates inside a
- * guest.
+ * Builds the remarks below a change in a plan. The remarks never contain text that comes from inside a guest.
  */
 record ChangeRemarks(PlanningResult planned) {
   private static final int MOST_KEYS = 3;
@@ -144,7 +143,7 @@ record ChangeRemarks(PlanningResult planned) {
     };
   }
 
-  /** Warns about surprising Proxmox defaults. A clone inherits the values of its source. */
+  /** Warns about surprising Proxmox defaults. Clones get no warnings, because they inherit their values from the source guest. */
   private List<String> undeclared(int vmid) {
     DesiredGuest entry = planned.desired().guest(vmid);
     if (entry == null || entry.origin() instanceof Origin.Clone) {

@@ -18,8 +18,7 @@ import pivm.proxmox.GuestType;
 import pivm.proxmox.schema.GuestKeys;
 
 /**
- * {@code read_docs}: describes manifest fields, using the field tables of the manifest readers, and
- * provides short guides.
+ * {@code read_docs}: provides short guides, and describes manifest fields. The descriptions come from the field tables of the manifest readers.
  */
 final class DocsTool {
 
@@ -42,7 +41,7 @@ final class DocsTool {
   private static List<String> guest(String find) {
     List<String> lines = fields(SchemaFields.ENTRY, "", find);
     if (!find.isEmpty()) {
-      // Proxmox's mp0 and mp1 are a single key, mp[n].
+      // Numbered keys such as mp0 and mp1 are documented under a single key, mp[n].
       String wanted = find.replaceFirst("^options[.]", "").replaceFirst("\\d+$", "");
       for (GuestType type : GuestType.values()) {
         GuestKeys.of(type).all().stream()

@@ -74,7 +74,7 @@ record GitPlans(ToolContext scene, ManagerCaller caller, PlanRecords records, Ti
     }
   }
 
-  /** If the proposal has a web page on the git server, that page is where a person merges it. */
+  /** If the git server has a web page for the proposal, a person can merge the proposal on that page. */
   private static Json.Obj data(PlanRecord kept, String state, Needs needs) {
     boolean page = needs == Needs.PERSON && kept.told().matches("https?://\\S+");
     return PlanData.of(kept, state, needs, page ? kept.told() : "");

@@ -114,7 +114,7 @@ record GuestListTool(ToolContext scene) {
     return lines;
   }
 
-  /** Returns a guest as structured data; structured answers contain all guests at once. */
+  /** Returns a guest as structured data; structured answers aren't split into pages. */
   static Json.Builder row(ObservedGuest guest, GuestState state) {
     return Json.object()
         .put("vmid", guest.vmid())
@@ -137,7 +137,7 @@ record GuestListTool(ToolContext scene) {
   }
 
   /**
-   * Splits a long list of guests into several lines, so that a page break can fall between them.
+   * Splits a long list of guests into several lines, so that the answer can be split into pages between those lines.
    */
   private static List<String> rows(String place, List<String> guests) {
     List<String> rows = new ArrayList<>();

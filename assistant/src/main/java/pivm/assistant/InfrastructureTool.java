@@ -25,7 +25,7 @@ import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.config.RedactedValue;
 import pivm.proxmox.json.Json;
 
-/** {@code show_infrastructure}: backups, images, networks of nodes, updates. */
+/** {@code show_infrastructure}: describes backups, images, the nodes' networks and updates. */
 record InfrastructureTool(ToolContext scene) {
 
   ToolAnswer answer(String kind, String id, String cursor) throws InterruptedException {

@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
 import pivm.proxmox.TimeSource;
 
 /**
- * Calls that can take longer than a client's timeout. A slow call keeps running in the background,
- * and its result is returned to the next identical call.
+ * Handles calls that can take longer than a client's timeout. A slow call keeps running in the background,
+ * and the client gets the result when it repeats the call.
  */
 final class LongCalls {
   /** An answer that is older than this may be out of date. */
@@ -38,7 +38,7 @@ final class LongCalls {
    * Answers a call before the client times out.
    *
    * @param about identifies identical calls
-   * @return null if it is still running
+   * @return null if the call is still running
    */
   @Nullable ToolAnswer answer(String about, Callable<ToolAnswer> call) throws InterruptedException {
     PendingCall known = late.remove(about);

@@ -70,7 +70,7 @@ record NewGuestCompletion(ToolContext scene, Set<Integer> planned) {
     }
     String called = set.remove("options.name");
     if (called != null) {
-      // Guests of assistants are named after their service.
+      // Guests created by assistants are named after the service that they provide.
       String other = set.putIfAbsent(SERVICE, service(called));
       if (other != null && !other.equals(service(called))) {
         throw RequestCompletion.refused(NAMING + "leave out either name or service.");
@@ -137,7 +137,7 @@ record NewGuestCompletion(ToolContext scene, Set<Integer> planned) {
     return all;
   }
 
-  /** Returns the service for a name that a user has chosen. */
+  /** Derives the service name from a guest name that the user has chosen. */
   private static String service(String name) {
     return name.strip()
         .toLowerCase(Locale.ROOT)
@@ -145,7 +145,7 @@ record NewGuestCompletion(ToolContext scene, Set<Integer> planned) {
         .replaceAll("[ _]+", "-");
   }
 
-  /** Replaces {@code like=GUEST} with that guest's fields, unless the request sets them. */
+  /** Replaces {@code like=GUEST} with that guest's fields. Fields that the request sets explicitly take precedence. */
   private void copy(Map<String, String> set) {
     String like = set.remove("like");
     if (like == null) {
@@ -219,7 +219,7 @@ record NewGuestCompletion(ToolContext scene, Set<Integer> planned) {
     }
   }
 
-  /** Returns the defaults of the guests' manifest; empty for values that are lists or objects. */
+  /** Returns the defaults from the guest manifest. Lists and objects are returned as empty values. */
   private Map<String, String> defaults() {
     try {
       Path file = GuestManifests.of(scene.site()).main();

@@ -23,7 +23,7 @@ import pivm.proxmox.ApiCall;
 import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.json.Json;
 
-/** Compares new guests with the existing guests of the same service: tags, VLAN and backup job. */
+/** Compares the tags, VLAN and backup job of each new guest with those of existing guests that provide the same service. */
 record PeerNotes(ToolContext scene) {
   private static final Pattern PURPOSE = Pattern.compile("(?:auto-)?([a-z]{1,30})");
   private static final int MOST_NAMED = 3;
@@ -107,7 +107,7 @@ record PeerNotes(ToolContext scene) {
     return List.copyOf(counts.keySet());
   }
 
-  /** Returns the VLAN of an entry's first card; empty if it has none. */
+  /** Returns the VLAN of an entry's first network card; empty if the card has no VLAN. */
   private static List<String> vlan(@Nullable DesiredGuest entry) {
     return entry == null
         ? List.of()
@@ -118,7 +118,7 @@ record PeerNotes(ToolContext scene) {
             .toList();
   }
 
-  /** Returns the enabled backup jobs; empty if they can't be read, so that nothing is claimed. */
+  /** Returns the enabled backup jobs; if they can't be read, the result is empty and the notes don't mention backup jobs. */
   private List<Json.Obj> jobs() {
     try {
       return scene
@@ -139,7 +139,7 @@ record PeerNotes(ToolContext scene) {
   private static List<String> covering(List<Json.Obj> jobs, int vmid, @Nullable String pool) {
     return jobs.stream()
         .filter(job ->
-            // A restriction to one node is ignored, because the guest may be placed there.
+            // If a job is restricted to one node, the restriction is ignored, because the guest may be placed on that node.
             BackupSelection.of(job::text).covers(vmid, pool, job.text("node", "")))
         .map(job -> job.text("id", ""))
         .toList();

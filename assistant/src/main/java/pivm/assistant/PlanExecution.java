@@ -16,7 +16,7 @@ import pivm.gitops.plan.PlanRuns;
 import pivm.gitops.plan.UserRights;
 import pivm.proxmox.TimeSource;
 
-/** The tool {@code apply_plan}, the only one that changes a cluster. */
+/** Implements {@code apply_plan}, the only tool that changes a cluster. */
 record PlanExecution(
     ToolContext scene,
     ManagerCaller caller,

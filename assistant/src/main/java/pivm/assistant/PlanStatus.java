@@ -215,8 +215,7 @@ final class PlanStatus {
   }
 
   /**
-   * Returns the reason, such as a limit or missing permissions, why the plan would be refused even
-   * if it were approved; empty if an approval would be enough.
+   * Explains why the plan would be refused even with an approval, for example because of a limit or missing permissions. Returns an empty string if an approval would be enough.
    */
   String outside(PlanDraft draft) {
     String limit = ApprovalNeed.outside(AssistantPolicy.of(records.store()), draft);
@@ -236,7 +235,7 @@ final class PlanStatus {
 
   ToolAnswer stale(PlanRecord kept, String why) throws InterruptedException {
     if (!records.expire(kept.id(), why)) {
-      // It was started or declined in the meantime.
+      // The plan was started or declined in the meantime.
       return show(kept.id(), false);
     }
     return ToolAnswer.error(

@@ -105,8 +105,7 @@ final class PlanTools {
   }
 
   /**
-   * Returns the VMIDs that other plans use, plus the VMIDs of guests that assistants have removed,
-   * since a new guest with such a number could be mistaken for the old one.
+   * Returns the VMIDs that other plans use, and the VMIDs of guests that assistants have removed. The latter aren't reused, because the new guest could be mistaken for the removed one.
    */
   private Set<Integer> planned() {
     var planned = new TreeSet<Integer>();
@@ -218,7 +217,7 @@ final class PlanTools {
     }
   }
 
-  /** Returns the given snapshot, or else the first guest's newest snapshot. */
+  /** Returns the given snapshot or, if none is given, the newest snapshot of the first guest. */
   private String snapshot(Json.Obj arguments) throws InterruptedException {
     if (arguments.has("to")) {
       return arguments.text("to", "");

@@ -61,8 +61,7 @@ record RequestCompletion(ToolContext scene, Set<Integer> planned) {
   }
 
   /**
-   * Extends a completed request so that it also grows file systems, if the request sets disks and
-   * PIVM is able to grow their file systems.
+   * Extends a completed request so that it also grows file systems, provided that the request changes disks and PIVM can grow the file systems on those disks.
    */
   Json.Obj withFileSystems(Json.Obj resolved) {
     List<Integer> vms =
@@ -104,7 +103,7 @@ record RequestCompletion(ToolContext scene, Set<Integer> planned) {
     return GuestChoice.plain(List.of(change.text("id", "").split(",")));
   }
 
-  /** Accepts {@code name} for the field {@code hostname}. */
+  /** Accepts {@code name} as an alias for the field {@code hostname}. */
   private static Json.Obj renamed(Json.Obj change) {
     return change.has("set")
         ? with(
@@ -115,7 +114,7 @@ record RequestCompletion(ToolContext scene, Set<Integer> planned) {
         : change;
   }
 
-  /** Accepts Proxmox's keys with and without {@code options.}, and writes them as entries do. */
+  /** Accepts Proxmox's keys with or without the prefix {@code options.}, and converts them to the form used in manifest entries. */
   private static Json.Obj named(Json.Obj change) {
     if (!change.has("set")) {
       return change;
@@ -132,8 +131,7 @@ record RequestCompletion(ToolContext scene, Set<Integer> planned) {
   }
 
   /**
-   * Converts relative amounts to absolute values, creating one change for each resulting set of
-   * values.
+   * Converts relative amounts to absolute values, and creates one change for each group of guests that end up with the same values.
    */
   private List<Json.Obj> absolute(Json.Obj change) {
     List<String> words = words(change);

@@ -277,7 +277,7 @@ record StatusTool(ToolContext scene) {
     return plan.state() == PlanRecord.State.OPEN;
   }
 
-  /** Lists the ids of the newest plans, followed by the number of remaining plans. */
+  /** Lists the ids of the newest plans, followed by the number of plans that aren't listed. */
   private static void plans(
       List<String> lines, String what, List<PlanRecord> all, Predicate<PlanRecord> which) {
     List<String> ids = all.stream().filter(which).map(PlanRecord::id).toList().reversed();

@@ -2,7 +2,7 @@ package pivm.assistant;
 
 import pivm.proxmox.json.Json;
 
-/** Handles the calls of assistants, in this process or in the manager of a server. */
+/** Handles tool calls from assistants. The calls run either in this process or in a server's manager process. */
 @FunctionalInterface
 public interface ToolCalls {
 

@@ -13,7 +13,7 @@ import pivm.proxmox.json.JsonText;
 
 /**
  * The tools, prompts and resources for clients, in the protocol's format. The schemas of structured
- * answers are included only for programs that request them, since models don't need them.
+ * answers are included only for programs that request them, since AI models don't need the schemas.
  */
 public final class ToolCatalog {
   /** General instructions that a client passes on to its AI model. */

@@ -120,7 +120,7 @@ final class ToolContext implements AutoCloseable {
         planned.reviewed(), planned.inventory(), planned.preflights(), planned.took());
   }
 
-  /** Returns true if changes are only made by merged commits. */
+  /** Returns true if the cluster can only be changed by merging a commit. */
   boolean followsGit() {
     GitSource source = manager.source();
     return source != null && source.pauseAt(manager.around().time().now()) == null;

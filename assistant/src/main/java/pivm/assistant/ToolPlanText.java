@@ -68,7 +68,7 @@ final class ToolPlanText {
     return lines;
   }
 
-  /** Returns the answer that is given when planning takes longer than the client's timeout. */
+  /** Returns the answer to send when planning takes longer than the client's timeout. */
   static ToolAnswer stillPlanning(String id) {
     return ToolAnswer.of(
             "Plan "
@@ -180,7 +180,7 @@ final class ToolPlanText {
         .toList();
   }
 
-  /** Combines lines that differ only in their numbers and guests. */
+  /** Combines lines that are identical except for numbers and guest names. */
   private static List<String> once(Stream<String> lines) {
     var alike = new LinkedHashMap<String, List<String>>();
     lines.forEach(line ->
@@ -270,7 +270,7 @@ final class ToolPlanText {
     return lines;
   }
 
-  /** Shortens each value separately, so that a long value doesn't hide the values after it. */
+  /** Shortens each value separately, so that one long value doesn't cause the following values to be cut off. */
   private static String each(String values) {
     return Stream.of(values.split(", "))
         .map(UntrustedText::value)
@@ -285,7 +285,7 @@ final class ToolPlanText {
     List<FieldChange> beside = RequestedChanges.beside(resolved, change);
     List<FieldChange> asked = new ArrayList<>(change.fields());
     asked.removeAll(beside);
-    // Emptying a node doesn't restart it; the remarks name the guests that do restart.
+    // The node itself isn't restarted when it is emptied; any guests that restart are named in the remarks.
     asked.replaceAll(field ->
         change.vmid() == null && field.path().equals("state")
             ? new FieldChange(

@@ -13,7 +13,7 @@ import pivm.engine.report.NameList;
 import pivm.engine.report.PrintableText;
 
 /**
- * Marks untrusted words as data, so that an assistant can't mistake them for PIVM's own text. Names
+ * Marks untrusted text as data, so that an assistant can't mistake them for PIVM's own text. Names
  * are shortened, and quoted if they contain special characters.
  */
 final class UntrustedText {
@@ -97,7 +97,7 @@ final class UntrustedText {
     return text.length() <= longest ? text : text.substring(0, longest - 1) + "…";
   }
 
-  /** Formats a message from PIVM, marking guest names so that they are recognisable as names. */
+  /** Formats a message from PIVM, marking guest names so that they can't be mistaken for PIVM's own words. */
   static String sentence(String text, Inventory seen) {
     String shown = PrintableText.line(text);
     for (ObservedGuest guest : seen.guests().values()) {
@@ -110,7 +110,7 @@ final class UntrustedText {
   }
 
   /**
-   * Formats untrusted text. Each line starts with a bar so that the text can't fake its own end.
+   * Formats untrusted text. Each line is prefixed with a vertical bar, so that no part of the text can pass itself off as trusted output.
    * Invisible characters are made visible.
    */
   static List<String> foreign(String text) {

@@ -26,14 +26,13 @@ import pivm.engine.kinds.image.source.WebException;
 import pivm.proxmox.TimeSource;
 
 /**
- * Downloads a file from a local HTTP server to the disk that it is served from, alternating between
- * PIVM's image downloader and curl so that both run under the same conditions.
+ * Measures downloads from a local HTTP server; the source file and the copies are on the same disk. PIVM's image downloader and curl take turns, so that both run under the same conditions.
  */
 final class Fetching {
   private static final int SIZE = 512 << 20;
   private static final int PIECE = 1 << 20;
 
-  /** The rates of each round in MiB per second, and their ratio to curl's. */
+  /** The download rate of each round in MiB per second, and the ratio of PIVM's rate to curl's. */
   record Result(List<Double> own, List<Double> curls, List<Double> ratios) {}
 
   private final Path folder;

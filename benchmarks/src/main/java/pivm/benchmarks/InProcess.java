@@ -14,7 +14,7 @@ import pivm.simulator.api.call.SimRequest;
 import pivm.simulator.api.call.SimResponse;
 
 /**
- * A simulated cluster in this process, whose clock is faster than real time.
+ * An in-process simulated cluster with a clock that runs faster than real time.
  *
  * @param speed simulated seconds per second
  */

@@ -5,7 +5,7 @@ import pivm.proxmox.command.NodeShell;
 import pivm.simulator.SimulatedCluster;
 import pivm.simulator.command.Terminal;
 
-/** Root shells on the nodes of a simulated cluster in this process. */
+/** Provides root shells on the nodes of an in-process simulated cluster. */
 record InProcessNodes(SimulatedCluster cluster) implements NodeShell {
 
   @Override

@@ -22,8 +22,7 @@ import javax.net.ssl.X509TrustManager;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends reads as fast as persistent connections allow, and discards the answers. The result is the
- * minimum time that any client could take. This tool accepts every certificate, so use it only with
+ * Sends read requests over persistent connections as fast as possible, and discards the responses. The measured time is a lower bound for any client. This tool accepts every certificate, so use it only with
  * servers on this machine.
  */
 final class LoadTool {

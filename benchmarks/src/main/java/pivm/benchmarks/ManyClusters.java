@@ -9,8 +9,7 @@ import java.util.Map;
 import pivm.simulator.Simulation;
 
 /**
- * Measures a single manager that serves many clusters. The clusters share one repository, in which
- * each has its own folder.
+ * Measures a single manager that serves many clusters. The clusters share one repository, with a separate folder for each cluster.
  */
 final class ManyClusters implements AutoCloseable {
   private static final int CLUSTERS = 50;

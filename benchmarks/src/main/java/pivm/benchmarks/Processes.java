@@ -35,7 +35,7 @@ final class Processes {
    * A finished process.
    *
    * @param seconds duration from start to exit
-   * @param busy CPU time in seconds, which depends little on other load
+   * @param busy CPU time in seconds, which is hardly affected by other load on the machine
    * @param peak maximum memory usage in bytes
    */
   record Run(double seconds, double busy, long peak, String output) {}

@@ -88,7 +88,7 @@ public class RailsBenchmark {
     return Rails.review(request);
   }
 
-  /** Checks all runnable steps, each with its own current data. */
+  /** Checks all runnable steps, using fresh data for each step. */
   @Benchmark
   public int recheck() {
     var ledger = new MemoryLedger();

@@ -18,7 +18,7 @@ import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.observe.ObservationRequest;
 import pivm.engine.observe.Observer;
 
-/** Measures complete processes and prints the table in {@code docs/speed.md}. */
+/** Measures PIVM's commands as whole processes, and prints the table used in {@code docs/speed.md}. */
 public final class Report {
   private static final List<String> WHOLE =
       List.of(
@@ -38,7 +38,7 @@ public final class Report {
   private final Path work;
   private final int rounds;
 
-  /** The duration of a minimal Java program in seconds. */
+  /** The run time of a minimal Java program in seconds. */
   private double start;
 
   private Report(Path launcher, Path work, int rounds) {
@@ -136,7 +136,7 @@ public final class Report {
     tenThousand(ratio("the simulator's own pace"));
   }
 
-  /** Each round contains raw reads and a plan, so that both run under the same conditions. */
+  /** Each round measures both the raw API reads and a plan, so that they run under the same conditions. */
   private double ratio(String pace, String... how) throws IOException, InterruptedException {
     try (Processes.Cluster cluster = processes.cluster(1000, how)) {
       Path folder = processes.declared("thousand", cluster);

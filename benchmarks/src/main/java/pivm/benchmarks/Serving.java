@@ -51,7 +51,7 @@ final class Serving implements AutoCloseable {
   record Cost(double cores, long bytes, double calls) {}
 
   /**
-   * @param follows true if the cluster follows a git repository, which is then checked too
+   * @param follows true if the cluster follows a git repository, so that the repository is polled too
    */
   Serving(Processes processes, Path launcher, Path work, int guests, boolean follows)
       throws IOException, InterruptedException {
@@ -119,7 +119,7 @@ final class Serving implements AutoCloseable {
 
   /** Returns the 95th percentile of the response time in milliseconds. */
   double slowest(String... paths) throws IOException, InterruptedException {
-    // On a busy machine, the first observation takes longer than a page waits.
+    // On a busy machine, the first observation can exceed the time that a page waits for it.
     for (int i = 0;
         i < FIRST_TRIES
             && browser.send(request(paths[0]), BodyHandlers.discarding()).statusCode() != 200;
@@ -299,7 +299,7 @@ final class Serving implements AutoCloseable {
 
   @Override
   public void close() throws IOException {
-    // A normal termination would first finish the current run, on a cluster that is about to stop.
+    // A graceful shutdown would wait for the current run to finish, which is pointless because the cluster is about to stop.
     process.descendants().forEach(ProcessHandle::destroyForcibly);
     process.destroyForcibly();
     browser.close();

@@ -7,7 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A minimal Java program, started with the same options as PIVM and its own start-up cache.
+ * A minimal Java program, started with the same JVM options as PIVM. It has its own start-up cache.
  * Durations of short commands are given relative to this program's run time, so that they can be
  * compared between machines.
  */

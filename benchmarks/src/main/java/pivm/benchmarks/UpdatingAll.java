@@ -179,8 +179,7 @@ final class UpdatingAll {
   }
 
   /**
-   * Makes a container's script use the given clock instead of the simulator's clock while it waits
-   * for the upgrade.
+   * Makes a container's script wait for the upgrade on the given clock instead of the simulator's clock.
    */
   private record WaitingNodes(NodeShell nodes, TimeSource clock) implements NodeShell {
     @Override
@@ -233,7 +232,7 @@ final class UpdatingAll {
   }
 
   /**
-   * Adds up two parts. The first is the time to snapshot and upgrade the guests of the busiest
+   * Returns the sum of two durations. The first is the time to snapshot and upgrade the guests of the busiest
    * node. The second is the time to upgrade and restart every node, and to migrate its guests away
    * and back. Four guests per node are processed at a time.
    */

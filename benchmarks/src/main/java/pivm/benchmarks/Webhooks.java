@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 
 /**
- * Measures the time from a webhook until its commit is applied. Also measures the lower bound,
+ * Measures the time from the arrival of a webhook until the new commit is applied. Also measures the lower bound,
  * which is the time to fetch the commit and compute one plan.
  *
  * @param seconds from the webhook until the first change to a guest

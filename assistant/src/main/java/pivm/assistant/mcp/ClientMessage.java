@@ -14,7 +14,7 @@ import pivm.proxmox.json.JsonText;
  */
 record ClientMessage(String text, Json.Obj form, boolean whole) {
   /**
-   * For each method, the parameter that names the target of the call. Proxies use it for routing.
+   * Maps each method to the parameter that names the call's target. Proxies use this parameter for routing.
    */
   private static final Map<String, String> NAMED =
       Map.of("tools/call", "name", "prompts/get", "name", "resources/read", "uri");
@@ -57,8 +57,7 @@ record ClientMessage(String text, Json.Obj form, boolean whole) {
   }
 
   /**
-   * Variant that assumes that the client doesn't use a handshake, even if parts of the message are
-   * missing.
+   * Variant that always treats the message as self-contained (no handshake), even if parts of it are missing.
    */
   ClientMessage withoutHandshake() {
     return new ClientMessage(text, form, true);

@@ -33,7 +33,7 @@ import pivm.assistant.ToolCalls;
 import pivm.assistant.ToolCatalog;
 import reactor.core.publisher.Mono;
 
-/** The server for clients that start with a handshake: all revisions up to 2025-11-25. */
+/** The server for clients that start with a handshake, as required by all protocol revisions up to 2025-11-25. */
 record HandshakeServer(ProtocolForms forms) {
 
   /** Uses the SDK's server without any of its transports. */
@@ -59,9 +59,9 @@ record HandshakeServer(ProtocolForms forms) {
                 .serverInfo(Implementation.builder("pivm", version).build())
                 .instructions(ToolCatalog.INSTRUCTIONS)
                 .jsonMapper(McpProtocol.JSON)
-                // This runs on the caller's thread, which ends when the client cancels.
+                // This runs on the caller's thread, which ends if the client cancels the call.
                 .immediateExecution(true)
-                // The tools validate their arguments themselves, for every transport.
+                // The tools validate their own arguments, regardless of the transport.
                 .validateToolInputs(false)
                 .jsonSchemaValidator((schema, value) -> ValidationResponse.asValid("")))
         .build();

@@ -30,7 +30,7 @@ final class McpProtocol {
       "{\"jsonrpc\":\"2.0\",\"id\":null,\"error\":{\"code\":%d,\"message\":\"%s\"}}";
 
   static {
-    // The SDK would print a warning about the missing log.
+    // Without this setting, the SDK would warn that no logging backend is installed.
     System.setProperty("slf4j.internal.verbosity", "ERROR");
   }
 

@@ -9,8 +9,7 @@ import pivm.proxmox.json.Json;
 import pivm.proxmox.json.JsonText;
 
 /**
- * Several messages in one JSON array. Servers for revision 2025-03-26 have to accept them, and
- * respond in the same order.
+ * Several messages in one JSON array. Protocol revision 2025-03-26 requires servers to accept such batches. The responses are sent in the same order as the messages.
  */
 record MessageBatch(List<Json> messages) {
   private static final int MOST = 50;

@@ -53,7 +53,7 @@ record ProtocolForms(ToolCalls calls, ToolCatalog offer) {
       Thread.currentThread().interrupt();
       throw new IllegalStateException("cancelled", cancelled);
     } catch (Error broken) {
-      // The SDK doesn't answer after an Error, so the client would wait forever.
+      // The SDK sends no response if an Error is thrown, so the client would wait forever.
       return ToolAnswer.error(
           "PIVM failed with an internal error ("
               + broken.getClass().getSimpleName()
@@ -61,7 +61,7 @@ record ProtocolForms(ToolCalls calls, ToolCatalog offer) {
     }
   }
 
-  /** Waits for a limited time until a person has approved or declined a plan. */
+  /** Waits, up to a time limit, for a person to approve or decline a plan. */
   void awaitApproval(McpTransportContext context, @Nullable Map<String, Object> plan) {
     Json.Obj waiting = arguments(plan).with("wait", Json.of(true));
     call(context, ToolCatalog.SHOW, waiting, ToolCalls.Progress.unheard());
@@ -100,9 +100,9 @@ record ProtocolForms(ToolCalls calls, ToolCatalog offer) {
   }
 
   /**
-   * Reads an address.
+   * Reads the resource at an address.
    *
-   * @throws IllegalArgumentException if it is unknown or can't be read
+   * @throws IllegalArgumentException if the address is unknown or the resource can't be read
    */
   Json.Obj read(McpTransportContext context, String uri) {
     ToolCatalog.Reading reading = offer.reading(uri);

@@ -41,7 +41,7 @@ import pivm.assistant.ToolCatalog;
 import pivm.proxmox.json.Json;
 
 /**
- * The server for the revision of 2026-07-28, whose messages need no handshake. The server's
+ * The server for protocol revision 2026-07-28, which doesn't use a handshake. The server's
  * features only change between versions of PIVM, so clients may cache them.
  */
 record StatelessServer(ProtocolForms forms) {
@@ -128,7 +128,7 @@ record StatelessServer(ProtocolForms forms) {
     String link = answer.data().text("link", "");
     boolean asks = applies && !link.isEmpty() && !context.isRetry();
     return asks && context.clientCapabilities().supportsElicitationUrl()
-        // A person can only approve on that page; the client's answer doesn't count as an approval.
+        // The plan can only be approved on its web page; the client's answer doesn't count as an approval.
         ? InputRequiredResult.builder()
             .elicitUrl("approval", "This plan needs your approval. Review it here:", link)
             .build()

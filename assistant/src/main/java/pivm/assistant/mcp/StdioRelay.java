@@ -34,7 +34,7 @@ final class StdioRelay implements StdioServer.Answerer {
   /** The prefix of each message in an event stream. */
   private static final String DATA = "data:";
 
-  /** This timeout is longer than the time that any tool may wait. */
+  /** This timeout exceeds the maximum wait of every tool. */
   private static final Duration PATIENCE = Duration.ofSeconds(150);
 
   private final URI address;

@@ -20,7 +20,7 @@ import pivm.proxmox.TimeSource;
 import pivm.proxmox.json.JsonText;
 import pivm.server.manager.PageAddress;
 
-/** Serves the tools over standard streams, to the client that started this process. */
+/** Serves the tools to the client that started this process, using standard input and output. */
 public final class StdioServer implements StreamServer {
 
   @Override
@@ -100,8 +100,7 @@ public final class StdioServer implements StreamServer {
   }
 
   /**
-   * Reads one message per line. Each message is handled on its own thread, because some tools wait
-   * for people.
+   * Reads one message per line. Each message is handled on its own thread, because some tools block while they wait for a person's approval.
    */
   private static final class Lines {
     private final OutputStream out;
@@ -175,7 +174,7 @@ public final class StdioServer implements StreamServer {
       }
       String id = message.id();
       if (ServerGreeting.fits(message)) {
-        // A single message is handled without a new thread, since starting one takes time.
+        // A single message is handled without a new thread, since starting a thread takes time.
         open.put(id, Thread.currentThread());
         answer(message, answerer);
         return;

@@ -14,9 +14,7 @@ import pivm.server.service.AccessRefused;
 import pivm.server.service.AssistantService;
 
 /**
- * Handles the requests of AI assistants for all clusters of a manager, if the libraries are
- * installed. Each cluster has its own tokens; a client that names no cluster is routed by its
- * token.
+ * Handles the requests of AI assistants for all clusters of a manager. It is only available if the MCP libraries are installed. Each cluster has its own tokens; if a client doesn't name a cluster, its token determines the cluster.
  */
 public final class AssistantApi implements AutoCloseable {
   private final @Nullable AssistantProvider face =
@@ -27,7 +25,7 @@ public final class AssistantApi implements AutoCloseable {
   private final List<Thread> ending = new ArrayList<>();
 
   /**
-   * The workspace of assistants on one cluster.
+   * The tools that assistants use on one cluster.
    *
    * @param basis a value that identifies the settings; the tools are rebuilt when it changes
    */
@@ -63,8 +61,7 @@ public final class AssistantApi implements AutoCloseable {
     clusters = now;
     List<Tools> left = new ArrayList<>(before.values());
     left.removeAll(now.values());
-    // Running plans continue until they end, which may take hours, so they are closed in the
-    // background.
+    // The old tools are closed in the background, because their running plans may take hours to finish.
     ending.removeIf(one -> !one.isAlive());
     left.forEach(one -> ending.add(Thread.startVirtualThread(one.open()::close)));
   }
@@ -103,7 +100,7 @@ public final class AssistantApi implements AutoCloseable {
 
   private record Several(List<Tools> all) implements AssistantService {
 
-    /** An unreachable cluster must not block the clients of the others. */
+    /** An unreachable cluster must not block the clients of other clusters. */
     private Tools of(String token) {
       RuntimeException why = new AccessRefused(true, "This token is invalid or has expired.");
       for (Tools one : all) {

@@ -198,8 +198,7 @@ record AssistantPlans(ManagerFactory managers, String version) {
   }
 
   /**
-   * Returns an identifier for the displayed plan that stays the same as long as its changes and
-   * data losses do.
+   * Returns an identifier for the displayed plan that only changes if the plan's changes or the data that it destroys are different.
    */
   private static String seen(PlanDraft draft, PlanRecord kept) {
     Proposal proposal = draft.proposal();
@@ -211,7 +210,7 @@ record AssistantPlans(ManagerFactory managers, String version) {
         DIGITS);
   }
 
-  /** A single answer applies to everything that the plan destroys. */
+  /** Returns the backup offer. The user's answer applies to all data that the plan destroys. */
   private static BackupFirst.@Nullable Offer backup(@Nullable Proposal proposal) {
     List<BackupFirst.Offer> offers =
         saved(proposal).stream()
@@ -239,7 +238,7 @@ record AssistantPlans(ManagerFactory managers, String version) {
             .toList();
   }
 
-  /** Returns the names of the guests that would lose data; the approver has to type them. */
+  /** Returns the names of the guests that would lose data; the approver has to type these names. */
   private static List<String> lost(@Nullable Proposal proposal) {
     return proposal == null
         ? List.of()

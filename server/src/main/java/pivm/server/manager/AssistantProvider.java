@@ -5,7 +5,7 @@ import pivm.server.service.AssistantService;
 
 /**
  * Handles requests from AI assistants inside the process that serves the web page. It is loaded as
- * a service, so that only the server starts it.
+ * a service, so that it is only started in that process.
  */
 public interface AssistantProvider {
 

@@ -18,7 +18,7 @@ final class Assistants {
   private static final String PATH = "/nodes";
   private static final String PRIVILEGE = "Sys.Modify";
 
-  /** Returns null if no assistant has planned anything yet. */
+  /** Returns null if no AI assistant has planned anything yet. */
   static Overview.@Nullable Assistants of(Store store, AccessRights rights) {
     AssistantPolicy policy = AssistantPolicy.of(store);
     List<PlanRecord> plans = new PlanRecords(store).all();

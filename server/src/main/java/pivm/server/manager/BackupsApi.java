@@ -29,7 +29,7 @@ import pivm.server.service.PageRequest;
 import pivm.server.service.RehearsalView;
 import pivm.server.service.RehearsalView.Inclusion;
 
-/** The backups page: gaps, rehearsals and jobs. */
+/** Provides the data for the backups page: gaps in backup coverage, rehearsals and backup jobs. */
 record BackupsApi(ClusterCache latest) {
   private static final String KEY = "backup coverage";
 

@@ -36,7 +36,7 @@ final class CachedReading<T> {
   }
 
   /**
-   * Returns a copy that keeps the value but is marked as outdated, so that the value is read again.
+   * Returns a copy with the same value, marked as outdated so that the value is read again.
    */
   CachedReading<T> outdated() {
     var next = new CachedReading<T>(time);
@@ -164,7 +164,7 @@ final class CachedReading<T> {
       }
       next.end().complete(read);
     } catch (Throwable failed) {
-      // Waiting callers get the error; later ones try again.
+      // Callers that are already waiting get the error; later callers start a new reading.
       next.end().completeExceptionally(failed);
     }
   }

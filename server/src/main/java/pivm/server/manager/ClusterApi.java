@@ -113,7 +113,7 @@ public final class ClusterApi implements ClusterService, AutoCloseable {
   }
 
   /**
-   * The name is read separately, so that a login doesn't wait for an observation of the whole
+   * The cluster's name is read separately, so that a login doesn't wait for an observation of the whole
    * cluster.
    */
   private String name() {
@@ -124,7 +124,7 @@ public final class ClusterApi implements ClusterService, AutoCloseable {
         "name",
         manager ->
             manager.connection().proxmox().call(ApiCall.get("/cluster/status")).objects().stream()
-                // A standalone node has no cluster entry, so its own name is used.
+                // A standalone node has no cluster name, so the node's name is used instead.
                 .sorted(Comparator.comparing(one -> !one.text("type", "").equals("cluster")))
                 .map(one -> one.text("name", ""))
                 .findFirst()
@@ -197,7 +197,7 @@ public final class ClusterApi implements ClusterService, AutoCloseable {
     try {
       return networks.urgent(rights);
     } catch (ServiceUnavailable | ProxmoxException away) {
-      // Pages show that the cluster can't be reached, with the last known state.
+      // Pages report that the cluster is unreachable, and show its last known state.
       return null;
     }
   }
@@ -229,7 +229,7 @@ public final class ClusterApi implements ClusterService, AutoCloseable {
   @Override
   public Overview overview(LoggedInUser visitor) {
     AccessRights rights = visitors.rights(visitor);
-    // The page waits neither for this nor for an unreachable cluster.
+    // This is read in the background, so that the page never waits for it, even if the cluster is unreachable.
     List<String> untold =
         latest.meanwhile(
             "untold", ClusterCache.SLOWLY, manager -> NoticeSender.refused(manager.site()));
@@ -370,12 +370,12 @@ public final class ClusterApi implements ClusterService, AutoCloseable {
     return changes.after(seen);
   }
 
-  /** Starts a scheduled maintenance that is due, without waiting for the next regular check. */
+  /** Starts any scheduled maintenance that is due, without waiting for the next regular check. */
   public void checkSchedule() {
     timer.tick();
   }
 
-  /** True while a run that was started on a page is in progress, or being verified. */
+  /** True while a run started from the web page is in progress or is being verified. */
   public boolean isApplying() {
     return starter.isBusy();
   }

@@ -87,7 +87,7 @@ public final class ClusterApis implements AutoCloseable {
     return services;
   }
 
-  /** Stops all runs in progress in an orderly way. */
+  /** Gracefully stops all runs that are in progress. */
   @Override
   public void close() {
     keep(Map.of());

@@ -36,16 +36,16 @@ import pivm.server.service.PastMoment;
 final class ClusterCache {
   static final Duration FRESH = Duration.ofSeconds(20);
 
-  /** This period is longer, because the reading also queries the sources of declared images. */
+  /** This interval is longer because each reading also queries the images' download sources. */
   private static final Duration FRESH_VIEW = Duration.ofMinutes(1);
 
   /** The maximum age of data in a reply that a person is actively waiting for. */
   static final Duration AT_ONCE = Duration.ofSeconds(2);
 
-  /** The maximum age of data that takes one request per guest to read. */
+  /** The maximum age of data that is expensive to read because it needs one request per guest. */
   static final Duration SLOWLY = Duration.ofMinutes(10);
 
-  /** Up to this age a page shows the previous observation while the cluster is read again. */
+  /** While the cluster is reread, pages show the last observation unless it is older than this. */
   private static final Duration USABLE = Duration.ofMinutes(5);
 
   /** How long a page waits for a new reading before it shows the previous one. */
@@ -58,16 +58,14 @@ final class ClusterCache {
   private static final Duration SOON = Duration.ofMillis(400);
 
   /**
-   * Above this number of guests, only those that seem to have changed are read again, because
-   * reading all of them takes seconds.
+   * If the cluster has more guests than this, PIVM only rereads the guests that seem to have changed, because reading all of them takes seconds.
    */
   static final int MANY = 1000;
 
   private static final int MOST = 300;
 
   /**
-   * Each plan holds a whole observation of the cluster, and clients can request any number of
-   * different ones.
+   * Each plan holds a whole observation of the cluster, and clients can request any number of different plans.
    */
   private static final int MOST_PLANS = 20;
 
@@ -124,8 +122,7 @@ final class ClusterCache {
   }
 
   /**
-   * Compares all declarations with the cluster. In a large cluster this takes seconds, so it is
-   * done less often and runs for at most 5% of the time that pages are open.
+   * Compares all declarations with the cluster. In a large cluster this takes seconds, so the comparison runs less often: it takes up at most 5% of the time during which pages are open.
    */
   View view() {
     pulse.feel();
@@ -153,7 +150,7 @@ final class ClusterCache {
     return seen.whole().rest(FRESH_VIEW, USABLE);
   }
 
-  /** True if all guests were read within the given time and no later change is known. */
+  /** True if all guests were read within the given time and PIVM knows of no changes since then. */
   private boolean isCurrent(CachedReading<View> look, View seen, Duration fresh) {
     return look.isFresh(fresh)
         && isWithin(seen, fresh)
@@ -170,7 +167,7 @@ final class ClusterCache {
     return pulse.away() != null;
   }
 
-  /** Returns the time of the data in {@link #view}; null if it is current. */
+  /** Returns when the data in {@link #view} was read, or null if the data is up to date. */
   @Nullable PastMoment asOf() {
     CachedReading<View> look = all();
     View seen = look.value();
@@ -276,8 +273,7 @@ final class ClusterCache {
   }
 
   /**
-   * Returns the last observation if it is enough to read what has changed since then; null if all
-   * guests must be read.
+   * Returns the last observation if only the changes since then have to be read, or null if all guests must be read again.
    */
   private @Nullable EarlierObservation earlier(CachedReading<View> look, View before) {
     Inventory inventory = before.planned().inventory();
@@ -286,7 +282,7 @@ final class ClusterCache {
       return null;
     }
     Instant began = before.dates().now();
-    // Guests that differed from git may have just been reset.
+    // Guests that differed from git are read again, because they may have just been reset.
     SortedSet<Integer> guests = NextChanges.guests(before.planned().request().plan());
     touched.forEach((vmid, at) -> {
       if (!at.isBefore(began)) {
@@ -299,7 +295,7 @@ final class ClusterCache {
   private View planned(Request request, @Nullable View before, @Nullable EarlierObservation earlier)
       throws InterruptedException {
     Instant now = time.now();
-    // A user's request is reviewed with that user as the actor, as it will be when it is applied.
+    // The request is reviewed on behalf of the user, just as it will be when it is applied.
     Actor actor = request.equals(ALL) ? new Actor.Timer("page") : new Actor.Human("page");
     try (ClusterManager manager = managers.open(actor)) {
       DeclaredResources known = declared;
@@ -337,8 +333,7 @@ final class ClusterCache {
   }
 
   /**
-   * Returns the last observation, however old; null before the first one. It is renewed in the
-   * background.
+   * Returns the last observation regardless of its age, or null if there is none yet. The observation is refreshed in the background.
    */
   @Nullable View last() {
     pulse.feel();
@@ -349,7 +344,7 @@ final class ClusterCache {
     return look.value();
   }
 
-  /** Renews an old observation, so that open pages show manual changes. */
+  /** Refreshes the observation if it is old, so that open pages show manual changes. */
   void keepUp() {
     pulse.feel();
     CachedReading<View> look = all();

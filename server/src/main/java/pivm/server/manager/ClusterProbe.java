@@ -125,7 +125,7 @@ final class ClusterProbe {
       }
       return nodes;
     } catch (PivmException settings) {
-      // Invalid settings say nothing about the cluster's state.
+      // Invalid settings don't mean that the cluster is down.
       throw new IllegalStateException(settings);
     }
   }

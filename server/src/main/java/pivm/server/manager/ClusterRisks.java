@@ -11,7 +11,7 @@ import pivm.server.service.Overview.Fact;
 import pivm.server.service.Overview.NodeView;
 
 /**
- * Lists, for one user, the risks that {@code pivm status} reports but the headline doesn't mention.
+ * Lists the risks from {@code pivm status} that a user may see, except those that the page's headline already mentions.
  */
 record ClusterRisks(GuestOverview fleet, AccessRights rights) {
   List<Fact> all() {

@@ -20,12 +20,12 @@ import pivm.gitops.reason.GuestReasons.Origin;
 import pivm.gitops.reason.ReasonFinder;
 import pivm.server.service.CommitLine;
 
-/** Describes commits for pages. A commit never changes, so each is read once. */
+/** Describes commits for pages. Commits never change, so each commit is only read once. */
 final class CommitIndex {
   private static final int SHORT = 7;
   private static final int MOST = 200;
 
-  /** Each guest takes several git commands. */
+  /** Looking up the commit for one guest requires several git commands. */
   private static final int MOST_GUESTS = 20;
 
   private static final int MOST_FIELDS = 5;
@@ -69,7 +69,7 @@ final class CommitIndex {
 
   /**
    * Returns the commits that cause the upcoming changes, by VMID. Guests with an open question are
-   * looked up first; guests that haven't been looked up yet or exceed the limit are omitted.
+   * looked up first; a guest is omitted if it hasn't been looked up yet or if the limit has been reached.
    */
   Map<Integer, List<Origin>> requesting(ClusterCache.View view) {
     PlanningResult planned = view.next().planned();

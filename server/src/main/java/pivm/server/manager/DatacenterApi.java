@@ -33,7 +33,7 @@ import pivm.server.service.DatacenterView.ObjectList;
 import pivm.server.service.DatacenterView.ObjectState;
 import pivm.server.service.EntryEditRequest;
 
-/** Lists the objects of collections for the page, and checks who may edit their entries. */
+/** Lists storages, pools and other datacenter objects for the web page, and checks who may edit their manifest entries. */
 record DatacenterApi(ClusterCache latest) {
   private static final Duration FRESH = Duration.ofSeconds(10);
 
@@ -52,7 +52,7 @@ record DatacenterApi(ClusterCache latest) {
       Listing listing = latest.look("objects " + row.word(), FRESH, manager -> read(row, manager));
       var ids = new TreeSet<>(listing.objects().keySet());
       ids.addAll(listing.declared().objects().keySet());
-      // Without the list, a declared object would seem to be missing.
+      // If the collection couldn't be read, omit its declared objects, since they would wrongly appear to be missing.
       ids.removeIf(id ->
           !listing.problem().isEmpty()
               || row.rules().isOwn(id)
@@ -152,7 +152,7 @@ record DatacenterApi(ClusterCache latest) {
   }
 
   /**
-   * Translates the request to edit an object's entry.
+   * Translates the page's request into an edit of the object's manifest entry.
    *
    * @throws AccessRefused unless the user could change the object in Proxmox
    */

@@ -21,8 +21,7 @@ final class DeclaredFields {
   private static final String OPTIONS = "options.";
 
   /**
-   * The fields that people change most often; other fields are listed after them if the entry sets
-   * them.
+   * The most frequently changed fields. Any other fields that the entry sets are listed after these.
    */
   private static final List<String> CONTAINER =
       List.of("hostname", "state", "memory", "swap", "cores", "storage", "net0");
@@ -44,7 +43,7 @@ final class DeclaredFields {
           "cloud_init.ipconfig0",
           "cloud_init.sshkeys");
 
-  /** Commands that run on the node, and fields that only root may set. */
+  /** The fields that can't be edited on the web page, because they run commands on the node or only root may set them. */
   private static final Pattern NEVER =
       Pattern.compile("options\\.(hookscript|args|lxc.*|lock|unprivileged)");
 
@@ -78,7 +77,7 @@ final class DeclaredFields {
     return new Field("state", now, List.of("", "running", "stopped"));
   }
 
-  /** Returns the entry's field name for a Proxmox key. */
+  /** Returns the manifest field name that corresponds to a Proxmox key. */
   private static String name(String key, boolean container) {
     if (key.equals(container ? "rootfs" : "scsi0")) {
       return "storage";

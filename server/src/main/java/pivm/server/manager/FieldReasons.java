@@ -17,12 +17,12 @@ import pivm.server.service.GuestView.Field;
 import pivm.server.service.ReasonsView;
 
 /**
- * Looks up the reasons for a guest's values. The guest's page isn't delayed if searching the
+ * Looks up why each of a guest's fields has its current value. The guest's page isn't delayed if searching the
  * history takes a long time.
  */
 final class FieldReasons {
 
-  /** The reasons stay valid until a value or the commit changes. */
+  /** The cached reasons stay valid until a value or the commit changes. */
   private record Question(int vmid, List<Field> fields, String commit) {}
 
   static ReasonsView of(

@@ -34,7 +34,7 @@ final class GuestFields {
   }
 
   /**
-   * Returns the declared fields, or all existing ones if the guest isn't in any manifest.
+   * Returns the declared fields, or all of its current fields if the guest isn't in any manifest.
    *
    * @param changes the changes in the whole plan
    */
@@ -96,7 +96,7 @@ final class GuestFields {
     return guest.running() ? "running" : "stopped";
   }
 
-  /** If only a part of a key differs ({@code net0.tag}), the whole key is shown. */
+  /** If only part of a value differs, such as {@code net0.tag}, the key's whole value is shown. */
   private void differing(FieldChange field) {
     String key = field.path().replaceFirst("\\..*", "");
     String name = key.equals("power") ? "state" : key.equals("hostname") ? "name" : key;

@@ -77,8 +77,7 @@ record GuestOverview(
         .forEach((vmid, state) -> states.putIfAbsent(vmid, state));
     Map<Integer, String> why = why(view);
     var next = ScheduledChanges.of(view).guests();
-    // The cluster differs from a commit until the maintenance window opens; that is not a manual
-    // change.
+    // A commit's changes may be waiting for the maintenance window; these differences don't count as manual changes.
     states.replaceAll((vmid, state) ->
         state == GuestState.DIFFERS && next.contains(vmid)
             ? GuestState.SCHEDULED
@@ -118,7 +117,7 @@ record GuestOverview(
         NodeMemory.all(view.planned().inventory()));
   }
 
-  /** Returns a guest on an offline node. It may still be running there. */
+  /** Returns the list entry for a guest whose node is offline. The guest may still be running. */
   private static GuestLine lost(GuestLine line, boolean ran, Instant since) {
     boolean open = line.state() == GuestState.APPROVAL || line.state() == GuestState.FOREIGN;
     return new GuestLine(
@@ -160,7 +159,7 @@ record GuestOverview(
     return by;
   }
 
-  /** Uses the most recent change, because users look for what has just changed. */
+  /** Uses the most recent change, because users are usually looking for recent changes. */
   private static Map<Integer, Instant> since(ClusterCache.View view) {
     var since = new HashMap<Integer, Instant>();
     try {

@@ -26,7 +26,7 @@ import pivm.server.service.HistoryView.Manual;
 import pivm.server.service.HistoryView.Span;
 import pivm.server.service.RunLine;
 
-/** The history of the cluster: runs of PIVM, and changes made without it. */
+/** Provides the cluster's history, which consists of PIVM's runs and changes made outside PIVM. */
 final class HistoryApi {
   /** The period covered by the chart. */
   static final Duration SHOWN = Duration.ofDays(10);
@@ -98,8 +98,7 @@ final class HistoryApi {
     @Nullable String own = view.planned().request().identity();
     List<Manual> manual = new ArrayList<>();
     for (ActivityEntry deed : activity.deeds()) {
-      // Changes made with a token count as PIVM's own, but changes made by root could come from
-      // anyone.
+      // If PIVM uses an API token, all changes made with that token count as PIVM's. This doesn't apply to root, since anyone may have used that account.
       boolean ours =
           past.had(deed.task()) || (own != null && own.contains("!") && own.equals(deed.by()));
       Matcher guest = GUEST.matcher(deed.about());

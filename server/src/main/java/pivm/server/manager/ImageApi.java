@@ -22,7 +22,7 @@ import pivm.server.service.SearchResult.Other;
 
 /** Builds the images page, which lists each image with its locations. */
 final class ImageApi implements ManagedKinds.Source {
-  /** The sources are external servers, so they aren't queried for each page view. */
+  /** Images are downloaded from external servers, so those servers aren't queried on every page view. */
   private static final Duration FRESH = Duration.ofMinutes(15);
 
   private final ClusterCache latest;
@@ -52,8 +52,7 @@ final class ImageApi implements ManagedKinds.Source {
   }
 
   /**
-   * Returns the declared images, but not the guests that use them, since that would require reading
-   * every configuration.
+   * Returns the declared images. The guests that use them are omitted, because finding those would require reading every guest's configuration.
    */
   static List<Image> declared(ClusterManager manager, Inventory inventory, AccessRights rights)
       throws InterruptedException {

@@ -67,7 +67,7 @@ final class LoadCharts {
   }
 
   /**
-   * Returns null for a guest that doesn't run.
+   * Returns null if the guest isn't running.
    *
    * @param week null if it could not be read
    */
@@ -109,7 +109,7 @@ final class LoadCharts {
   }
 
   /**
-   * Returns the ways to grow the full disks of a guest.
+   * Returns suggestions for growing a guest's full disks.
    *
    * @param entry null if the guest isn't in any manifest
    * @param edits true if the user may propose changes to the guest
@@ -250,7 +250,7 @@ final class LoadCharts {
         + text.apply(known.stream().mapToDouble(value).sorted().toArray()[known.size() / 2]);
   }
 
-  /** The scale ends at the highest value of the week. */
+  /** The chart's scale goes up to the highest value of the week. */
   private Chart rate(String title, String note, LoadFigure one, LoadFigure other) {
     ToDoubleFunction<Point> sum = point -> value(point, one) + value(point, other);
     double most =
@@ -295,7 +295,7 @@ final class LoadCharts {
         span(week, WEEK, HOUR, since, full, value));
   }
 
-  /** Averages the values of each step. */
+  /** Averages the values within each time interval. */
   private Span span(
       LoadSeries recorded,
       int length,

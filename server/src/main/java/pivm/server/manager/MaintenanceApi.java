@@ -62,7 +62,7 @@ record MaintenanceApi(
           false, "You don't have permission to see all guests of " + node + ".");
     }
     Instant opens = opens();
-    // Only a container can be made to wait for the window, and only through its entry.
+    // Only a container's move can be restricted to the maintenance window, and only by a setting in its manifest entry.
     List<Integer> inWindow =
         opens != null
                 && fates.stream()
@@ -116,7 +116,7 @@ record MaintenanceApi(
     return window.open() ? null : window.opens();
   }
 
-  /** The node that the guest goes to; empty if it doesn't move, or if HA chooses. */
+  /** Returns the guest's target node; empty if the guest doesn't move, or if HA chooses the node. */
   private static String target(Fate fate, MaintenanceForecast seen) {
     return fate.way() == Way.BY_HA && !seen.returns() ? "" : fate.target();
   }
@@ -141,7 +141,7 @@ record MaintenanceApi(
     return guest == null || line.unseen() != null ? line : line.on(guest.node(), guest.running());
   }
 
-  /** Returns null if the node's memory doesn't change, or the user may not see it. */
+  /** Returns null if the node's memory doesn't change, or if the user may not see the node's memory. */
   private static PlanView.@Nullable Room room(NodeView node, MaintenanceForecast seen) {
     long added = 0;
     for (Fate fate : seen.guests().fates()) {

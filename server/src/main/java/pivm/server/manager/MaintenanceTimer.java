@@ -23,9 +23,9 @@ import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.TimeSource;
 import pivm.server.service.ServiceUnavailable;
 
-/** Starts scheduled maintenances when their window has opened. */
+/** Starts scheduled node maintenance once the maintenance window has opened. */
 final class MaintenanceTimer implements AutoCloseable {
-  /** If a command is waiting to run the same maintenance, it gets a head start of this length. */
+  /** The timer waits this long, so that a command that is waiting to run the same maintenance can start first. */
   private static final Duration TICK = Duration.ofSeconds(30);
 
   private final ClusterCache latest;
@@ -69,7 +69,7 @@ final class MaintenanceTimer implements AutoCloseable {
   }
 
   /**
-   * Starts a maintenance that is due. If the cluster is busy or unreachable, the next tick tries
+   * Starts any maintenance that is due. If the cluster is busy or unreachable, the next tick tries
    * again.
    */
   void tick() {
@@ -97,7 +97,7 @@ final class MaintenanceTimer implements AutoCloseable {
       implements ApplyClient {
     @Override
     public void settled(List<RunResumer.Report> reports) {
-      // The settled steps appear in the history of the earlier run.
+      // There is nothing to report: the outcome of an interrupted run's steps is shown in that run's history.
     }
 
     @Override

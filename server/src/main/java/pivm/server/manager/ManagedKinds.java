@@ -14,7 +14,7 @@ import pivm.server.service.Overview.Fact;
 import pivm.server.service.RunLine;
 import pivm.server.service.ServiceUnavailable;
 
-/** Summarizes each kind of resource other than guests in one line for the start page. */
+/** Creates a one-line summary of each kind of resource, except guests, for the start page. */
 record ManagedKinds(List<Source> kinds) {
   /** The page of a kind of resource. */
   interface Source {
@@ -29,8 +29,7 @@ record ManagedKinds(List<Source> kinds) {
   /**
    * Omits the kinds of resource for which nothing is declared or visible to the user.
    *
-   * @param run the last run, which causes the summaries to be reread when it changes; null if there
-   *     is none
+   * @param run the last run, or null if there is none; the summaries are reread after each new run
    */
   List<Fact> facts(
       ClusterCache.View view, AccessRights rights, @Nullable RunLine run, SideReadings side) {

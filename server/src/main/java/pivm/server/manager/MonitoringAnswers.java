@@ -20,7 +20,7 @@ import pivm.server.service.AccessRefused;
 record MonitoringAnswers(ClusterCache latest, UserLookup visitors, String cluster) {
   private static final Duration FRESH = Duration.ofSeconds(30);
 
-  /** True if Proxmox answers, so that pages can be shown. */
+  /** True if Proxmox is responding, which means that pages can be shown. */
   boolean ready() {
     try {
       return latest.look(

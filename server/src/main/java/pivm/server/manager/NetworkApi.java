@@ -60,7 +60,7 @@ final class NetworkApi implements ManagedKinds.Source {
     this.time = time;
   }
 
-  /** Returns the network changes that wait for confirmation. */
+  /** Returns the network changes that are waiting for confirmation. */
   List<Unconfirmed> unconfirmed() {
     return new StagedStore(latest.view().store()).nodes().isEmpty()
         ? List.of()

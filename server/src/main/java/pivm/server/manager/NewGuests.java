@@ -92,7 +92,7 @@ final class NewGuests {
         .toList();
   }
 
-  /** Returns the free space on the node that has the most. */
+  /** Returns the storage's largest amount of free space on any node. */
   private static long free(Storage storage) {
     return storage.use().values().stream()
         .map(Storage.Use::available)

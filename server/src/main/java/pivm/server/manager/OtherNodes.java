@@ -19,7 +19,7 @@ import pivm.engine.report.BlockCause;
 import pivm.engine.report.PlanReport;
 import pivm.server.service.PlanView.Move;
 
-/** Finds other nodes for the new guests of a plan that are blocked for lack of memory. */
+/** Suggests alternative nodes for new guests that can't be created because their node doesn't have enough memory. */
 record OtherNodes(PlanSheet sheet, AccessRights rights) {
   private static final int MOST = 20;
 

@@ -72,7 +72,7 @@ record OutageApi(ClusterCache latest) {
   }
 
   /**
-   * Describes the worst node failure and a power cut, in one sentence each.
+   * Describes the effects of the worst node failure and of a power cut, in one sentence each.
    *
    * @param run the last run; null if there is none
    * @return empty before the first forecast, or if the user may not see it
@@ -80,8 +80,7 @@ record OutageApi(ClusterCache latest) {
   static List<Fact> facts(
       ClusterCache.View view, AccessRights rights, @Nullable RunLine run, SideReadings side) {
     Collection<ObservedGuest> guests = view.planned().inventory().guests().values();
-    // A forecast would read all missing configurations, and this summary isn't worth thousands of
-    // API calls.
+    // A forecast would have to read every guest configuration that isn't loaded yet, and this summary isn't worth thousands of API calls.
     if (!may(rights)
         || guests.stream().filter(guest -> guest.config() == null).count() > MOST_READ) {
       return List.of();

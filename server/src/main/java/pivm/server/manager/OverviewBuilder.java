@@ -36,7 +36,7 @@ import pivm.server.service.PastMoment;
 import pivm.server.service.RunView;
 
 /**
- * The overview of a cluster for one person.
+ * Builds the overview of a cluster for one user.
  *
  * @param asOf the time of its data; null if it is current
  */
@@ -55,8 +55,7 @@ record OverviewBuilder(
   private static final int MOST_DRIFTS = 10;
 
   /**
-   * The agent states that are already conveyed by the title, the commit and the list of waiting
-   * changes.
+   * The states of the git agent that need no message, because the title, the commit and the list of waiting changes already show them.
    */
   private static final Set<SyncStatus.State> SHOWN =
       EnumSet.of(
@@ -234,7 +233,7 @@ record OverviewBuilder(
     GitSource source = GitSource.of(view.store());
     String applied = AgentState.of(view.store()).applied();
     if (source != null && (applied == null || !applied.equals(view.commit()))) {
-      // The first commit is still being compared.
+      // The first commit is still being compared with the cluster.
       return null;
     }
     return source == null
@@ -261,8 +260,7 @@ record OverviewBuilder(
   }
 
   /**
-   * Lists the parts that couldn't be read, except offline nodes and their guests, which the title
-   * already mentions.
+   * Lists the parts of the cluster that couldn't be read. Offline nodes and their guests are omitted, because the title already mentions them.
    */
   private static List<String> unseen(Inventory seen) {
     Set<String> told = new HashSet<>();

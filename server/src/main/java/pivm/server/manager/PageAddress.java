@@ -8,7 +8,7 @@ import pivm.engine.workspace.StateFolder;
 import pivm.engine.workspace.Workspace;
 import pivm.gitops.cluster.ManagedClusters;
 
-/** The address at which this machine serves the page, for programs that link to it. */
+/** Records the URL of the web page on this machine, so that other programs can link to the page. */
 public final class PageAddress {
 
   /** Stores the address until this process ends. */
@@ -21,7 +21,7 @@ public final class PageAddress {
     return StateFolder.of(site).resolve("serve").resolve("address");
   }
 
-  /** Returns the address of the cluster's pages; empty if none are served. */
+  /** Returns the address of the cluster's pages; empty if no web server is running. */
   public static String of(Workspace site) {
     try {
       Path file = file(site);

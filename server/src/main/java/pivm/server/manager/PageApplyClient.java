@@ -16,7 +16,7 @@ import pivm.engine.run.follow.StopSignal;
 import pivm.engine.run.progress.RunEvent;
 
 /**
- * Applies the selection that a person has made on a page.
+ * Applies the changes that a user has selected on the web page.
  *
  * @param against called when the run starts; returns the reason why the user is no longer permitted
  *     to apply the selection, or empty if they still are
@@ -31,7 +31,7 @@ record PageApplyClient(
 
   @Override
   public void settled(List<RunResumer.Report> reports) {
-    // The settled steps appear in the history of the earlier run.
+    // There is nothing to report: the outcome of an interrupted run's steps is shown in that run's history.
   }
 
   /** The user only approved what was shown. */
@@ -61,7 +61,7 @@ record PageApplyClient(
     return new PlanDecision.Leave();
   }
 
-  /** Reports changes that are now pending until the guest restarts. */
+  /** Reports the changes that will only take effect when the guest restarts. */
   @Override
   public void begins(Proposal answered) {
     PlanningResult planned = answered.planned();

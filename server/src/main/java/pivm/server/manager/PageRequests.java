@@ -105,8 +105,7 @@ final class PageRequests {
   }
 
   /**
-   * Only people who could do the same in Proxmox may see a plan, since planning reads guests and
-   * nodes. The answer doesn't reveal whether a guest exists.
+   * Planning reads guests and nodes, so users may only see a plan if they could perform the same action in Proxmox. The error message doesn't reveal whether a guest exists.
    *
    * @throws AccessRefused for everyone else
    */
@@ -204,14 +203,13 @@ final class PageRequests {
     return vmid(request) != 0 && GuestOverview.sees(rights, vmid(request));
   }
 
-  /** Returns the VMID in a request; 0 if it isn't about a guest. */
+  /** Returns the VMID in a request; 0 if the request isn't about a guest. */
   static int vmid(PageRequest request) {
     return request.object().matches("\\d{3,9}") ? Integer.parseInt(request.object()) : 0;
   }
 
   /**
-   * True if git declares a different power state, so the guest must be held to keep the requested
-   * state.
+   * True if git declares a different power state. In that case, the guest must be held, or it won't stay in the requested state.
    */
   static boolean against(PageRequest request, @Nullable DesiredGuest entry) {
     DesiredGuest.Power power =

@@ -97,7 +97,7 @@ final class PastRuns {
     return new RunView(run.id(), title, false, since(start.at(), last), List.of(), steps, null);
   }
 
-  /** Returns the other records about a run's guests. */
+  /** Returns the notes that a run recorded about its guests. */
   static List<Note> notes(Run run, IntFunction<String> names) {
     List<Note> notes = new ArrayList<>();
     for (JournalRecord.Remark remark : run.remarks()) {
@@ -175,7 +175,7 @@ final class PastRuns {
     return omission;
   }
 
-  /** Returns the description of a guest's change without the leading guest name. */
+  /** Describes a change to a guest, omitting the guest's name at the start. */
   private static String aim(List<String> changes, int vmid) {
     return changes.stream()
         .filter(one -> PastChanges.vmid(one) == vmid)

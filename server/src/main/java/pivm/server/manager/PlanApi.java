@@ -56,7 +56,7 @@ final class PlanApi implements PlanService {
     this.time = time;
   }
 
-  /** Returns those of the full plan's unanswered questions that the user may see. */
+  /** Returns the unanswered questions in the full plan, omitting any that the user may not see. */
   static List<Question> questions(ClusterCache.View view, AccessRights rights) {
     return PlanSheet.questions(view.next(), view.next().planned()).stream()
         .filter(one -> GuestOverview.sees(rights, PlanSheet.vmid(one)))
@@ -107,7 +107,7 @@ final class PlanApi implements PlanService {
     check(request, rights);
     ClusterCache.View view = latest.plan(PageRequests.request(request));
     var sheet = new PlanSheet(request, view, rights);
-    // For a request about a single object, only its questions are selected.
+    // If the request is about a single object, the user only selects questions; all other changes are always included.
     boolean all = rest || !request.isAll();
     PlanSelection choice = sheet.choice(answers, all).orElse(null);
     String wrong = wrong(sheet, choice, plan, answers, all);
@@ -150,7 +150,7 @@ final class PlanApi implements PlanService {
       LoggedInUser visitor, PageRequest request, String plan, List<Submission> given) {
     AccessRights rights = visitors.rightsNow(visitor);
     check(request, rights);
-    // All approved changes are made in the window, including restarts.
+    // All approved changes, including restarts, are made during the maintenance window.
     List<Submission> answers =
         given.stream()
             .map(one -> new Submission(one.question(), Answer.When.NOW, one.typed(), one.backup()))
@@ -159,7 +159,7 @@ final class PlanApi implements PlanService {
     PlanSelection choice = sheet.choice(answers, false).orElse(null);
     String wrong = wrong(sheet, choice, plan, answers, false);
     if (choice != null && wrong.isEmpty()) {
-      // No step can run while the window is closed, so the permissions are checked for all steps.
+      // While the maintenance window is closed, no step counts as runnable, so the permissions are checked for all steps instead.
       PlanningResult chosen = answered(sheet, choice);
       wrong = against(sheet.judge(chosen), chosen.plan().steps());
     }
@@ -237,7 +237,7 @@ final class PlanApi implements PlanService {
     return new RequestResult(true, done);
   }
 
-  /** Returns the reason why the answers are not accepted; empty if they are. */
+  /** Returns the reason for rejecting the answers, or an empty string if they are valid. */
   private static String wrong(
       PlanSheet sheet,
       @Nullable PlanSelection choice,
@@ -279,7 +279,7 @@ final class PlanApi implements PlanService {
     return chosen.answering(choice.given(chosen));
   }
 
-  /** Returns the reason why none of the selected changes can be made now; empty if some can. */
+  /** Explains why none of the selected changes can be made now. Returns an empty string if at least one can be made. */
   private static String hindered(PlanSheet sheet, PlanSelection choice) {
     PlanningResult answered = answered(sheet, choice);
     List<Step> steps = answered.reviewed().runnable();
@@ -297,8 +297,7 @@ final class PlanApi implements PlanService {
   }
 
   /**
-   * Checks the user's permissions for all steps, including backups, since each step requires
-   * privileges.
+   * Checks the user's permissions for all steps. This includes backups, which require their own privileges.
    */
   private static String against(PermissionCheck judge, List<Step> steps) {
     String against = judge.against(steps.stream().map(Step::id).toList());

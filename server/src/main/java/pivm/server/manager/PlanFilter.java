@@ -17,8 +17,7 @@ import pivm.engine.rails.review.Rails;
 import pivm.engine.report.PlanGroup;
 
 /**
- * Filters a plan by its reader's rights. Every view of a plan passes through this filter, so it
- * contains only guests that the reader may see, and its messages mention no others.
+ * Filters a plan according to the user's permissions. Every view of a plan passes through this filter, so neither the changes nor the messages mention guests that the user may not see.
  */
 final class PlanFilter {
   private static final String OTHER = "another guest";
@@ -75,7 +74,7 @@ final class PlanFilter {
     return GuestOverview.sees(rights, vmid);
   }
 
-  /** Returns the plan without guests and other objects that the user may not see. */
+  /** Returns the plan, omitting any guests and other objects that are hidden from the user. */
   PlanningResult of(PlanningResult whole) {
     PlanningResult guests = whole.without(List.of(), hidden);
     Plan plan = guests.request().plan();
@@ -87,7 +86,7 @@ final class PlanFilter {
     return guests.judged(rest, Rails.review(rest));
   }
 
-  /** True for a storage, pool or other object of a collection that the user may not see. */
+  /** True if the object is a storage, pool or other datacenter object and the user may not see it. */
   private boolean hides(String subject) {
     return ClusterCollections.ALL.stream()
         .anyMatch(row ->
@@ -121,7 +120,7 @@ final class PlanFilter {
         line.notes().stream().map(note -> BUTTON.matcher(text(note)).replaceAll(".")).toList());
   }
 
-  /** Returns a message without the names of guests that the user may not see. */
+  /** Removes the names of guests that the user may not see from a message. */
   String text(String sentence) {
     return hidden.isEmpty()
         ? sentence

@@ -53,7 +53,7 @@ final class PlanSheet {
   private final PlanFilter sight;
   private final PermissionCheck judge;
 
-  /** The questions, keyed by their ids on the page. Each question concerns one line. */
+  /** The questions, keyed by their ids on the page. Each question belongs to one line of the plan. */
   private final SortedMap<String, List<Question>> asked = new TreeMap<>();
 
   private final List<Part> parts = new ArrayList<>();
@@ -177,8 +177,7 @@ final class PlanSheet {
   }
 
   /**
-   * Returns the category of a part. Changes that have been answered are listed together, whatever
-   * their group.
+   * Returns the category under which a part of the plan is listed. Approved or declined changes are listed together, regardless of their group.
    */
   private static Category category(Kind kind, PlanGroup group) {
     return switch (kind) {
@@ -231,7 +230,7 @@ final class PlanSheet {
     String id = keys.size() == 1 ? keys.getFirst() : TextDigest.of(keys.toString(), DIGITS);
     asked.put(id, about);
     Question first = about.getFirst();
-    // If everything waits for the window, the restart isn't offered as a separate choice.
+    // If all changes wait for the maintenance window, there is no separate choice for the restart.
     boolean waits =
         first.restart()
             && about.size() == 1
@@ -266,7 +265,7 @@ final class PlanSheet {
           }
           case Operation.Rollback _ -> lost = Lost.NEWER_THAN_SNAPSHOT;
           default -> {
-            // The other changes delete disks at most.
+            // The other kinds of change can delete disks, but never a whole guest.
           }
         }
       }
@@ -293,8 +292,7 @@ final class PlanSheet {
   }
 
   /**
-   * Returns how much memory the steps take up or release on each node, where the change is large
-   * enough to show.
+   * Returns how much memory the steps take up or release on each node. Differences that are too small to display are omitted.
    */
   private List<Room> rooms(Set<String> steps) {
     SortedMap<String, Long> more = new TreeMap<>();
@@ -337,7 +335,7 @@ final class PlanSheet {
    * Converts answers to a selection.
    *
    * @param rest true if changes that need no approval are applied as well
-   * @return empty if a question is not asked any more
+   * @return empty if an answered question is no longer part of the plan
    */
   Optional<PlanSelection> choice(List<Submission> answers, boolean rest) {
     SortedMap<String, Submission> given = new TreeMap<>();

@@ -22,7 +22,7 @@ import pivm.server.service.PageRequest;
 import pivm.server.service.PlanView;
 import pivm.server.service.PlanView.Kind;
 
-/** Creates the page of a plan, from the title to the results of the safety rails. */
+/** Builds all the content of a plan's page, including its title and the results of the safety rails. */
 record PlanViews(
     PageRequest request, ClusterCache.View seen, PlanSheet sheet, AccessRights rights) {
   /** If there are more changes than this, the title only gives their number. */
@@ -65,7 +65,7 @@ record PlanViews(
         .toList();
   }
 
-  /** Describes what an undo can't restore and how it affects the manifests. */
+  /** Describes how an undo affects the manifests, and which changes it can't revert. */
   private List<PlanView.Aside> asides() {
     List<String> remains =
         seen.proposal().remains().stream()

@@ -40,7 +40,7 @@ import pivm.server.service.ProposalsView.Proposed;
 import pivm.server.service.RequestResult;
 import pivm.server.service.SearchResult.Other;
 
-/** Handles changes to the manifests in git, which are proposed here and merged by people. */
+/** Proposes changes to the manifests in git. A person then has to merge each proposal. */
 final class ProposalApi implements ProposalService {
   private static final Duration FRESH = Duration.ofMinutes(1);
   private static final int LONGEST_TITLE = 100;
@@ -53,8 +53,7 @@ final class ProposalApi implements ProposalService {
   private volatile @Nullable Proposals proposals;
 
   /**
-   * The effect of merging each branch. It is cached here because, without a forge, it can't be
-   * stored with the proposal.
+   * The effect of merging each branch. It is cached here, because it can only be stored with the proposal if there is a forge.
    */
   private final Map<String, String> plans = new ConcurrentHashMap<>();
 
@@ -277,7 +276,7 @@ final class ProposalApi implements ProposalService {
     return fields;
   }
 
-  /** Returns the undeclared guests that the user may add to git, except incomplete ones. */
+  /** Returns the undeclared guests that the user may add to git. Incomplete guests are omitted. */
   private static SortedSet<Integer> undeclared(GuestOverview fleet, AccessRights rights) {
     PlanningResult planned = fleet.view().planned();
     var guests = new TreeSet<Integer>();
@@ -358,7 +357,7 @@ final class ProposalApi implements ProposalService {
     return plans.getOrDefault(merging.replaceFirst("^.* (?:origin/)?", ""), "");
   }
 
-  /** A title may name any guest, so users who can't see all guests only get their own proposals. */
+  /** A proposal's title may name any guest, so users who can't see all guests are only shown their own proposals. */
   @Override
   public ProposalsView all(LoggedInUser visitor) {
     AccessRights rights = visitors.rights(visitor);

@@ -15,7 +15,7 @@ import pivm.server.service.RunLine;
 import pivm.server.service.RunService;
 import pivm.server.service.RunView;
 
-/** Shows the run in progress and past ones. */
+/** Shows the current run and past runs. */
 record RunApi(
     UserLookup visitors,
     ClusterCache latest,
@@ -32,7 +32,7 @@ record RunApi(
       return run(visitor, last.id());
     }
     RunView now = board.view(index::name);
-    // The plan of a run started by the agent isn't known here, but it is in the run's record.
+    // If the git agent started the run, the plan is only available from the run's record.
     boolean told = now.going() || now.id().isEmpty() || board.announced();
     boolean current = (id.isEmpty() || id.equals(now.id())) && told;
     String shown = id.isEmpty() ? now.id() : id;
@@ -57,7 +57,7 @@ record RunApi(
     return theirs;
   }
 
-  /** Returns the run in progress; null if there is none, or the user may see none of its steps. */
+  /** Returns the run in progress; null if no run is in progress, or if the user may not see any of its steps. */
   @Nullable RunView going(AccessRights rights) {
     RunView now = board.view(index::name);
     RunView theirs = now.only(vmid -> GuestOverview.sees(rights, vmid));
@@ -68,7 +68,7 @@ record RunApi(
     ClusterCache.View view = latest.view();
     JournalRecord.RunStarted start = PastRuns.start(run);
     Actor actor = Actor.parse(start.actor());
-    // Earlier releases recorded only the commits of the agent's runs.
+    // Earlier releases only recorded the commit if the git agent had started the run.
     String commit =
         start.commit() == null && actor instanceof Actor.Commit own ? own.id() : start.commit();
     return new RunView.Start(

@@ -32,7 +32,7 @@ import pivm.server.service.ChangeCounter;
 import pivm.server.service.RunView;
 import pivm.server.service.RunView.StepView;
 
-/** Tracks the current run, or else the most recent run since this process started. */
+/** Tracks the current run or, if no run is in progress, the most recent run of this process. */
 final class RunBoard implements RunEventListener {
   private static final int MOST_LINES = 12;
   private static final String UNTOUCHED = "Nothing has run yet";
@@ -106,8 +106,7 @@ final class RunBoard implements RunEventListener {
   }
 
   /**
-   * Picks the most informative description: one that includes values if possible, otherwise a
-   * single word.
+   * Picks the most informative description. A description that includes values is preferred to a single word.
    */
   private static String aim(PlanGroup.Line line) {
     boolean lost = line.sign() == PlanSign.DESTROYS;
@@ -229,8 +228,7 @@ final class RunBoard implements RunEventListener {
   }
 
   /**
-   * Builds the run's state from its events. Details that are only stored in the run's record are
-   * missing.
+   * Builds the run's state from its events. The result doesn't include details that are only stored in the run's record.
    *
    * @param names the guests' names by VMID
    */
@@ -267,7 +265,7 @@ final class RunBoard implements RunEventListener {
         null);
   }
 
-  /** Returns the guests that the run has changed, or tried to. */
+  /** Returns the guests that the run has changed or tried to change. */
   synchronized List<Integer> guests() {
     return steps.keySet().stream().map(RunBoard::vmid).filter(vmid -> vmid != 0).toList();
   }

@@ -122,7 +122,7 @@ record RunIndex(List<Entry> entries) {
   }
 
   /**
-   * Even if a run skipped some guests, it counts as done for each guest whose steps all succeeded.
+   * A run counts as done for a guest if all of that guest's steps succeeded, even if other guests were skipped.
    */
   private static Result result(Run run, Set<Integer> vmids) {
     Result all = result(run.ended());
@@ -148,7 +148,7 @@ record RunIndex(List<Entry> entries) {
         .orElse(Result.NOT_ENDED);
   }
 
-  /** Returns the runs that concern only objects visible to a user. */
+  /** Returns the runs in which the user may see every affected object. */
   List<RunLine> seenBy(AccessRights rights) {
     return entries.stream()
         .filter(entry -> entry.vmids().stream().allMatch(vmid -> GuestOverview.sees(rights, vmid)))

@@ -23,7 +23,7 @@ import pivm.proxmox.ProxmoxException;
 import pivm.server.service.LoggedInUser;
 import pivm.server.service.RequestResult;
 
-/** Starts the runs that people request on pages, one at a time. */
+/** Starts the runs that users request on the web page. Only one run is active at a time. */
 final class RunStarter {
   private final ManagerFactory managers;
   private final ClusterCache latest;
@@ -32,7 +32,7 @@ final class RunStarter {
   private final AtomicBoolean busy = new AtomicBoolean();
   private volatile @Nullable Thread running;
 
-  /** The user who started the run in progress; empty if it wasn't started here. */
+  /** The user who started the run in progress; empty if the run wasn't started from the web page. */
   private volatile String by = "";
 
   /**

@@ -16,8 +16,7 @@ import pivm.server.service.ServiceUnavailable;
  */
 final class SideReadings {
   /**
-   * This wait is long enough for a small cluster, so that a page is complete on first load even
-   * without JavaScript.
+   * This is long enough to read a small cluster, so its pages are complete on first load, even without JavaScript.
    */
   private static final Duration FIRST = Duration.ofMillis(600);
 
@@ -63,7 +62,7 @@ final class SideReadings {
     Based<T> known = reading.value();
     boolean due =
         known == null || !known.basis().equals(basis) || !reading.isFresh(ClusterCache.SLOWLY);
-    // The cluster's new state is read first.
+    // Don't refresh this value until the cluster's new state has been read.
     if (due && latest.asOf() == null) {
       var _ =
           reading
@@ -86,7 +85,7 @@ final class SideReadings {
       Based<T> read = reading.awaited(patience);
       return read == null ? null : read.value();
     } catch (AccessRefused | ServiceUnavailable | ProxmoxException unread) {
-      // The page that this section links to shows the reason.
+      // The error is shown on the page that this section links to.
       return null;
     }
   }

@@ -13,7 +13,7 @@ import pivm.server.service.ClusterStanding;
 import pivm.server.service.ClusterStanding.Group;
 import pivm.server.service.PastMoment;
 
-/** Summarizes a cluster for the list of all clusters, from its last observation. */
+/** Summarizes a cluster's last observation for the list of all clusters. */
 record StandingApi(ClusterCache latest) {
   private static final int MOST_RISKS = 3;
 

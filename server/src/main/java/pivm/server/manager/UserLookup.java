@@ -34,10 +34,10 @@ import pivm.server.service.ServiceUnavailable;
 
 /** Asks Proxmox for the identity and the rights of users. PIVM has no users of its own. */
 final class UserLookup {
-  /** The longest time for which a permission revoked in Proxmox remains valid here. */
+  /** The maximum delay before PIVM notices that a permission has been revoked in Proxmox. */
   private static final Duration FRESH = Duration.ofSeconds(30);
 
-  /** If reading the permissions takes longer, the previous ones are used for displaying pages. */
+  /** If reading the permissions takes longer than this, pages are displayed using the cached permissions. */
   private static final Duration PATIENCE = Duration.ofSeconds(3);
 
   private static final int DIGITS = 32;
@@ -250,7 +250,7 @@ final class UserLookup {
     }
   }
 
-  /** Only PIVM's own account can read these paths. */
+  /** Returns the paths to check permissions on. They are listed with PIVM's own account, because users can't list them. */
   private Collection<String> paths() {
     try (ClusterManager manager = managers.open(new Actor.Timer("page"))) {
       return UserPermissions.paths(manager.connection().proxmox());

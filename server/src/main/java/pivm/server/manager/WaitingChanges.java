@@ -19,7 +19,7 @@ import pivm.gitops.agent.AgentState;
 import pivm.gitops.proposal.Proposals;
 import pivm.server.service.Overview.Wait;
 
-/** Lists, for the start page, the changes that are waiting for a person or for a later time. */
+/** Builds the start page's list of changes that are waiting for a person or are scheduled for later. */
 record WaitingChanges(GuestOverview fleet, AccessRights rights, List<PlanGroup> groups) {
   private static final int MOST_PROPOSALS = 3;
   private static final int MOST_WAITS = 8;
@@ -165,7 +165,7 @@ record WaitingChanges(GuestOverview fleet, AccessRights rights, List<PlanGroup> 
         later ? "See plan" : "See why");
   }
 
-  /** True if this concerns an offline node, or only guests on such a node. */
+  /** True if the change affects an offline node, or if all of its guests are on offline nodes. */
   private static boolean isOffline(PlanGroup.Line line, Inventory seen) {
     return line.vmids().isEmpty()
         ? seen.node(line.names()) != null && !seen.online(line.names())

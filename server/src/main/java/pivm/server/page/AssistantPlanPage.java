@@ -35,7 +35,7 @@ public final class AssistantPlanPage {
   private static Html open(AssistantPlan plan, Effect effect, PageFrame frame) {
     return Html.of(
         "<div class=\"halves\"><div class=\"stack\">{}{}{}{}</div>{}</div>",
-        // No safety rail asks about these, but an assistant needs approval for them.
+        // The safety rails don't require approval for these changes, but an assistant's plan does.
         PlanPage.groups(effect.groups(), "Changes"),
         list("Permanent settings", effect.lasting()),
         list("Before you approve", effect.notes()),

@@ -8,7 +8,7 @@ import pivm.engine.report.GuestState;
 import pivm.server.service.GuestLine;
 import pivm.server.service.SearchResult;
 
-/** The guests of all clusters that match a search. */
+/** The page that shows the results of a guest search across all clusters. */
 public final class ClusterSearchPage {
   private static final int ROWS = 200;
 

@@ -13,11 +13,11 @@ import pivm.engine.report.GuestState;
 import pivm.server.service.ClusterStanding;
 import pivm.server.service.ClusterStanding.Group;
 
-/** The list of all clusters, worst first. */
+/** The page that lists all clusters, starting with those that have the most serious problems. */
 public final class ClustersPage {
   private static final Duration OLD = Duration.ofMinutes(10);
 
-  /** If there are more clusters than this, the healthy ones are drawn smaller. */
+  /** If there are more clusters than this, the healthy clusters are drawn smaller. */
   private static final int FEW = 6;
 
   private static final int MOST_NAMED = 2;

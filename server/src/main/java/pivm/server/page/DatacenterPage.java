@@ -17,7 +17,7 @@ import pivm.server.service.DatacenterView.ObjectState;
 import pivm.server.service.DraftView;
 import pivm.server.service.EntryEditRequest;
 
-/** The list of storages, pools, backup jobs and other such objects, and the form that edits one. */
+/** The page that lists storages, pools, backup jobs and other datacenter objects, and the form for editing them. */
 public final class DatacenterPage {
   public static final String PATH = "/datacenter";
   public static final String EDIT = PATH + "/edit";

@@ -13,7 +13,7 @@ import pivm.server.service.HistoryView.Span;
 import pivm.server.service.RunLine;
 
 /**
- * A chart of the last ten days with the changes made. Each day is a line from midnight to midnight.
+ * A chart of the changes made in the last ten days. Each day is drawn as a line from midnight to midnight.
  */
 final class DaysChart {
   private static final int DAYS = 10;
@@ -87,7 +87,7 @@ final class DaysChart {
     return LEFT + local.toLocalTime().toSecondOfDay() / 3600.0 * HOUR;
   }
 
-  /** A window that is open at midnight is drawn on both days. */
+  /** A maintenance window that spans midnight is drawn on both days. */
   private List<Html> window(Span span) {
     List<Html> parts = new ArrayList<>();
     Instant from = span.from();

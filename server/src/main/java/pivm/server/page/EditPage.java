@@ -24,7 +24,7 @@ public final class EditPage {
           Map.entry("options.tags", "Tags"),
           Map.entry("backup_job", "Backup job"));
 
-  /** Prefixes of form fields: the new value, and the value that was displayed. */
+  /** The name prefixes of the form fields that hold the new value and the originally displayed value. */
   public static final String NEW = "f.";
 
   public static final String OLD = "was.";

@@ -106,7 +106,7 @@ public final class GuestPage {
             : SpelledNumbers.passed(uptime);
   }
 
-  /** If PIVM runs on a node, it connects to Proxmox at localhost, which the browser can't use. */
+  /** If PIVM runs on a node, it connects to Proxmox at localhost, but the user's browser can't use that address. */
   private String console() {
     return LOCAL
         .matcher(seen.console())

@@ -72,7 +72,7 @@ final class GuestSidebar {
   }
 
   /**
-   * @param forGood true to also offer making the change in git
+   * @param forGood true to add an option that makes the change permanent in git
    */
   static Html choice(String question, boolean forGood) {
     return Html.of(

@@ -14,7 +14,7 @@ import pivm.server.service.HistoryView.Manual;
 import pivm.server.service.RunLine;
 import pivm.server.service.RunLine.Result;
 
-/** The history page: a chart of the last days, followed by the changes of each day. */
+/** The history page: a chart of the last few days, followed by the changes of each day. */
 public final class HistoryPage {
   private static final int MOST = 250;
 

@@ -4,8 +4,7 @@ import java.util.Collection;
 import pivm.engine.report.PrintableText;
 
 /**
- * A part of a page as HTML. Values in a template are escaped, so that names, commits and input
- * never become markup.
+ * An HTML fragment. Values inserted into a template are escaped, so that names, commit messages and user input are never interpreted as markup.
  */
 public record Html(String markup) {
   public static final Html NONE = new Html("");
@@ -44,7 +43,7 @@ public record Html(String markup) {
     return new Html(markup.toString());
   }
 
-  /** Returns the HTML if the condition is true, else nothing. */
+  /** Returns the HTML if the condition is true; otherwise returns an empty fragment. */
   public static Html when(boolean condition, Html piece) {
     return condition ? piece : NONE;
   }

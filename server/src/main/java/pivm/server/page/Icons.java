@@ -12,7 +12,7 @@ final class Icons {
               + " rx=\"1\"/><rect class=\"g\" x=\"12\" y=\"7.5\" width=\"7\" height=\"5\""
               + " rx=\"2.5\"/></svg>");
 
-  /** Drawings that a page refers to by name. */
+  /** The SVG symbols, which pages refer to by name. */
   static final Html SPRITE =
       new Html(
           """

@@ -9,8 +9,7 @@ import pivm.server.service.MaintenanceView;
 import pivm.server.service.MaintenanceView.GuestFate;
 
 /**
- * Draws the guests that leave or return to a node, at both their current and their future
- * locations.
+ * Draws the guests that leave a node or return to it. Each guest is shown on both its current node and its target node.
  */
 final class MaintenanceMap {
   private static final Html LEGEND =

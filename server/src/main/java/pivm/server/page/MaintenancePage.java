@@ -23,7 +23,7 @@ public final class MaintenancePage {
   public static final String CHOICE = "shutdown-";
 
   public static Html of(MaintenanceView seen, PageFrame frame) {
-    // Before the node returns, the user has nothing to choose for the guests that were shut down.
+    // When a node is brought back, guests that were shut down need no decision from the user.
     List<GuestFate> stuck =
         seen.fates().stream()
             .filter(fate -> !fate.moves() && !(seen.returns() && fate.way() == Way.SHUT_DOWN))
@@ -59,7 +59,7 @@ public final class MaintenancePage {
             seen.scheduled()));
   }
 
-  /** Bringing a node back can only be postponed if it involves a restart. */
+  /** The user can only postpone bringing a node back if a guest would have to restart. */
   private static Html later(MaintenanceView seen) {
     boolean waits =
         !seen.returns()

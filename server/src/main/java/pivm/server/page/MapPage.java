@@ -110,7 +110,7 @@ public final class MapPage {
         : Html.of("{}{}", Html.when(!told, paragraph(git)), paragraph(checked));
   }
 
-  /** Links the headline about a failed node to that node's guests. */
+  /** If the headline reports a failed node, it links to the list of that node's guests. */
   private static Html offline(Overview seen) {
     List<Html> buttons =
         seen.nodes().stream()
@@ -139,7 +139,7 @@ public final class MapPage {
     return text.isEmpty() ? Html.NONE : Html.of("<p>{}</p>", text);
   }
 
-  /** Explains the effects of an outage on the displayed data. */
+  /** Explains how an outage affects the data shown on the page. */
   private static Html away(@Nullable PastMoment past) {
     return past == null || past.away() == null
         ? Html.NONE

@@ -12,7 +12,7 @@ import pivm.server.service.NetworksView.Node;
 import pivm.server.service.PageHeader.Unconfirmed;
 import pivm.server.service.PageRequest;
 
-/** The networks page, and the confirmation of a new network. */
+/** The networks page, and the page for confirming a network change. */
 public final class NetworksPage {
   private static final int WIDTH = 360;
 
@@ -129,7 +129,7 @@ public final class NetworksPage {
   }
 
   /**
-   * The page on which a new network must be confirmed before time runs out. The countdown works
+   * The page on which the user must confirm a new network configuration before time runs out. The countdown works
    * without JavaScript.
    */
   public static Html confirm(String node, @Nullable Unconfirmed open, PageFrame frame) {

@@ -12,7 +12,7 @@ import pivm.server.page.GuestPacking.Place;
 import pivm.server.service.Overview.NodeView;
 import pivm.server.service.Overview.Pile;
 
-/** Draws a node with hundreds of guests in the same way as the map, but without names. */
+/** Draws a node that has hundreds of guests. The drawing is like the normal map, but omits the guests' names. */
 final class NodeTexture {
   private static final double WIDTH = 384;
   private static final int LINE = 13;
@@ -23,7 +23,7 @@ final class NodeTexture {
   /** The styles used on the map of search results, in drawing order. */
   private static final List<String> FOUND = List.of("dim", "hit");
 
-  /** States that are easy to miss among thousands of guests. */
+  /** The states that would be easy to overlook among thousands of guests. */
   private static final Set<GuestState> STRIKING =
       EnumSet.of(GuestState.APPROVAL, GuestState.BLOCKED, GuestState.DIFFERS);
 

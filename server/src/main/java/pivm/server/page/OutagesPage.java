@@ -6,7 +6,7 @@ import pivm.server.service.OutagesView;
 import pivm.server.service.OutagesView.OutcomeRow;
 import pivm.server.service.OutagesView.Prediction;
 
-/** The predicted results of each node's failure, and of a power cut. */
+/** The page that predicts what happens if a node fails or the power is cut. */
 public final class OutagesPage {
   public static Html of(OutagesView seen) {
     return Html.of(

@@ -83,8 +83,7 @@ public record PageFrame(
   }
 
   /**
-   * A network change that is about to be reverted is shown at the top of every page except its
-   * confirmation page.
+   * A network change that is about to be reverted is shown at the top of every page except the page for confirming the change.
    */
   private Html urgent(String path) {
     Unconfirmed open = banner.urgent();
@@ -99,7 +98,7 @@ public record PageFrame(
             open.node());
   }
 
-  /** Marks old data. If the cluster is unreachable, the headline of the map already says so. */
+  /** Shows a notice if the data is out of date. The map page omits the notice for an unreachable cluster, because its headline already reports the outage. */
   private Html asOf(String path) {
     PastMoment past = banner.asOf();
     if (past == null || (past.away() != null && path.equals("/"))) {

@@ -5,7 +5,7 @@ import pivm.server.service.ClusterWelcome;
 import pivm.server.service.ClusterWelcome.Realm;
 import pivm.server.service.RunLine;
 
-/** Smaller pages, such as the login and errors. */
+/** Builds the smaller pages, such as the login page and error pages. */
 public final class Pages {
   private static final Html ROOF =
       new Html(

@@ -12,13 +12,13 @@ import pivm.server.service.PlanView.Question;
 import pivm.server.service.PlanView.Row;
 
 /**
- * The form with the questions of a plan, each next to its change. Nothing is preselected, because
+ * The form for answering a plan's questions. Each question is shown next to the change that it refers to. Nothing is preselected, because
  * an approval must be a deliberate action.
  */
 final class PlanForm {
   private static final Html CHECKED = new Html(" checked");
 
-  /** Declining is a separate form, so that the Enter key never declines. */
+  /** The Decline button belongs to a separate form, so that pressing Enter never declines a change. */
   static Html asks(
       PlanView plan, Part part, AtomicInteger numbers, PageFrame frame, FormValues filled) {
     List<Question> may =
@@ -107,7 +107,7 @@ final class PlanForm {
                 ? typed(question, filled)
                 : plan.request().isAll() || plan.questions().size() > 1
                     ? tick(question, filled)
-                    // If there is only one question, clicking the button approves it.
+                    // If there is only one question, clicking the button counts as approval.
                     : Html.of(
                         "<input type=\"hidden\" name=\"approve\" value=\"{}\">", question.id());
     return Html.of(
@@ -158,7 +158,7 @@ final class PlanForm {
         backup(question, filled));
   }
 
-  /** Describes what the user approves by typing the names, in the same terms as the summary. */
+  /** Describes the data loss that the user approves by typing the guests' names. The wording matches the summary. */
   private static String typed(List<Question> questions) {
     List<Lost> lost =
         questions.stream().map(Question::lost).filter(one -> one != Lost.NONE).distinct().toList();

@@ -149,7 +149,7 @@ public final class PlanPage {
             move.node());
   }
 
-  /** Shows nothing unless the commit is known for every guest on this line of the plan. */
+  /** The commit is only shown if it is known for every guest on this line of the plan. */
   private static Html commits(PlanView plan, PlanGroup.Line line) {
     List<PlanView.Requested> known =
         plan.commits().stream().filter(one -> line.vmids().contains(one.vmid())).toList();
@@ -297,7 +297,7 @@ public final class PlanPage {
   }
 
   /**
-   * Draws the map with the same numbers as the list of changes. The map is omitted if there are
+   * Draws the map, with markers numbered to match the list of changes. The map is omitted if there are
    * thousands of guests.
    */
   private static Html map(PlanView plan, Overview seen) {

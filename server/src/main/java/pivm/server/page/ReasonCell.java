@@ -12,8 +12,7 @@ import pivm.server.service.ReasonsView.Setter;
 import pivm.server.service.ReasonsView.Why;
 
 /**
- * Explains one of a guest's values by showing who changed it manually, and which commit and run set
- * it.
+ * The table cell that explains one of a guest's values. It shows which commit and run set the value, or who changed it manually.
  *
  * @param why null if it isn't known
  */
@@ -76,8 +75,7 @@ record ReasonCell(GuestView seen, Field field, @Nullable Why why) {
   }
 
   /**
-   * If a value differs from a fully applied commit, it was changed manually, even if there is no
-   * record of the change.
+   * If the commit was fully applied and the value still differs, someone must have changed it manually, even if there is no record of that.
    */
   private @Nullable Editor editor() {
     if (why != null && why.manual() != null) {

@@ -14,7 +14,7 @@ import pivm.server.service.PageRequest;
 import pivm.server.service.RehearsalView;
 
 /**
- * The page of a guest's last rehearsal: its steps, the guest's output, and what its backup lacks.
+ * The page of a guest's last rehearsal: the steps, the guest's output, and any data that is missing from the backup.
  */
 public final class RehearsalPage {
 

@@ -6,7 +6,7 @@ import pivm.server.service.Overview.NodeView;
 
 /**
  * Draws a cluster as a row of nodes. Each node's height represents its memory, and its fill level
- * shows how much is allocated.
+ * shows how much of that memory is allocated.
  */
 final class Skyline {
 
@@ -14,7 +14,7 @@ final class Skyline {
 
   /**
    * @param room the largest width in pixels
-   * @param current false to draw all nodes hollow, as last seen
+   * @param current false if the data is out of date; all nodes are then drawn as outlines
    */
   static Html of(List<NodeView> nodes, int room, int height, boolean current) {
     if (nodes.isEmpty()) {

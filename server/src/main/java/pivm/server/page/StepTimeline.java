@@ -121,7 +121,7 @@ final class StepTimeline {
     return ticks;
   }
 
-  /** A running step has no end yet. */
+  /** A running step has no end time yet. */
   private long end(StepView step) {
     return step.status() == null ? to : step.end();
   }

@@ -1,6 +1,6 @@
 package pivm.server.service;
 
-/** The tools for AI assistants. Each call needs the token that a person created for the client. */
+/** The tools for AI assistants. Each call requires the client's token, which a person has to create. */
 public interface AssistantService {
 
   /**
@@ -29,7 +29,7 @@ public interface AssistantService {
   Said call(String token, String tool, String arguments, String server);
 
   /**
-   * Returns the number of completed steps of a plan while a call waits for it.
+   * Returns how many of a plan's steps have finished. This is used to report progress while a call waits for the plan.
    *
    * @return -1 if the plan isn't being applied
    * @throws AccessRefused if the token is invalid or has expired

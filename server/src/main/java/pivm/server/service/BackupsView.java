@@ -5,7 +5,7 @@ import java.util.List;
 import pivm.engine.model.backup.BackupGap;
 
 /**
- * The backups of all guests that are visible to the user.
+ * The backup status of every guest that the user may see.
  *
  * @param gaps the guests grouped by kind of gap; empty groups are omitted
  * @param bars the guests that were recovered in their last rehearsal, the slowest first
@@ -23,7 +23,7 @@ public record BackupsView(
     List<Job> jobs,
     String job) {
 
-  /** The guests with one kind of gap. */
+  /** The guests that have the same kind of gap in their backup coverage. */
   public record Gap(BackupGap kind, List<Row> rows) {}
 
   /**
@@ -34,7 +34,7 @@ public record BackupsView(
    */
   public record Row(int vmid, String name, String detail, boolean mayClose) {}
 
-  /** The times of a guest's last rehearsal. */
+  /** The durations measured in a guest's last rehearsal. */
   public record Bar(String name, Duration restoring, Duration starting) {}
 
   /** A backup job, with its schedule, storage and number of guests. */

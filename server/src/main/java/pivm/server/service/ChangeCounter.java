@@ -14,7 +14,7 @@ public final class ChangeCounter {
   }
 
   /**
-   * Waits for a change, for half a minute at most.
+   * Waits up to half a minute for a change.
    *
    * @param seen the result of the previous call
    */

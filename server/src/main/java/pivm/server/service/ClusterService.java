@@ -7,7 +7,7 @@ import java.util.List;
  * has that user's permissions.
  *
  * <p>Related operations are grouped in separate interfaces, each returned by a method without
- * parameters. Calls to those interfaces reach the manager in the same way.
+ * parameters. Calls to those interfaces are forwarded to the manager, just like calls to this one.
  */
 public interface ClusterService {
 
@@ -40,10 +40,10 @@ public interface ClusterService {
 
   PageHeader banner(LoggedInUser visitor);
 
-  /** Returns the last known status of the cluster without waiting for a new one. */
+  /** Returns the last known status of the cluster without waiting for a new observation. */
   ClusterStanding standing(LoggedInUser visitor);
 
-  /** Predicts the effects of each node failing, and of a power cut. */
+  /** Predicts what happens if any one node fails or the power is cut. */
   OutagesView outages(LoggedInUser visitor);
 
   Overview overview(LoggedInUser visitor);
@@ -67,7 +67,7 @@ public interface ClusterService {
   AssistantPlan assistantPlan(LoggedInUser visitor, String id);
 
   /**
-   * Approves a plan of an AI assistant as it was shown, or declines it. Only a person can do this.
+   * Approves or declines an AI assistant's plan. An approval only covers the plan as it was shown. Only a person can do this.
    *
    * @param seen {@link AssistantPlan.Effect#seen}; empty to decline the plan
    * @param typed names of guests whose data is lost
@@ -91,7 +91,7 @@ public interface ClusterService {
   /** Returns the last rehearsal of a guest. */
   RehearsalView rehearsal(LoggedInUser visitor, int vmid);
 
-  /** Returns the storages, pools, backup jobs and other objects of collections. */
+  /** Returns the storages, pools, backup jobs and other datacenter objects. */
   DatacenterView datacenter(LoggedInUser visitor);
 
   NetworksView networks(LoggedInUser visitor);
@@ -107,7 +107,7 @@ public interface ClusterService {
 
   HistoryView history(LoggedInUser visitor, HistorySearch search);
 
-  /** Returns true if pages can be shown, which means that Proxmox answers. Needs no login. */
+  /** Returns true if pages can be shown, which means that Proxmox is responding. No login is required. */
   boolean ready();
 
   /**
@@ -123,7 +123,7 @@ public interface ClusterService {
   void pushed();
 
   /**
-   * Waits for the next change, for half a minute at most.
+   * Waits up to half a minute for the next change.
    *
    * @param seen the result of an earlier call
    * @param watched true if a page is open; the cluster's state is then reread from time to time

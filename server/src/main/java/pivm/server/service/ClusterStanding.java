@@ -25,7 +25,7 @@ public record ClusterStanding(
     int guests,
     String path) {
 
-  /** The groups in the list of clusters, worst first. */
+  /** The groups in the list of clusters, in descending order of severity. */
   public enum Group {
     UNREACHABLE,
     NODE_DOWN,

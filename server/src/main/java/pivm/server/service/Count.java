@@ -1,4 +1,4 @@
 package pivm.server.service;
 
-/** A word with the number of its occurrences. */
+/** A word and the number of times that it occurs. */
 public record Count(String word, int number) {}

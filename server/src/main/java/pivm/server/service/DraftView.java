@@ -6,7 +6,7 @@ import pivm.engine.report.PlanGroup;
 /**
  * The preview of a proposal.
  *
- * @param problem the reason why it can't be proposed; empty if it can
+ * @param problem the reason why the change can't be proposed; empty if there is no problem
  * @param lines removed and added lines of the manifests: {@code -…}, {@code +…}
  * @param groups the changes that a merge would make now
  */

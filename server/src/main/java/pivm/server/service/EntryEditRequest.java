@@ -3,7 +3,7 @@ package pivm.server.service;
 import java.util.List;
 
 /**
- * A change to a manifest entry. It is proposed, and takes effect after the merge.
+ * A change to a manifest entry. The change is submitted as a proposal, and takes effect once the proposal is merged.
  *
  * @param fields as typed: {@code memory=2048}; {@code memory=} removes the field. Only for {@link
  *     Kind#SET}, {@link Kind#ADD} and {@link Kind#PLACE}
@@ -18,7 +18,7 @@ public record EntryEditRequest(
   public enum Kind {
     /** Changes values of the entry. */
     SET,
-    /** Changes or adds the entry of a storage, pool or other object of a collection. */
+    /** Changes or adds the entry of a storage, pool or other datacenter object. */
     OBJECT,
     /** Adds a new guest. */
     ADD,
@@ -28,7 +28,7 @@ public record EntryEditRequest(
     AS_IT_RUNS,
     /** Excludes the differing fields from the comparison. */
     IGNORE,
-    /** Adds all guests that aren't in any manifest, with their current configuration. */
+    /** Declares all guests that aren't in any manifest yet, using their current configuration. */
     IMPORT
   }
 

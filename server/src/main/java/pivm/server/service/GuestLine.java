@@ -6,14 +6,14 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.report.GuestState;
 
 /**
- * A guest in lists and on maps.
+ * A guest as it is shown in lists and on maps.
  *
  * @param memory available to the guest, in bytes
- * @param running true if it runs, or did when it was last seen
+ * @param running true if the guest is running, or was running when it was last seen
  * @param unseen the time at which its node or the whole cluster became unreachable; null if it is
  *     reachable
  * @param why the reason for its state; may be empty
- * @param planned true if it is declared but doesn't exist; its node is empty if none is chosen
+ * @param planned true if it is declared but doesn't exist; the node is then empty until one has been chosen
  */
 public record GuestLine(
     int vmid,

@@ -13,9 +13,9 @@ public interface GuestService {
   RequestResult hold(LoggedInUser visitor, int vmid, String until);
 
   /**
-   * Pauses all commits.
+   * Temporarily stops PIVM from applying commits.
    *
-   * @param until as for {@link #hold}; {@code release} ends it
+   * @param until as for {@link #hold}; {@code release} ends the pause
    */
   RequestResult holdAll(LoggedInUser visitor, String until);
 

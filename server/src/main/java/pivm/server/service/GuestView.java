@@ -12,7 +12,7 @@ import pivm.server.service.Overview.NodeView;
  * @param uptime in seconds; 0 if it is stopped
  * @param addresses the addresses that the guest reports; may be empty
  * @param fields the configuration, differing fields first
- * @param left keys that git doesn't declare, so that they are not compared
+ * @param left the keys that aren't compared because git doesn't declare them
  * @param power the declared power state, {@code running} or {@code stopped}; empty if none is
  *     declared
  * @param since time at which the difference was first seen; null if nothing differs
@@ -27,7 +27,7 @@ import pivm.server.service.Overview.NodeView;
  * @param neighbours all guests on the node that the user may see, including this one
  * @param edits true if the user may propose changes to its entry
  * @param proposes true if the cluster follows git, so that changes can be proposed
- * @param load null if the guest doesn't run or can't be read now
+ * @param load null if the guest isn't running or can't be read now
  */
 public record GuestView(
     GuestLine guest,

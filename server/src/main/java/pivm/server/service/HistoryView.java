@@ -11,7 +11,7 @@ import java.util.List;
  * @param manual matching changes that were made without PIVM, newest first
  * @param reading true while the manual changes are still being read
  * @param gaps parts of the history that are not available
- * @param windows the maintenance windows of the last days
+ * @param windows the maintenance windows of the last few days
  */
 public record HistoryView(
     HistorySearch search,

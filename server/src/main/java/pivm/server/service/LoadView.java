@@ -4,7 +4,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The load of a guest or node, as far as the user may see it.
+ * The load statistics of a guest or node, limited to those that the user may see.
  *
  * @param shortage its worst shortage now: {@code waits for disks 45 % of the time since 09:10};
  *     null if there is none
@@ -20,7 +20,7 @@ public record LoadView(
     @Nullable Mark mark,
     List<Chart> charts) {
   /**
-   * A larger disk for a full file system.
+   * A suggestion to grow a disk whose file system is full.
    *
    * @param field the field in the guest's entry; empty if the user can't change it on the page
    * @param note the effect on the file system; if there is no field, this also includes the command
@@ -29,7 +29,7 @@ public record LoadView(
   public record Growth(String disk, String field, String value, String note) {}
 
   /**
-   * A moment of the last hour.
+   * A point in time within the last hour.
    *
    * @param at the position, from 0 (an hour ago) to 1000 (now)
    */
@@ -54,7 +54,7 @@ public record LoadView(
   /**
    * Values in chronological order, from 0 to 1000; -1 if not recorded.
    *
-   * @param since the index from which they show a shortage; -1 if there is none
+   * @param since the index of the value at which a shortage begins; -1 if there is none
    */
   public record Span(List<Integer> values, int since) {}
 }

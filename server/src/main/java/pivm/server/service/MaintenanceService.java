@@ -10,7 +10,7 @@ public interface MaintenanceService {
   MaintenanceView forecast(LoggedInUser visitor, String node, boolean returns);
 
   /**
-   * Approves the request and starts its run, or schedules it for the window.
+   * Approves the request and starts its run, or schedules the run for the maintenance window.
    *
    * @param moving the guests that were shown as moving; if any other guest would have to move,
    *     nothing is done

@@ -7,11 +7,11 @@ import pivm.engine.rails.move.Evacuation;
  * The data for the page that empties a node or brings it back into service.
  *
  * @param state {@code out of service since 09:41, by mara@pam}; empty if it is in service
- * @param acts true if there is something to do, and only the user's choices are missing
+ * @param acts true if there is work to do and it can start once the user has made the required choices
  * @param time the estimate: {@code about 9 minutes}
  * @param window when the next maintenance window opens; empty if it is open, or there is none
  * @param scheduled a sentence about a maintenance that waits for its window; may be empty
- * @param rooms the free memory of each node whose free memory changes
+ * @param rooms the effect on each affected node's free memory
  * @param guests all guests at their current locations; empty if there are too many to draw
  * @param fates the affected guests
  * @param remarks further effects
@@ -41,7 +41,7 @@ public record MaintenanceView(
    * What happens to a guest.
    *
    * @param route {@code To pve-1}; empty if it doesn't move
-   * @param target empty if it doesn't move, or if HA chooses
+   * @param target empty if the guest doesn't move, or if HA chooses the node
    * @param movesInWindow true if it can be moved during the maintenance window
    * @param reason why it can't move; may be empty
    */

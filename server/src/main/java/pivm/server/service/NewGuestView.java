@@ -22,7 +22,7 @@ public record NewGuestView(
     List<String> bridges) {
 
   /**
-   * A storage or node with its free space or memory.
+   * A storage with its free space, or a node with its free memory.
    *
    * @param free in bytes; 0 if not known
    */

@@ -10,7 +10,7 @@ import pivm.engine.model.outage.GuestOutcome.Fate;
  *
  * @param answer the worst result, in one sentence
  * @param events the failure of each node, and then the power cut
- * @param unread information that could change the prediction
+ * @param unread data that couldn't be read and might change the prediction
  * @param seen the time of the observation
  */
 public record OutagesView(
@@ -26,8 +26,8 @@ public record OutagesView(
   /**
    * Guests with the same outcome.
    *
-   * @param guests the first ones
-   * @param number of all of them
+   * @param guests the first few of these guests
+   * @param number the total number of guests
    */
   public record OutcomeRow(
       Fate fate, String outcome, String reason, List<NamedGuest> guests, int number) {}

@@ -9,7 +9,7 @@ import pivm.engine.report.GuestState;
 /**
  * The start page of a cluster.
  *
- * @param answer the most important concern, or that all is well
+ * @param answer the most important concern, or a statement that all is well
  * @param besides the other concerns, most important first; may be empty
  * @param details details of the first concern, such as the errors of a commit
  * @param git further information about the repository, which may be empty; null if the cluster
@@ -17,8 +17,7 @@ import pivm.engine.report.GuestState;
  * @param commit the commit that the cluster follows; null if there is none
  * @param questions number of changes that need an approval
  * @param states number of guests in each state
- * @param guests empty if there are too many to show each one on the map; {@link NodeView#piles}
- *     counts them then
+ * @param guests empty if there are too many to show each one on the map; in that case, they are counted in {@link NodeView#piles}
  * @param waits changes that are waiting for an action or a later time, starting with those that
  *     need a person
  * @param drifts guests that differ from git, latest difference first
@@ -75,7 +74,7 @@ public record Overview(
       int reserve,
       List<Pile> piles) {
     /**
-     * Returns the memory that is still available to guests; negative if they already use part of
+     * Returns the memory that is still available to guests. The result is negative if the guests already use part of
      * the reserve.
      */
     public long room() {
@@ -87,7 +86,7 @@ public record Overview(
       return total > 0 && room() < 0;
     }
 
-    /** Returns the node with one more pile. */
+    /** Returns a copy of this node with the given pile of guests added. */
     public NodeView with(Pile more) {
       List<Pile> all = new ArrayList<>(piles);
       all.add(more);
@@ -96,7 +95,7 @@ public record Overview(
   }
 
   /**
-   * Short answers from other pages.
+   * Short summaries of other pages.
    *
    * @param forecasts true if the user may see outages
    * @param outages empty until they are predicted
@@ -113,7 +112,7 @@ public record Overview(
   public record Fact(String subject, String sentence, String path) {}
 
   /**
-   * The progress of a first setup.
+   * The progress of the initial setup.
    *
    * @param guests number of existing guests, none of them declared
    * @param repository the repository that the cluster follows; empty if there is none
@@ -123,7 +122,7 @@ public record Overview(
   public record First(int guests, String repository, String branch, int proposals) {}
 
   /**
-   * Changes that wait for something.
+   * Changes that are waiting for a person or for a later time.
    *
    * @param reason whom or what the changes are waiting for, unless they are waiting for the user
    * @param mine true if the user has to act

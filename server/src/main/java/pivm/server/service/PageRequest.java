@@ -1,7 +1,7 @@
 package pivm.server.service;
 
 /**
- * A request from a form or URL of the page.
+ * A request that the web page receives through a form or URL.
  *
  * @param verb see {@link Verb}
  * @param object a VMID, a node or a run; empty for everything that is declared
@@ -11,7 +11,7 @@ public record PageRequest(Verb verb, String object, String detail) {
   /** Applies everything that is declared. */
   public static final PageRequest ALL = new PageRequest(Verb.APPLY, "", "");
 
-  /** Tries the changes of all guests on copies. */
+  /** Tests the planned changes on copies of all affected guests. */
   public static final PageRequest TRY_ALL = new PageRequest(Verb.TRY, "", "");
 
   /** The content of a request's {@code detail} field. */
@@ -24,7 +24,7 @@ public record PageRequest(Verb verb, String object, String detail) {
     /** The name of a snapshot. */
     NEW_SNAPSHOT,
     SNAPSHOT,
-    /** The volume of a backup; empty for the latest. */
+    /** The volume ID of a backup; empty for the latest backup. */
     BACKUP
   }
 
@@ -33,7 +33,7 @@ public record PageRequest(Verb verb, String object, String detail) {
    * as the engine's actions.
    */
   public enum Verb {
-    /** Applies what is declared, for one guest or for all. */
+    /** Applies the manifests, either to one guest or to all guests. */
     APPLY("Apply", "Reset NAME to git", "", Detail.NONE),
     START("Start", "Start NAME", "", Detail.UNTIL),
     SHUTDOWN("Shut down", "Shut down NAME", "", Detail.UNTIL),
@@ -89,13 +89,13 @@ public record PageRequest(Verb verb, String object, String detail) {
     this(verb, Integer.toString(vmid), "");
   }
 
-  /** True if it applies everything that is declared. */
+  /** True if the request applies everything that the manifests declare. */
   public boolean isAll() {
     return equals(ALL);
   }
 
   /**
-   * The heading of its plan: {@code Shut down web-01}.
+   * Returns the heading of the request's plan: {@code Shut down web-01}.
    *
    * @param name of the guest or node
    */

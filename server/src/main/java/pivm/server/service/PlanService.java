@@ -10,7 +10,7 @@ public interface PlanService {
   PlanView plan(LoggedInUser visitor, PageRequest request);
 
   /**
-   * Approves questions of a displayed plan and applies it.
+   * Records the user's approvals for a displayed plan, and then applies the plan.
    *
    * @param plan the id of the plan; if the plan has changed, nothing is approved
    * @param answers changes whose questions have no answer are left out
@@ -25,13 +25,12 @@ public interface PlanService {
       List<Submission> answers,
       boolean rest);
 
-  /** Approves questions as {@link #apply} does, but for the next maintenance window. */
+  /** Records approvals as {@link #apply} does, but the changes are made in the next maintenance window. */
   RequestResult approve(
       LoggedInUser visitor, PageRequest request, String plan, List<Submission> answers);
 
   /**
-   * Declines questions of the full plan. They are only asked again if the planned change is
-   * different.
+   * Declines changes in the full plan. PIVM only asks for approval again if a different change is planned.
    *
    * @param questions their ids; empty for all that the user may answer
    */
@@ -44,8 +43,7 @@ public interface PlanService {
    * An answer to a question, as submitted by the page. Questions without an answer are left out.
    *
    * @param question its id on the page
-   * @param when when to apply the change: now or, for a restart, also in the next maintenance
-   *     window or later
+   * @param when when to apply the change: normally now; a restart can also wait for the next maintenance window or be left for later
    * @param typed the name that the user typed to approve a loss of data
    * @param backup true if a backup is made before anything is destroyed
    */

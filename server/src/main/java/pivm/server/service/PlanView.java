@@ -10,7 +10,7 @@ import pivm.engine.report.PlanGroup;
 import pivm.engine.report.PlanGroup.Category;
 
 /**
- * A plan with its questions, each next to the corresponding change.
+ * A plan and its questions. Each question is attached to the change that it refers to.
  *
  * @param request the request that is planned
  * @param id empty if there is nothing to do
@@ -47,20 +47,20 @@ public record PlanView(
   public record Requested(int vmid, List<CommitLine> commits) {}
 
   /**
-   * Another node for a new guest.
+   * An alternative node for a new guest.
    *
    * @param free the share of that node's memory that stays free, in percent
    * @param proposes true if the user can propose it
    */
   public record Move(int vmid, String node, int free, boolean proposes) {}
 
-  /** The status of the changes in a part. */
+  /** The status of the changes in one part of the plan. */
   public enum Kind {
-    /** The user can approve or decline them. */
+    /** The user can approve or decline these changes. */
     ASKS,
     APPROVED,
     DECLINED,
-    /** No approval needed; they can be applied now. */
+    /** These changes need no approval and can be applied now. */
     FREE,
     BLOCKED,
     /** Only shown. */
@@ -116,14 +116,14 @@ public record PlanView(
     GUEST,
     /** Its state since a snapshot. */
     NEWER_THAN_SNAPSHOT,
-    /** One or more of its disks. */
+    /** One or more of the guest's disks. */
     DISKS
   }
 
   /**
-   * A question that needs an approval.
+   * A question that asks the user to approve a change.
    *
-   * @param why the reason why the user may not answer it; empty if they may
+   * @param why the reason why the user may not answer it; empty if answering is allowed
    * @param restart true for a restart that can wait while everything else is applied
    * @param typed the name to type, since data is lost; empty if a checkbox is enough
    * @param lost the data that would be lost, for questions that require a typed name

@@ -8,7 +8,7 @@ public interface ProposalService {
 
   NewGuestView newGuest(LoggedInUser visitor);
 
-  /** Previews a proposal. It isn't published yet. */
+  /** Previews a proposal without publishing it. */
   DraftView draft(LoggedInUser visitor, EntryEditRequest request);
 
   /** Opens the proposal. */

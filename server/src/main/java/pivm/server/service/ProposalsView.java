@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
  * The open proposals.
  *
  * @param followed true if the cluster follows git
- * @param all true if the user may see all proposals; otherwise these are their own
+ * @param all true if the user may see all proposals; otherwise only the user's own proposals are listed
  * @param problem the reason why they can't be listed; may be empty
  */
 public record ProposalsView(
@@ -20,7 +20,7 @@ public record ProposalsView(
    * @param by the requester; may be empty
    * @param at null if not known
    * @param plan the effect of a merge; may be empty
-   * @param page its pull request; empty if PIVM knows none
+   * @param page the URL of its pull request; empty if unknown
    * @param merging the page or command with which to merge it
    */
   public record Proposed(

@@ -5,7 +5,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The reasons for the values of a guest, as reported by {@code pivm why}.
+ * Explains why a guest's fields have their current values, as {@code pivm why} does.
  *
  * @param fields empty while they are being looked up
  * @param unknown what could not be looked up
@@ -19,7 +19,7 @@ public record ReasonsView(List<Why> fields, List<String> unknown, boolean pendin
    * @param place the manifest line that declares it; empty if there is none
    * @param commit the commit that introduced the value; null if there is none
    * @param run the last run that set it; null if there is none
-   * @param manual a later change without PIVM; null if none is known
+   * @param manual a later change made outside PIVM; null if none is known
    */
   public record Why(
       String field,
@@ -39,7 +39,7 @@ public record ReasonsView(List<Why> fields, List<String> unknown, boolean pendin
    * The author of a manual change.
    *
    * @param at null if not recorded
-   * @param by several users if Proxmox's records fit more than one; empty if not recorded
+   * @param by the user, or several users if Proxmox's records are ambiguous; empty if not recorded
    */
   public record Editor(@Nullable Instant at, List<String> by) {}
 

@@ -18,7 +18,7 @@ public record RunLine(String id, Instant at, String by, Result result, String wh
     PARTLY("partly done"),
     FAILED("failed"),
     INTERRUPTED("interrupted"),
-    /** The outcome of this run's last steps was determined by a later run. */
+    /** The run was interrupted, and a later run checked how its last steps had ended. */
     SETTLED("settled"),
     /** The run is still in progress, or its manager was stopped. */
     NOT_ENDED("not ended");

@@ -10,6 +10,6 @@ public interface RunService {
    */
   RunView run(LoggedInUser visitor, String id);
 
-  /** Stops the current run; running steps are finished. */
+  /** Stops the current run after the steps in progress have finished. */
   RequestResult stop(LoggedInUser visitor);
 }

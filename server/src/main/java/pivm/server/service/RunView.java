@@ -26,7 +26,7 @@ public record RunView(
     @Nullable Start start) {
 
   /**
-   * The circumstances of a run.
+   * Details about how a run was started.
    *
    * @param by the user, timer or assistant that started it; empty for the git agent
    * @param commit the commit that the run applies; null if there is none
@@ -107,7 +107,7 @@ public record RunView(
       return status == StepStatus.FAILED || status == StepStatus.UNSETTLED;
     }
 
-    /** Returns true if it was never sent. */
+    /** Returns true if the step was never sent to Proxmox. */
     public boolean isLeftOut() {
       return status == StepStatus.REFUSED
           || status == StepStatus.SKIPPED

@@ -5,7 +5,7 @@ import java.util.List;
 /**
  * The results of a search.
  *
- * @param states number of guests in each state that match the words
+ * @param states for each state, the number of guests that match the search terms
  * @param number of guests that match the words and the state
  * @param page of {@code pages}
  * @param guests the guests on that page, starting with those that need attention
@@ -30,7 +30,7 @@ public record SearchResult(
   public static final int ROWS = 60;
 
   /**
-   * Another match with its own page.
+   * A search result that isn't a guest and links to its own page.
    *
    * @param kind {@code Image}, {@code Proposal}
    * @param path of the page

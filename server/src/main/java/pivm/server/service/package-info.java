@@ -1,4 +1,4 @@
-/** The interface between the web server and the manager: requests and the data of each page. */
+/** The interface between the web server and the manager: the requests, and the data shown on each page. */
 @NullMarked
 package pivm.server.service;
 

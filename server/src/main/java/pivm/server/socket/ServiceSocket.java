@@ -96,7 +96,7 @@ public final class ServiceSocket implements AutoCloseable {
       } catch (ClosedChannelException ended) {
         return;
       } catch (IOException tooMany) {
-        // There are too many open connections; wait until others have ended.
+        // There are too many open connections; wait until some of them have closed.
         LockSupport.parkNanos(PAUSE_NANOS);
       }
     }
@@ -169,8 +169,7 @@ public final class ServiceSocket implements AutoCloseable {
       arguments[i] = WireFormat.CODEC.value(method.getGenericParameterTypes()[i], given.get(i));
     }
     try {
-      // Method.invoke may go through native code, which pins a virtual thread to its carrier. A few
-      // calls that wait would then block all others.
+      // Method.invoke may go through native code, which pins a virtual thread to its carrier. A few waiting calls would then block all other calls.
       return MethodHandles.publicLookup()
           .unreflect(method)
           .bindTo(service)

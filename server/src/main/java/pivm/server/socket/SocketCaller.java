@@ -42,7 +42,7 @@ public final class SocketCaller implements InvocationHandler {
     return api.cast(Proxy.newProxyInstance(api.getClassLoader(), new Class<?>[] {api}, this));
   }
 
-  /** Returns an implementation of an interface whose calls are answered by another process. */
+  /** Returns a proxy that implements the interface by forwarding each call to another process. */
   public static <T> T of(Path path, Class<T> api) {
     return of(path, api, "");
   }

@@ -1,4 +1,4 @@
-/** Calls methods of a Java interface in another process over a Unix socket. */
+/** Forwards calls on a Java interface to another process over a Unix socket. */
 @NullMarked
 package pivm.server.socket;
 

@@ -26,8 +26,7 @@ import pivm.server.service.PastMoment;
 import pivm.server.service.SearchQuery;
 
 /**
- * The list of all clusters, and the search across them. Each cluster answers from its own last
- * observation, with the user's rights there; an unresponsive cluster doesn't delay the others.
+ * Serves the list of all clusters and the search across all clusters. Each cluster uses its last observation and applies the user's permissions on that cluster. An unresponsive cluster doesn't delay the others.
  *
  * @param routes returns the pages of a cluster by its name
  */
@@ -35,7 +34,7 @@ record AllClustersPages(List<String> names, Function<String, PageRoutes> routes,
   private static final long PATIENCE_SECONDS = 3;
 
   /**
-   * The answers to one question.
+   * The clusters' responses to one query.
    *
    * @param closed clusters that the user isn't logged in to
    */

@@ -23,7 +23,7 @@ import pivm.server.service.PageHeader;
 import pivm.server.web.LoginSessions.Session;
 
 /**
- * Routes requests to the pages of a cluster. With several clusters, each has its own pages below
+ * Routes requests to the pages of a cluster. If there are several clusters, each has its own pages below
  * {@code /clusters/NAME} and its own login, and users pick a cluster from a list.
  */
 final class ClusterRouter extends Handler.Abstract implements OtherClusterLogins {
@@ -98,8 +98,7 @@ final class ClusterRouter extends Handler.Abstract implements OtherClusterLogins
   }
 
   /**
-   * The list is refreshed regularly, since clusters can be added and removed. If that fails, the
-   * last list is used.
+   * The list is refreshed regularly, since clusters can be added and removed. If a refresh fails, the previous list is used.
    */
   private List<String> names() {
     if (!asked.plus(FRESH).isAfter(time.now())) {
@@ -107,7 +106,7 @@ final class ClusterRouter extends Handler.Abstract implements OtherClusterLogins
         names = clusters.names();
         asked = time.now();
       } catch (IllegalStateException away) {
-        // While the manager restarts, each page tells the user so.
+        // While the manager is restarting, every page reports that it is unavailable.
         return names;
       }
     }

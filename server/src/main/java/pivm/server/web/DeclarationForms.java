@@ -51,7 +51,7 @@ record DeclarationForms(ClusterService service) {
   }
 
   /**
-   * Returns the form for an object of a collection.
+   * Returns the form for editing a storage, pool or other datacenter object.
    *
    * @param given the query, or the submitted form
    */
@@ -113,7 +113,7 @@ record DeclarationForms(ClusterService service) {
   private static List<String> added(FormData form) {
     String template = form.text("template");
     boolean container = template.contains(":vztmpl/");
-    // A cloud image has no installer, so the login must be set here.
+    // A cloud image has no installer, so the login credentials must be set here.
     boolean cloud = template.contains(":import/");
     String tag = form.text("vlan").isBlank() ? "" : ",tag=" + form.text("vlan").strip();
     String bridge = "bridge=" + form.text("bridge") + tag;

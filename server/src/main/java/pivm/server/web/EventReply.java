@@ -9,7 +9,7 @@ import org.eclipse.jetty.io.Content;
 import org.eclipse.jetty.server.Response;
 import org.jspecify.annotations.Nullable;
 
-/** A response that becomes an event stream if there are messages before the final answer. */
+/** A response that becomes an event stream if messages have to be sent before the final answer. */
 final class EventReply implements Consumer<String> {
   private final Response response;
   private @Nullable OutputStream out;
@@ -42,7 +42,7 @@ final class EventReply implements Consumer<String> {
   /**
    * Ends the stream with the final answer.
    *
-   * @return false if no stream was started, so that the caller has to send the answer
+   * @return false if no stream was started; the caller then has to send the answer
    */
   synchronized boolean end(String json) throws IOException {
     OutputStream begun = out;

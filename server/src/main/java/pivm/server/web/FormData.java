@@ -12,7 +12,7 @@ import org.eclipse.jetty.io.Content;
 import org.eclipse.jetty.server.Request;
 import org.jspecify.annotations.Nullable;
 
-/** The fields of a form or of the query part of an address. */
+/** The fields of a submitted form or of a URL's query string. */
 record FormData(Map<String, List<String>> fields) {
   static final int LARGEST = 256 << 10;
 

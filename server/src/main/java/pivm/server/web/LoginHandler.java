@@ -34,7 +34,7 @@ final class LoginHandler {
    */
   static final String SIGNED_ON = "/openid";
 
-  /** The cookie of Proxmox's own web interface, which browsers send to every port of the node. */
+  /** The cookie of Proxmox's own web interface, which browsers send with requests to any port on the node. */
   private static final String PROXMOX = "PVEAuthCookie";
 
   private final ClusterService service;
@@ -76,8 +76,7 @@ final class LoginHandler {
     if (session != null) {
       return session;
     }
-    // With several clusters, it isn't clear which cluster issued the cookie, and it must not be
-    // sent to the wrong one.
+    // With several clusters, PIVM can't tell which cluster issued the cookie, and must not risk sending it to the wrong cluster.
     String ticket = base.isEmpty() ? cookie(request, PROXMOX) : null;
     String decoded = ticket == null ? "" : FormData.of("t=" + ticket).text("t");
     String[] parts = decoded.split(":", 3);
@@ -206,7 +205,7 @@ final class LoginHandler {
         HttpStatus.UNAUTHORIZED_401, "", page(typed, opening.needsCode(), why, form.text("to")));
   }
 
-  /** Returns the page that was requested before the login, if it belongs to this server. */
+  /** Returns the page that the user requested before logging in, provided that the page is on this server. */
   static String own(String path) {
     return path.matches("/(?!login\\b)[\\w.-]+(/[\\w.-]+)*(\\?[\\w.=&%+:-]*)?") ? path : "/";
   }
@@ -236,7 +235,7 @@ final class LoginHandler {
             to));
   }
 
-  /** If the cluster is unreachable, users are told so when they try to log in. */
+  /** If the cluster is unreachable, users see the error when they try to log in. */
   private ClusterWelcome welcome() {
     try {
       return service.welcome();
@@ -274,10 +273,9 @@ final class LoginHandler {
     if (!begun.begun() || !begun.sentence().matches("https?://\\S+")) {
       return new Reply(HttpStatus.BAD_GATEWAY_502, "", page("", false, begun.sentence(), ""));
     }
-    // This is not a failed attempt yet, and any site can make a browser start a login.
+    // Starting a login doesn't count as a failed attempt, because any site can make a browser start one.
     limit.undecided("@" + realm, Request.getRemoteAddr(request));
-    // Only the browser that started a login can complete it. This prevents logging a user in to
-    // somebody else's account.
+    // Only the browser that started a login can complete it. This stops an attacker from logging a user in to somebody else's account.
     String state = FormData.of(begun.sentence().replaceFirst("^[^?]*\\?", "")).text("state");
     keep(name(request) + "-openid", encoded(state), request, response);
     return Reply.to(begun.sentence());

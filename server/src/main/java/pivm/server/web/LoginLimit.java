@@ -11,8 +11,7 @@ import java.util.Map;
 import pivm.proxmox.TimeSource;
 
 /**
- * Slows down password guessing. Attempts are counted per user name and address, so that nobody can
- * lock out a user at another address.
+ * Slows down password guessing. Attempts are counted for each combination of user name and address, so that an attacker can't lock out a user who connects from a different address.
  */
 final class LoginLimit {
   /** Allows for a few typos. */
@@ -101,7 +100,7 @@ final class LoginLimit {
   }
 
   /**
-   * Records that an attempt didn't show whether the password is correct, because a second factor is
+   * Records that an attempt was inconclusive: the password may or may not be correct, because a second factor is
    * required or Proxmox is unreachable.
    */
   synchronized void undecided(String name, String address) {

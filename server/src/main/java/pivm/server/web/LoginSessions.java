@@ -14,8 +14,7 @@ import pivm.server.service.ClusterService;
 import pivm.server.service.LoggedInUser;
 
 /**
- * The sessions of logged-in users. Tickets are only kept in memory, and renewed while they are in
- * use.
+ * The sessions of logged-in users. Tickets are only kept in memory, and are renewed while they are in use.
  */
 final class LoginSessions {
   private static final Duration IDLE = Duration.ofHours(2);
@@ -40,7 +39,7 @@ final class LoginSessions {
    */
   record Session(String id, LoggedInUser visitor, String token, Instant since, Instant used) {
 
-    /** Returns the same login for another cluster. */
+    /** Returns a copy of this login for use on another cluster. */
     Session as(LoggedInUser other) {
       return new Session(id, other, token, since, used);
     }

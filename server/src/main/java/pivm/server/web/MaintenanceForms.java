@@ -23,7 +23,7 @@ record MaintenanceForms(ClusterService service) {
   }
 
   /**
-   * True if the form starts a run at once. Otherwise, the form's result is shown on the same page.
+   * True if submitting the form starts a run immediately. Otherwise, the result is shown on the same page.
    */
   static boolean runs(FormData form) {
     return form.text("do").isEmpty();

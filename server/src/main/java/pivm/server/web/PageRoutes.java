@@ -26,7 +26,7 @@ import pivm.server.service.PageHeader;
 import pivm.server.service.ServiceUnavailable;
 import pivm.server.web.LoginSessions.Session;
 
-/** Finds the requested page for the current user. */
+/** Routes each request to the right page, on behalf of the logged-in user. */
 final class PageRoutes extends Handler.Abstract {
   private static final Map<String, String> FILES =
       Map.of(
@@ -174,7 +174,7 @@ final class PageRoutes extends Handler.Abstract {
   private void answer(String path, Request request, Response response, Callback callback)
       throws IOException {
     if (path.equals(HOOK) && request.getMethod().equals("POST")) {
-      // The content is ignored: new commits are read from the repository.
+      // The webhook's body is ignored, because new commits are read from the repository.
       FormData.skipRest(request);
       service.pushed();
       response.setStatus(HttpStatus.NO_CONTENT_204);

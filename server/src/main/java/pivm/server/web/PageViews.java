@@ -158,7 +158,7 @@ record PageViews(ClusterService service) {
         GUESTS, path.equals(DeclarationForms.ADD) ? "New guest" : "Change a guest", page);
   }
 
-  /** Returns the plan with the answers from a rejected form. */
+  /** Returns the plan's page, prefilled with the answers from a rejected form. */
   String plan(FormData form, String refusal, Request request, Session session) {
     var filled = new FormValues(form.fields(), refusal);
     return plan(session.visitor(), request(form), frame(request, session), filled);
@@ -171,7 +171,7 @@ record PageViews(ClusterService service) {
         "/plan", "Plan", PlanPage.of(service.plans().plan(visitor, request), seen, frame, filled));
   }
 
-  /** The question has a page of its own, so the banner that links to it is omitted. */
+  /** This page asks for the confirmation itself, so it omits the banner that links here. */
   private String confirm(String node, LoggedInUser visitor, PageFrame frame) {
     Unconfirmed open =
         service.networks(visitor).nodes().stream()
@@ -189,7 +189,7 @@ record PageViews(ClusterService service) {
     return host.indexOf(':') < 0 || host.startsWith("[") ? host : "[" + host + "]";
   }
 
-  /** Returns the request in an address or form. */
+  /** Parses the request that a URL or form contains. */
   static PageRequest request(FormData form) {
     PageRequest request =
         PageRequestForm.read(form.text("do"), form.text("of"), form.text("with"), Instant.now());

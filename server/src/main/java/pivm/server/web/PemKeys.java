@@ -37,7 +37,7 @@ public final class PemKeys {
   };
 
   /**
-   * @param text the certificates, starting with the server's own, and its key
+   * @param text the certificate chain, starting with the server's certificate, and the private key
    * @throws GeneralSecurityException if there is no usable certificate, or the key doesn't match
    *     it, which happens briefly during a renewal
    */

@@ -1,6 +1,5 @@
 /**
- * The web server process, which handles logins, forms and live updates over HTTPS. It has no
- * permissions of its own.
+ * The web server process, which handles logins, forms and live updates over HTTPS. This process has no permissions on the cluster.
  */
 @NullMarked
 package pivm.server.web;
