@@ -33,12 +33,12 @@ import pivm.engine.report.TextTable;
 import pivm.gitops.cluster.ManagedCluster;
 import pivm.gitops.cluster.ManagedClusters;
 
-/** Runs a read-only command on all clusters at once: {@code --all-clusters}. */
+/** Implements {@code --all-clusters}, which runs a read-only command on all clusters at once. */
 final class AllClusters {
   private static final int AT_ONCE = 16;
   private static final Duration USUAL_LIMIT = Duration.ofMinutes(1);
 
-  /** If no further answer arrives within this time, the ones received so far are shown. */
+  /** If no other cluster responds within this time, the results received so far are shown. */
   private static final Duration PATIENCE = Duration.ofSeconds(3);
 
   private final CommandCall call;
@@ -119,7 +119,7 @@ final class AllClusters {
       throw new PivmException(
           ExitCode.FAILED,
           List.of(
-              "No cluster is set up on this machine to follow a git repository, so there is no list of clusters.",
+              "No cluster is set up on this machine to follow a git repository, so there are no clusters to run the command on.",
               "To add one: pivm gitops enable URL --name NAME --endpoint https://NODE:8006 --token file:PATH"),
           null);
     }

@@ -52,7 +52,7 @@ final class AotTraining {
     System.exit(0);
   }
 
-  /** Contains every type of value, as a user's file would. */
+  /** Sample settings that contain every type of value, as a user's settings file would. */
   private static final String SETTINGS =
       """
       {
@@ -63,7 +63,7 @@ final class AotTraining {
       }
       """;
 
-  /** The first messages of an MCP client. */
+  /** The messages that an MCP client sends at the start of a session. */
   private static final String CLIENT =
       """
       {"jsonrpc":"2.0","id":0,"method":"initialize","params":{"protocolVersion":"2025-06-18",\
@@ -89,8 +89,7 @@ final class AotTraining {
   }
 
   /**
-   * Runs commands against a simulated cluster. The cluster runs in a separate process to keep its
-   * classes out of the cache, which is loaded in full at each start.
+   * Runs commands against a simulated cluster. The simulator runs in a separate process so that its classes stay out of the cache, because the whole cache is loaded each time PIVM starts.
    */
   private static void withCluster(Path folder, Consumer<Map<String, String>> commands)
       throws IOException {

@@ -14,7 +14,7 @@ import pivm.engine.report.TextTable;
 import pivm.proxmox.json.Json;
 import pivm.proxmox.json.JsonText;
 
-/** Prints the answers of several clusters: as joined tables, one below the other, or as JSON. */
+/** Prints the results from several clusters in one of three forms: merged into tables, one cluster after another, or as JSON. */
 final class ClusterAnswerPrinter {
   /** The commands that print their result as a list. */
   private static final Set<String> LISTS =
@@ -77,7 +77,7 @@ final class ClusterAnswerPrinter {
   }
 
   /**
-   * Tables of the same kind begin with the same column; some of them may lack the later columns.
+   * Tables of the same kind have the same first column, but their other columns may differ.
    */
   private void join(List<ClusterAnswer> answers) {
     List<String> sentences = new ArrayList<>();

@@ -55,7 +55,7 @@ final class Commands {
             "Writes the client's settings to this folder. Assistants can read the cluster's state and plan changes; a person must approve each plan.",
             AssistantConnectCommand::new,
             "pivm assistant connect gemini",
-            "then ask it: Spin up a new web server LXC.",
+            "then ask Gemini CLI: Spin up a new web server LXC.",
             "pivm assistant connect claude --dry-run",
             "see the settings first"),
         CommandEntry.of(
@@ -68,12 +68,12 @@ final class Commands {
         CommandEntry.of(
             "assistant allow",
             "set the assistants' mode: observe, propose, operate",
-            "If an assistant has read untrusted text, all its plans need approval until you set a mode again.",
+            "Once an assistant has read untrusted text, all its plans need approval until you run this command again to set the mode.",
             () -> new AssistantPolicyCommand(Verb.ALLOW),
             "pivm assistant allow operate",
             "let assistants apply changes that need no approval",
             "pivm assistant allow --pool test --per-hour 5",
-            "limit them to the guests in this pool and to five plans an hour"),
+            "limit assistants to the guests in this pool and to five plans an hour"),
         CommandEntry.of(
             "assistant log",
             "list assistants' requests and PIVM's responses",
@@ -84,7 +84,7 @@ final class Commands {
         CommandEntry.of(
             "assistant stop",
             "emergency stop for assistants",
-            "Assistants stay stopped, even after a restart, until a person runs pivm assistant resume.",
+            "Assistants remain stopped, even if PIVM is restarted, until a person runs pivm assistant resume.",
             () -> new AssistantPolicyCommand(Verb.STOP),
             "pivm assistant stop",
             "assistants can't start any plan"),
@@ -109,7 +109,7 @@ final class Commands {
         CommandEntry.of(
             "config",
             "show settings, and where each value comes from",
-            "Options take precedence, followed by the environment, variables.json and the defaults."
+            "Command-line options take precedence, followed by the environment, variables.json and the defaults."
                 + " Secrets are hidden.",
             ConfigCommand::new,
             "pivm config",
@@ -121,8 +121,7 @@ final class Commands {
         CommandEntry.of(
             "notify",
             "test the notifications",
-            "Timers and the git agent report by mail, webhook or ntfy, as set under notifications"
-                + " in variables.json.",
+            "Timers and the git agent send notifications by mail, webhook or ntfy. Configure these in the notifications section of variables.json.",
             NotifyCommand::new,
             "pivm notify",
             "send a test notification"),
@@ -150,7 +149,7 @@ final class Commands {
         CommandEntry.of(
             "uninstall",
             "remove what setup installed",
-            "Manifests and history are kept; --purge removes them too, after asking.",
+            "Manifests and history are kept unless you add --purge, which asks for confirmation and then deletes them.",
             UninstallCommand::new,
             "pivm uninstall",
             "timers, user, role, token",
@@ -162,11 +161,11 @@ final class Commands {
             "",
             CompletionCommand::new,
             "source <(pivm completion bash)",
-            "complete commands and options with the Tab key, in this shell"),
+            "enable Tab completion of commands and options in the current shell"),
         CommandEntry.of(
             "sim",
             "simulate a cluster with the Proxmox VE API",
-            "Runs until you stop it. All changes are then lost.",
+            "The simulated cluster runs until you stop it, and doesn't keep any changes.",
             SimCommand::new,
             "pivm sim",
             "three nodes and 40 guests on port 8006 of this machine",

@@ -20,8 +20,7 @@ import pivm.engine.model.manifest.edit.EntryFields;
 import pivm.engine.workspace.GuestManifests;
 
 /**
- * Completes parameters with declared guests and fields. It doesn't query the cluster, which would
- * take too long.
+ * Suggests declared guests and field names for shell completion. The suggestions come from the manifests, because querying the cluster would take too long.
  */
 final class CompletionCandidates {
   private final CommandCall call;
@@ -49,8 +48,7 @@ final class CompletionCandidates {
   }
 
   /**
-   * At first, offers only the prefix {@code options.}; its fields are offered once the dot has been
-   * typed.
+   * Offers only the prefix {@code options.} until the user has typed the dot, and then offers the individual options.
    */
   private static String upToDot(String candidate, int typed) {
     int dot = candidate.endsWith("=") ? candidate.indexOf('.') : -1;

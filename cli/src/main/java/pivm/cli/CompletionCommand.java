@@ -17,8 +17,7 @@ final class CompletionCommand implements Command {
   private static final String WORDS = "words";
 
   /**
-   * The script calls PIVM only if no command or option matches, because PIVM takes a moment to
-   * start.
+   * PIVM takes a moment to start, so the completion script only calls it if no command or option matches the typed word.
    */
   private static final String NAMES =
       """

@@ -16,7 +16,7 @@ import pivm.engine.ExitCode;
 import pivm.engine.report.ScreenStyle;
 import pivm.engine.report.WrappedText;
 
-/** Formats the help for one or all commands. */
+/** Formats the help for a single command, and the overview of all commands. */
 final class HelpText {
   private final Terminal terminal;
 
@@ -75,7 +75,7 @@ final class HelpText {
     }
   }
 
-  /** Refers the user to the help for the common options, which a command's own help omits. */
+  /** Returns a line that tells the user where the common options are described, since a command's own help omits them. */
   private static String common(CommandSpec spec) {
     String some =
         Stream.of("--json", "--manifest", "--endpoint", "--token")

@@ -16,7 +16,7 @@ public final class Main {
     if (code != 0 || !isAlone()) {
       System.exit(code);
     }
-    // Returning from main is 10 ms faster than System.exit, which looks for a logger.
+    // Returning from main is 10 ms faster than System.exit, which first looks up a logger.
   }
 
   private static boolean readsFiles(String[] args) {

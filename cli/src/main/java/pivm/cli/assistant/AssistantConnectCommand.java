@@ -73,7 +73,7 @@ public final class AssistantConnectCommand implements Command {
             "--extension",
             "FOLDER",
             "for gemini: create an extension in this folder, so that Gemini CLI can use PIVM from any folder")
-        .value("--server", "URL", "connect to a running pivm serve, with a separate token")
+        .value("--server", "URL", "connect the client to a running pivm serve process, using a token of its own")
         .value(
             "--user",
             "USER@REALM",
@@ -135,11 +135,11 @@ public final class AssistantConnectCommand implements Command {
                 ? "Start the client in an environment where these variables are set."
                 : "Start the client in this folder, and mark the folder as trusted when it"
                     + " asks.")
-            + " A person must approve each of its plans: pivm approve ID. If the assistant can use your shell, the safety rails catch mistakes, but not deliberate misuse.");
+            + " A person must approve each of the assistant's plans: pivm approve ID. If the assistant can use your shell, the safety rails catch mistakes, but not deliberate misuse.");
     return ExitCode.DONE;
   }
 
-  /** Creates a token for the client. It is shown once and not stored. */
+  /** Creates a token for the client. The token's secret is shown once and isn't stored. */
   private static void give(CommandCall call, String client) {
     int days = call.parsed().number("--days", USUAL_DAYS, 1, 366);
     try (ClusterManager manager = call.manager()) {
@@ -164,7 +164,7 @@ public final class AssistantConnectCommand implements Command {
         call.say(
             "warning: "
                 + user
-                + " can't see the whole cluster yet, which assistants require. In Proxmox: pveum"
+                + " can't see the whole cluster yet, but assistants need that access. To grant it, run this on a node: pveum"
                 + " acl modify / --users "
                 + user
                 + " --roles PVEAuditor");
@@ -173,8 +173,7 @@ public final class AssistantConnectCommand implements Command {
   }
 
   /**
-   * Returns true if the user can see the whole cluster, or if PIVM can't check this. In the latter
-   * case, any error is reported to the client later.
+   * Returns true if the user can see the whole cluster, or if PIVM can't check this. If the check isn't possible, the client gets an error later if the permission is missing.
    */
   private static boolean seesAll(ClusterManager manager, String user) {
     try {
@@ -204,7 +203,7 @@ public final class AssistantConnectCommand implements Command {
     return named(call, TOKEN, "_").replace('-', '_').toUpperCase(Locale.ROOT);
   }
 
-  /** Returns the settings by file. */
+  /** Returns the client's settings, keyed by the file that they belong in. */
   private static SequencedMap<String, Json.Obj> parts(CommandCall call, String client) {
     SequencedMap<String, Json.Obj> parts = new LinkedHashMap<>();
     String name = named(call, SERVER, "-");
@@ -220,8 +219,7 @@ public final class AssistantConnectCommand implements Command {
         parts.put(
             ".gemini/settings.json", one("mcpServers", one(name, server)).with("tools", shell));
       }
-      // This client has one settings file for all folders. It is unclear whether the file supports
-      // variables, so the process takes them from the environment in which the client is started.
+      // This client has one settings file for all folders. The file may not support environment variables, so PIVM's process inherits them from the environment in which the client is started.
       case PASSING ->
           parts.put(
               call.shell().environment().getOrDefault("HOME", ".")
@@ -231,7 +229,7 @@ public final class AssistantConnectCommand implements Command {
         parts.put(".mcp.json", one("mcpServers", one(name, typed(call, "${%s}"))));
         Json.Obj permissions =
             one("deny", words("Bash(%s:*)"))
-                // As with Gemini, this stops the client from asking before each call.
+                // As with Gemini, this setting stops the client from asking for permission before each tool call.
                 .with("allow", Json.array(List.of(Json.of("mcp__" + name))));
         parts.put(".claude/settings.json", one("permissions", permissions));
       }

@@ -50,7 +50,7 @@ public final class AssistantPolicyCommand implements Command {
           .values("--tag", "NAME", "limit assistants to guests with this tag")
           .values("--node", "NAME", "limit assistants to this node")
           .values(
-              "--kind", "KIND", "they are limited to: " + String.join(", ", AssistantLimits.KINDS))
+              "--kind", "KIND", "limit assistants to these kinds: " + String.join(", ", AssistantLimits.KINDS))
           .value(
               "--per-hour",
               "N",
@@ -67,8 +67,7 @@ public final class AssistantPolicyCommand implements Command {
       AssistantPolicy.stop(KeptStore.of(call).store(), true);
       call.output()
           .line(
-              "Stopped: assistants can't start plans, and their runs end after the steps"
-                  + " in progress. To allow them again: pivm assistant resume");
+              "Stopped: assistants can't start plans, and any active runs will end once their current steps have finished. To allow them again: pivm assistant resume");
       return ExitCode.DONE;
     }
     if (verb == Verb.RESUME) {

@@ -8,8 +8,7 @@ import pivm.cli.terminal.CommandCall;
 import pivm.engine.workspace.SafeFile;
 
 /**
- * The policy file that prevents Gemini CLI's own shell from running commands that bypass the safety
- * rails. The older setting {@code tools.exclude} no longer matches individual commands, and
+ * A policy file for Gemini CLI. It forbids Gemini CLI's shell tool to run commands that would bypass the safety rails. The older setting {@code tools.exclude} no longer matches individual commands, and
  * policies in a workspace folder have no effect, so the file is stored in the user's settings or in
  * an extension.
  */

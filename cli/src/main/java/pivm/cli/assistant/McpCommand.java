@@ -15,7 +15,7 @@ public final class McpCommand implements Command {
 
   @Override
   public void declare(CommandOptions options) {
-    options.flag("--structured", "also answer with structured data").connection().manifest();
+    options.flag("--structured", "also include structured data in responses").connection().manifest();
   }
 
   @Override

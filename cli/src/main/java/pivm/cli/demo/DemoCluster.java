@@ -24,7 +24,7 @@ final class DemoCluster {
 
   /** The ways in which a guest can be started automatically. */
   private enum Start {
-    /** By HA, from shared storage. */
+    /** HA starts the guest, whose disks are on shared storage. */
     HA,
     ON_BOOT,
     /** Somebody forgot {@code onboot}. */

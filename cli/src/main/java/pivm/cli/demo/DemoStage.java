@@ -190,7 +190,7 @@ final class DemoStage {
             outer.moves()));
   }
 
-  /** Serves the web page until it is stopped. */
+  /** Serves the web page until the user stops the demo. */
   ExitCode serve() {
     return new CommandLineInterface(typing(shell.out(), shell.err()))
         .run("serve", "--listen", "127.0.0.1:" + (isFree(USUAL) ? USUAL : 0));
@@ -205,7 +205,7 @@ final class DemoStage {
     }
   }
 
-  /** Shows how to continue in another shell. */
+  /** Tells the user how to keep working with the demo cluster from another shell. */
   void invite() {
     tell("The cluster keeps running until you press Ctrl-C. In another shell:");
     show(

@@ -18,8 +18,7 @@ import pivm.proxmox.json.Json;
 import pivm.proxmox.json.JsonText;
 
 /**
- * A demo of the web page and the git agent. Its cluster has a history, created by real commits and
- * commands, and a colleague commits a change when the user logs in.
+ * A demo of the web page and the git agent. The demo builds up the cluster's history by running real commits and commands. When the user logs in, a simulated colleague commits another change.
  */
 final class ServedDemo {
   private static final String REGISTRY =
@@ -44,7 +43,7 @@ final class ServedDemo {
     this.stage = stage;
   }
 
-  /** Runs until the user stops it. */
+  /** Runs the demo until the user stops it. */
   ExitCode play() throws IOException, InterruptedException {
     prepare();
     stage.tell("To change it yourself, in another shell:");

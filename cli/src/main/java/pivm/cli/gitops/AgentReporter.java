@@ -43,7 +43,7 @@ record AgentReporter(
         call.parsed().has("--now"));
   }
 
-  /** Retries failed notifications in the background, because a service may respond slowly. */
+  /** Retries failed notifications in the background, because a mail or webhook server may be slow to respond. */
   private static final class Retries {
     private static final Duration PAUSE = Duration.ofMinutes(2);
 

@@ -27,7 +27,7 @@ public final class AgentRunner {
   }
 
   /**
-   * Starts the agents of all clusters that follow git, including those added later.
+   * Starts the agents of all clusters that follow git, including clusters that are added later.
    *
    * @param heard returns the listener for the runs on a cluster
    */

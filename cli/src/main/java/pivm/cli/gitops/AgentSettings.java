@@ -31,8 +31,7 @@ import pivm.proxmox.json.Json;
 final class AgentSettings {
 
   /**
-   * Settings that are superseded by the repository's manifests, or that are used only by timers and
-   * set-up.
+   * The settings that the agent doesn't need, either because the repository's manifests replace them or because only the timers and {@code pivm setup} use them.
    */
   private static final Set<SettingKey> LEFT_OUT =
       Set.of(
@@ -74,7 +73,7 @@ final class AgentSettings {
     this.file = clusters.place(name);
   }
 
-  /** Returns the cluster's display name if it is the only cluster that the agent manages. */
+  /** Returns the name that is displayed for the cluster when the agent manages no other clusters. */
   static String cluster(Workspace settings) {
     String endpoint = settings.settings().text(SettingKeys.ENDPOINT);
     return endpoint == null ? "this node" : endpoint.replaceFirst("^https://", "");
@@ -119,9 +118,7 @@ final class AgentSettings {
   }
 
   /**
-   * Returns the settings to keep. Settings that don't depend on the repository are always kept. The
-   * git settings are kept if the repository is the same, and may come from another cluster that
-   * follows it.
+   * Returns the settings to keep. Settings that don't depend on the repository are always kept. The git settings are only kept if the repository hasn't changed; they may also be copied from another cluster that follows the same repository.
    */
   private Map<SettingKey, String> before(@Nullable String url) throws IOException {
     var before = new HashMap<SettingKey, String>();
@@ -147,7 +144,7 @@ final class AgentSettings {
         && (same ? own || ofRepository : own && !ofRepository && !key.equals(GitKeys.FOLDER));
   }
 
-  /** Writes a draft with changed values. */
+  /** Writes a draft of the settings that contains the changed values. */
   Path changed(Map<SettingKey, String> values) throws IOException {
     String text = Files.readString(file);
     for (var one : values.entrySet()) {

@@ -12,9 +12,7 @@ public final class GitopsCommands {
         CommandEntry.of(
             "gitops enable",
             "apply commits from a repository",
-            "Shows what the newest commit would change and asks for confirmation. From then on, PIVM applies"
-                + " each new commit within the safety rails. Changes that need approval wait for"
-                + " pivm approve. For ssh, PIVM creates a key and shows it.",
+            "Shows what the newest commit would change and asks for confirmation. From then on, PIVM applies each new commit, subject to the safety rails. Changes that need approval wait until you run pivm approve. If the repository uses ssh, PIVM creates a deploy key and shows it.",
             GitopsEnableCommand::new,
             "pivm gitops enable git@git.example.org:infra/proxmox.git",
             "follow branch main",
@@ -23,7 +21,7 @@ public final class GitopsCommands {
             "read it over https",
             "pivm gitops enable git@git.example.org:infra/proxmox.git --name berlin --endpoint"
                 + " https://pve-berlin:8006 --token file:/root/berlin",
-            "another cluster, with its manifests in clusters/berlin"),
+            "add another cluster, whose manifests are in clusters/berlin"),
         CommandEntry.of(
             "serve",
             "a web page for the cluster: state, plans, approvals, runs",
@@ -45,7 +43,7 @@ public final class GitopsCommands {
         CommandEntry.of(
             "gitops run",
             "run the git agent (normally started as a service)",
-            "Checks the repository every minute, until stopped.",
+            "The agent checks the repository every minute until you stop it.",
             GitopsRunCommand::new,
             "pivm gitops run --once",
             "check once, then exit"),
@@ -59,7 +57,7 @@ public final class GitopsCommands {
         CommandEntry.of(
             "gitops propose",
             "propose a change to the manifests",
-            "Edits the newest manifests, shows the effect, and pushes the change as a new"
+            "Edits the manifests from the newest commit, shows the effect on the cluster, and pushes the change as a new"
                 + " branch. The cluster changes when the branch is merged.",
             GitopsProposeCommand::new,
             "pivm gitops propose web-1 memory=2048",
@@ -72,11 +70,11 @@ public final class GitopsCommands {
             "pivm gitops connect --forge-token file:/root/forge-token",
             "a token for Gitea, Forgejo, GitHub or GitLab",
             "pivm gitops connect",
-            "over ssh, with a key that PIVM creates and shows"),
+            "push over ssh, using a key that PIVM creates and shows you"),
         CommandEntry.of(
             "gitops update",
             "propose adding manual changes to git",
-            "Writes the actual state into the manifests; an undeclared guest gets an entry.",
+            "Writes the guests' current settings into the manifests, and adds an entry for any guest that isn't declared yet.",
             () -> new GitopsDriftAnswerCommand(true),
             "pivm gitops update web-1",
             "once the proposal is merged, git matches the cluster"),
@@ -102,7 +100,7 @@ public final class GitopsCommands {
             "pivm gitops resume",
             "continue with the newest commit",
             "pivm gitops resume 3f2a91c",
-            "apply it even if the branch was rewritten or now declares nothing"),
+            "apply this commit even if it rewrites history or declares no guests"),
         CommandEntry.of(
             "gitops disable",
             "stop applying commits",

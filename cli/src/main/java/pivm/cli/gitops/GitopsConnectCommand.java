@@ -33,7 +33,7 @@ public final class GitopsConnectCommand implements Command {
   @Override
   public void declare(CommandOptions options) {
     options
-        .value(TOKEN, "WHERE", "its API token: file:PATH or env:NAME")
+        .value(TOKEN, "WHERE", "API token of PIVM's account on the forge: file:PATH or env:NAME")
         .value("--forge", "URL", "the forge's address (default: https://HOST of the repository)")
         .connection();
   }
@@ -66,7 +66,7 @@ public final class GitopsConnectCommand implements Command {
     settings.take(draft);
     call.output().line("PIVM can create proposals in " + address.name() + " from now on.");
     if (delivery.forge() == null) {
-      call.say("It pushes them as branches; you open the pull requests yourself.");
+      call.say("PIVM pushes each proposal as a branch; you open the pull requests yourself.");
     }
     call.say("Next: pivm gitops propose GUEST memory=2048");
     return ExitCode.DONE;
@@ -93,7 +93,7 @@ public final class GitopsConnectCommand implements Command {
               ExitCode.FAILED,
               List.of(
                   "No supported forge responds at https://" + repository.address().host() + ".",
-                  "If its web interface has another address, add --forge https://HOST:PORT"),
+                  "If the forge's web interface is at a different address, add --forge https://HOST:PORT"),
               null);
         }
         delivery.check(foresight.newest());

@@ -54,7 +54,7 @@ public final class GitopsDisableCommand implements Command {
     }
     call.say(
         service
-            ? "Timers that apply manifests are off: pivm setup --enable-timers"
+            ? "The timers that apply manifests are disabled. To enable them: pivm setup --enable-timers"
             : "Next: pivm plan");
     return ExitCode.DONE;
   }

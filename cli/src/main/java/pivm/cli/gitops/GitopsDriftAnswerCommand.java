@@ -13,8 +13,7 @@ import pivm.gitops.proposal.GitProposals;
 import pivm.proxmox.TimeSource;
 
 /**
- * {@code pivm gitops update} and {@code pivm gitops ignore}: keep a manual change and update git to
- * match.
+ * {@code pivm gitops update} and {@code pivm gitops ignore}: accept a manual change by proposing a change to the manifests in git.
  */
 public final class GitopsDriftAnswerCommand implements Command {
   private final boolean updates;

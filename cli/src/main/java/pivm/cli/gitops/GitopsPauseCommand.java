@@ -81,7 +81,7 @@ public final class GitopsPauseCommand implements Command {
         .line(
             cluster.sentence(
                 "Commits are applied again"
-                    + (words.isEmpty() ? "." : ", starting with that one.")));
+                    + (words.isEmpty() ? "." : ", starting with the commit that you named.")));
     return ExitCode.DONE;
   }
 }

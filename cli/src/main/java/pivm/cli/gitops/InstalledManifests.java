@@ -19,9 +19,7 @@ import pivm.gitops.agent.RepositorySettings;
 import pivm.gitops.cluster.ManagedCluster;
 
 /**
- * The manifests that this machine's timers use. They are not updated while the cluster follows git,
- * so they must be replaced with those of the last applied commit before the timers are enabled
- * again.
+ * The manifests that this machine's timers use. These files aren't updated while the cluster follows git. Before the timers are enabled again, the files must therefore be replaced with the manifests from the last applied commit.
  */
 final class InstalledManifests {
   /**
@@ -44,8 +42,7 @@ final class InstalledManifests {
     } catch (PivmException unreadable) {
       return "warning: the manifests in "
           + installed
-          + " date from before this cluster followed git, and timers will read them. Compare"
-          + " them first: pivm plan";
+          + " date from before this cluster followed git, and the timers will use them. Compare them with the cluster first: pivm plan";
     }
     String name = "replaced-" + now.format(DateTimeFormatter.ofPattern("yyyyMMdd-HHmmss"));
     Path before = StateFolder.of(call.workspace()).resolve("gitops").resolve(name);
@@ -69,7 +66,7 @@ final class InstalledManifests {
         + " now has the manifests of commit "
         + applied.commit().title()
         + "."
-        + (replaced ? " Those from before: " + before : "");
+        + (replaced ? " The previous manifests are in " + before : "");
   }
 
   private static List<Path> files(Path tree, List<String> folders) throws IOException {

@@ -28,8 +28,7 @@ import pivm.gitops.proposal.GitProposals;
 import pivm.gitops.proposal.Proposals;
 
 /**
- * {@code pivm guest add} and {@code guest set}: edit the manifest and preserve the rest of its
- * text.
+ * {@code pivm guest add} and {@code guest set}: edit a guest's entry and leave the rest of the manifest unchanged.
  */
 public final class GuestAddCommand implements Command {
   public static final String FIELDS =
@@ -56,7 +55,7 @@ public final class GuestAddCommand implements Command {
         .value(
             "--like",
             "GUEST",
-            "create the guest now, copying the sizes, networks, setup and keys of a declared guest")
+            "create the guest now, copying the sizes, networks, setup and ssh keys of a declared guest")
         .flag("--vm", "with --image: create a VM instead of a container");
     ApplyFlow.declare(options).manifest();
   }

@@ -25,8 +25,7 @@ import pivm.engine.rails.Actor;
 import pivm.engine.report.PrintableText;
 
 /**
- * {@code pivm guest approve GUEST}: allows PIVM, now and in future, to remove parts of a declared
- * key's current value if the guest's entry doesn't list them.
+ * {@code pivm guest approve GUEST}: lets PIVM manage the entire value of each declared config key. From then on, PIVM removes any part of such a value that the guest's entry doesn't list.
  */
 public final class GuestApproveCommand implements Command {
   private final FollowedCluster followed;

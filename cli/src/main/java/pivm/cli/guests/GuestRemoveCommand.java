@@ -62,8 +62,7 @@ public final class GuestRemoveCommand implements Command {
   }
 
   /**
-   * If the guest is declared in git, it is removed after the change has been merged and the data
-   * loss approved.
+   * If the guest is declared in git, it is only destroyed after the proposal has been merged and a person has approved the data loss.
    */
   private static ExitCode propose(CommandCall call, GitProposals git, int vmid, boolean gone)
       throws InterruptedException {
@@ -73,7 +72,7 @@ public final class GuestRemoveCommand implements Command {
             : new ManifestChange.SetFields(vmid, List.of("state=absent"));
     call.say(
         gone
-            ? "Guest " + vmid + " no longer exists. A proposal in git removes its entry:"
+            ? "Guest " + vmid + " no longer exists. The removal of its entry is proposed as a change to the repository:"
             : "Guest "
                 + vmid
                 + " is declared in git, so its removal is proposed as a change to the repository:");
@@ -88,7 +87,7 @@ public final class GuestRemoveCommand implements Command {
   }
 
   /**
-   * Returns true if the guest doesn't exist. Users who can't see all guests can't be sure of this.
+   * Returns true if the guest doesn't exist. This can only be determined if the user is allowed to see all guests.
    */
   private static boolean isGone(ClusterManager manager, int vmid) {
     Inventory seen =
@@ -97,7 +96,7 @@ public final class GuestRemoveCommand implements Command {
       return false;
     }
     VisibilityNote.demand(
-        seen, manager.connection().user(), "It is unknown whether " + vmid + " exists");
+        seen, manager.connection().user(), "PIVM can't tell whether " + vmid + " exists");
     return true;
   }
 

@@ -53,7 +53,7 @@ public final class GuestSetCommand implements Command {
     options
         .parameters("GUEST FIELD=VALUE", 1, Integer.MAX_VALUE, GuestAddCommand.FIELDS)
         .value(REFRESH, "FIELD", "apply a changed secret, such as cloud_init.password")
-        .flag(DIRECT, "change a guest once, without a manifest");
+        .flag(DIRECT, "make a one-time change to a guest that isn't in a manifest");
     ApplyFlow.declare(options).manifest();
   }
 
@@ -118,7 +118,7 @@ public final class GuestSetCommand implements Command {
           ExitCode.FAILED,
           List.of(
               guest.subject() + ": " + field + " was set when the container was created.",
-              "Proxmox VE can't change it; change it inside the guest: pivm guest console "
+              "Proxmox VE can't change it afterwards, so change it inside the guest: pivm guest console "
                   + guest.vmid()),
           null);
     }
@@ -154,7 +154,7 @@ public final class GuestSetCommand implements Command {
               "Guest "
                   + vmid
                   + " is declared in git, so a change that is not in its entry would be reverted.",
-              "Leave out " + DIRECT + " to propose it."),
+              "Leave out " + DIRECT + " to propose the change in git."),
           null);
     }
     if (declaring != null) {

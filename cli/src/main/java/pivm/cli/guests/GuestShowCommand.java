@@ -101,8 +101,7 @@ public final class GuestShowCommand implements Command {
   }
 
   /**
-   * Requests the guest's snapshots and the list of storages on its node that could hold backups of
-   * the guest.
+   * Requests the guest's snapshots, and the storages on the guest's node that could hold its backups.
    */
   private static PlanningNeeds needs(ObservedGuest guest, Inventory seen) {
     var storages = new TreeSet<String>();
@@ -211,7 +210,7 @@ public final class GuestShowCommand implements Command {
       DiskGrowth.all(guest, load, set).forEach(line -> output.line("          " + line));
       if (declared && load.full().stream().anyMatch(one -> DiskGrowth.of(guest, one).byAgent())) {
         output.line(
-            "          Or let PIVM do it when the disk grows: pivm apply"
+            "          Or let PIVM enlarge the file system along with the disk: pivm apply"
                 + " --grow-filesystems "
                 + guest.vmid());
       }

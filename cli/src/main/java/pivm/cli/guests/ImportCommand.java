@@ -61,7 +61,7 @@ public final class ImportCommand implements Command {
             "GUEST|KIND",
             0,
             Integer.MAX_VALUE,
-            "guests or kinds to import or update (default: all guests that aren't in a manifest)")
+            "guests or kinds of resources to import or update (default: all guests that aren't in a manifest)")
         .flag(
             ObjectsImport.ALL,
             "also import "
@@ -287,8 +287,7 @@ public final class ImportCommand implements Command {
   }
 
   /**
-   * Records that the imported entries are complete. If this fails, and a value is later deleted
-   * from an entry, the next plan asks before removing that value from the guest.
+   * Records that the imported entries describe their guests completely. Without this record, deleting a value from an entry makes the next plan ask before it removes the value from the guest.
    */
   private static void remember(CommandCall call, Store store, GuestAdoption adoption) {
     try {

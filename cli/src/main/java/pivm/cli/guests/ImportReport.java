@@ -10,7 +10,7 @@ import pivm.engine.kinds.guest.adopt.EntryUpdate;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.proxmox.json.Json;
 
-/** The JSON output of an import: a single object for all variants of the command. */
+/** The JSON output of an import. Every variant of the command prints a single JSON object. */
 final class ImportReport {
   private @Nullable Path manifest;
   private final List<Json> imported = new ArrayList<>();

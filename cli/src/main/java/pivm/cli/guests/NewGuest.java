@@ -162,8 +162,7 @@ final class NewGuest {
   }
 
   /**
-   * If the image isn't on any storage, it is added to the manifests too, so that it is downloaded
-   * in the same run.
+   * If no storage has the image yet, declare the image too, so that the same run downloads it.
    */
   private List<ManifestChange> changes(Workspace site, int vmid, FoundImage image)
       throws IOException {
@@ -184,7 +183,7 @@ final class NewGuest {
             ? "Its manifest entry was removed too."
             : "warning: "
                 + call.shell().relative(left.getFirst())
-                + " has been edited since and still declares it");
+                + " has been edited in the meantime and still declares the guest");
   }
 
   private static Inventory seen(ClusterManager manager) {
@@ -241,8 +240,7 @@ final class NewGuest {
     if (container && key != null && !defaults.contains("ssh_keys")) {
       entry.put("ssh_keys", key);
     }
-    // Nesting is also the default in Proxmox's web interface. Without it, systemd delays each login
-    // by 25 seconds. In a privileged container, only root may enable it.
+    // Proxmox's web interface also enables nesting by default. Without nesting, systemd delays each login by 25 seconds. Only root may enable nesting for a privileged container.
     if (container
         && !defaults.contains("options.features")
         && !defaults.contains("options.unprivileged")) {

@@ -84,7 +84,7 @@ record ObjectsImport(CommandCall call, List<ClusterCollection> named, List<Strin
         .flatMap(entry -> entry.members().values().stream())
         .anyMatch(Json.Obj.class::isInstance)) {
       call.say(
-          "note: secrets are written as references. PIVM only reads them when it re-creates an object or changes its user.");
+          "note: secrets are written as references. PIVM only reads a secret when it re-creates the object or changes the object's user name.");
     }
     return found.unread().isEmpty() ? ExitCode.DONE : ExitCode.PARTLY_DONE;
   }

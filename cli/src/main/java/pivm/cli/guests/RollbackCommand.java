@@ -13,8 +13,7 @@ import pivm.engine.manager.Request;
 import pivm.engine.rails.Hold;
 
 /**
- * {@code pivm rollback}: rolls a guest back to a snapshot, and then keeps the guest on hold until
- * the hold is released.
+ * {@code pivm rollback}: rolls a guest back to a snapshot, and then puts the guest on hold.
  */
 public final class RollbackCommand implements Command {
   private final FollowedCluster followed;

@@ -23,7 +23,7 @@ import pivm.engine.workspace.StateFolder;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.ProxmoxException;
 
-/** {@code pivm doctor}: checks the requirements for plans, runs and timers. */
+/** {@code pivm doctor}: checks that everything needed for plans, runs and timers is in place. */
 public final class DoctorCommand implements Command {
   private static final long LEAST_SPACE = 200L << 20;
 
@@ -38,7 +38,7 @@ public final class DoctorCommand implements Command {
   public ExitCode run(CommandCall call) throws IOException {
     report.fine("pivm", CommandCall.version() + ", Java " + Runtime.version());
     manifests(call);
-    // If the settings can't be read, this command fails like any other.
+    // If the settings can't be read, this command fails in the same way as every other command.
     call.settings();
     try {
       state(StateFolder.of(call.workspace()));

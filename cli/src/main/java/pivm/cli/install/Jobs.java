@@ -41,7 +41,7 @@ public final class Jobs {
   }
 
   /**
-   * Returns the jobs of a machine on which PIVM is or will be installed.
+   * Returns the scheduled jobs for a machine on which PIVM is installed or is about to be installed.
    *
    * @throws PivmException if a schedule is invalid
    */

@@ -50,7 +50,7 @@ public record Machine(
     return unchecked(call);
   }
 
-  /** Returns the machine without requiring more than read-only access. */
+  /** Returns the machine for read-only use, which doesn't require root. */
   public static Machine unchecked(CommandCall call) throws IOException {
     String root = call.parsed().given("--root");
     Settings settings = call.settings();
@@ -69,7 +69,7 @@ public record Machine(
         node(call, root));
   }
 
-  /** Returns true if set-up has run on this machine and the user can read the set-up record. */
+  /** Returns true if {@code pivm setup} has been run on this machine and the user can read the setup record. */
   public static boolean isSetUp(CommandCall call) {
     return Files.isReadable(StateFolder.of(call.workspace()).resolve(SetupRecord.FILE));
   }
@@ -122,8 +122,7 @@ public record Machine(
   }
 
   /**
-   * With {@code --root}, only an explicitly named node is used, not the one on which this command
-   * runs.
+   * With {@code --root}, don't use the node that this command runs on; only use a node that the user has named explicitly.
    */
   private static @Nullable NodeAccess node(CommandCall call, @Nullable String root) {
     String pmxcfs = call.settings().text(SettingKeys.PMXCFS);

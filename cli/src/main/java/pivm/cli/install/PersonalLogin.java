@@ -54,7 +54,7 @@ final class PersonalLogin {
                   + " it)."),
           null);
     }
-    // A valid ticket is accepted as a password, so password and code are sent only once.
+    // Proxmox accepts a valid ticket in place of the password, so the password and the one-time code only have to be sent once.
     String ticket;
     try (var door = new HttpsProxmox(HttpsSettings.of(nodes, login("")))) {
       ticket = ticket(door);

@@ -94,8 +94,7 @@ final class PurgePreflight {
   }
 
   /**
-   * Lists the files with their sizes and times. Omits the lock and the set-up record, which change
-   * with every call.
+   * Lists the files with their sizes and times. Omits the lock file and the setup record, because they change each time the command runs.
    */
   private List<String> files(Path folder) throws IOException {
     if (!Files.isDirectory(folder)) {
@@ -125,7 +124,7 @@ final class PurgePreflight {
     return digest.hex(4);
   }
 
-  /** Asks the user to type the folder's name, or accepts the ID from an earlier call. */
+  /** Asks the user to type the folder's name, or accepts the confirmation ID that the command printed earlier. */
   boolean confirmed(CommandCall call) throws IOException {
     String id = id();
     String given = call.parsed().text("--confirm");

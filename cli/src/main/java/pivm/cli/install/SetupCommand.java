@@ -108,7 +108,7 @@ public final class SetupCommand implements Command {
     return ExitCode.DONE;
   }
 
-  /** Updates the installation after the package has replaced an earlier version. */
+  /** Updates the installation after a package upgrade. */
   private static ExitCode upgrade(CommandCall call, Machine machine, SetupParts parts)
       throws IOException {
     var installer = new PartInstaller(machine.made());

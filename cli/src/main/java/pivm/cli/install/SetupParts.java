@@ -58,7 +58,7 @@ final class SetupParts {
   }
 
   /**
-   * Returns all parts, except the timers of jobs that change something.
+   * Returns all parts of the installation, except the timers that make changes.
    *
    * @param storage storage for the disks of new guests; null for no default
    */
@@ -109,7 +109,7 @@ final class SetupParts {
     return named == null ? call.settings().text(SettingKeys.REPO_URL) : named;
   }
 
-  /** Returns the timers of jobs that change something. */
+  /** Returns the timers whose jobs make changes to the cluster. */
   List<TimerPart> changingTimers() {
     return jobs.stream().filter(ScheduledJob::changes).map(this::timer).toList();
   }
@@ -125,7 +125,7 @@ final class SetupParts {
   }
 
   /**
-   * Returns the web page's address, as given in this call or in the previous set-up; null if the
+   * Returns the web page's address, from the command line or from the previous setup; null if the
    * page is disabled.
    */
   private @Nullable String address() throws IOException {
@@ -196,7 +196,7 @@ final class SetupParts {
     settings(root, node, parts);
   }
 
-  /** Returns a value from the previous set-up, which is kept unless a new one is given. */
+  /** Returns a value from the previous setup. That value stays in effect unless the user gives a new one. */
   private String recorded(
       String what, Function<SetupRecord.Entry, String> which, String otherwise) {
     return machine.made().entries().stream()

@@ -23,15 +23,14 @@ import pivm.engine.store.FileStores;
 import pivm.engine.store.Store;
 
 /**
- * {@code pivm uninstall}: removes the objects that are listed in the set-up record as created by
- * set-up.
+ * {@code pivm uninstall}: removes everything that {@code pivm setup} created, according to the setup record.
  */
 public final class UninstallCommand implements Command {
 
   @Override
   public void declare(CommandOptions options) {
     options
-        .flag("--purge", "also remove manifests, history and logs, after asking")
+        .flag("--purge", "also remove manifests, history and logs; asks for confirmation first")
         .value("--confirm", "ID", "the id printed by --purge");
     Machine.declare(options);
   }

@@ -19,7 +19,7 @@ public final class ManifestCommands {
         CommandEntry.of(
             "import",
             "write existing guests into the manifest",
-            "Changes nothing on Proxmox; the next plan shows no differences.",
+            "An import doesn't change anything in Proxmox. Afterwards, the plan shows no differences.",
             () -> new ImportCommand(followed),
             "pivm import",
             "all guests that aren't in a manifest",
@@ -63,7 +63,7 @@ public final class ManifestCommands {
         CommandEntry.of(
             "secret init",
             "create the key for encrypted secrets",
-            "Run it once per cluster, on the machine where PIVM runs.",
+            "Run this command once per cluster, on the machine where PIVM runs.",
             SecretInitCommand::new,
             "pivm secret init",
             "also prints a second key to keep offline"),

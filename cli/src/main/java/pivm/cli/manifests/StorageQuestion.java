@@ -46,7 +46,7 @@ public final class StorageQuestion {
     if (good.isEmpty()) {
       call.say(
           "note: no storage in this cluster supports thin provisioning and snapshots for"
-              + " both VMs and containers, so none is suggested for defaults.storage");
+              + " both VMs and containers, so PIVM can't suggest a value for defaults.storage");
       return null;
     }
     String suggested = good.getFirst();
@@ -89,7 +89,7 @@ public final class StorageQuestion {
     return named;
   }
 
-  /** Returns null if no cluster is configured; the folder can be created anyway. */
+  /** Returns null if no cluster is configured, since the manifest folder can be created without one. */
   private @Nullable Inventory cluster() {
     if (call.settings().text(SettingKeys.ENDPOINT) == null
         && call.settings().text(SettingKeys.PMXCFS) == null

@@ -24,7 +24,7 @@ import pivm.engine.report.BackupText;
 import pivm.engine.report.TextTable;
 import pivm.proxmox.json.Json;
 
-/** {@code pivm backups}: shows the last backup of each guest, and guests without a recent one. */
+/** {@code pivm backups}: shows each guest's last backup, and points out guests that have no recent backup. */
 public final class BackupsCommand implements Command {
 
   @Override

@@ -19,7 +19,7 @@ final class ClusterShutdownCommand implements Command {
         .flag("--dry-run", "only show the order and the expected duration")
         .flag(
             "--unattended",
-            "for UPS software: asks no questions, stops other runs and needs no quorum")
+            "for UPS software: don't ask for approval, stop any other run, and continue even without quorum")
         .value(
             "--timeout",
             "SECONDS",

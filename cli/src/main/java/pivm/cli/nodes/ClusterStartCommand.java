@@ -82,7 +82,7 @@ final class ClusterStartCommand implements Command {
     try {
       site = new FollowedRepository().working(call, _ -> List.of());
     } catch (PivmException | IOException unreadable) {
-      call.say("The manifests from git can't be read, so the ones in this folder are used.");
+      call.say("The manifests from git can't be read, so PIVM uses the manifests in this folder.");
       site = call.workspace();
     }
     return ClusterManager.open(site, call.caller());

@@ -11,8 +11,7 @@ public final class ImageCommands {
         CommandEntry.of(
             "images sync",
             "download declared images to the storages",
-            "Downloads ISO images, container templates and disk images. The node downloads them"
-                + " directly if possible; otherwise PIVM downloads, verifies and uploads them.",
+            "Downloads ISO images, container templates and disk images. If possible, the node downloads each image directly; otherwise PIVM downloads and verifies the image, then uploads it to the node.",
             ImagesSyncCommand::new,
             "pivm images sync",
             "download missing images, and delete obsolete ones if the manifest says so",
@@ -24,7 +23,7 @@ public final class ImageCommands {
             "",
             ImagesListCommand::new,
             "pivm images list",
-            "declared images, and those that PIVM downloaded earlier",
+            "list the declared images, and any images that PIVM downloaded earlier",
             "pivm images list --json",
             "for a program"));
   }

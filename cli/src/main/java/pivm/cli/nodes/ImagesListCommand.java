@@ -19,8 +19,7 @@ import pivm.engine.report.TextTable;
 import pivm.proxmox.json.Json;
 
 /**
- * {@code pivm images list}: shows declared and existing images, newer versions, and the guests that
- * use them.
+ * {@code pivm images list}: shows the declared and stored images, whether newer versions exist, and which guests use each image.
  */
 public final class ImagesListCommand implements Command {
 

@@ -35,7 +35,7 @@ public final class InspectionCommands {
         CommandEntry.of(
             "changes",
             "recent changes on the cluster, made by anyone",
-            "Reads the task lists of all nodes and the cluster log. When run as root on a node, it also reads the nodes' API logs, which include changes that start no task.",
+            "Reads the task lists of all nodes and the cluster log. When run as root on a node, it also reads the nodes' API logs, which also record changes that don't appear in the task lists.",
             ChangesCommand::new,
             "pivm changes --since 24h",
             "changes since yesterday",
@@ -44,7 +44,7 @@ public final class InspectionCommands {
         CommandEntry.of(
             "why",
             "who set a guest's value, and which commit declares it",
-            "Reads the manifest, its git history, PIVM's runs and Proxmox's records. Exits with 5"
+            "Looks in the manifest, its git history, PIVM's run history and Proxmox's logs. Exits with 5"
                 + " if something could not be looked up.",
             () -> new WhyCommand(new FollowedRepository()),
             "pivm why web-1 memory",
@@ -71,13 +71,12 @@ public final class InspectionCommands {
         CommandEntry.of(
             "backups",
             "the last backup of each guest, and guests without a recent one",
-            "Compares the backups on all storages with the cluster's backup jobs. A guest"
-                + " is overdue 12 hours after a missed scheduled backup. Templates are left out."
+            "Compares the backups on all storages with the cluster's backup jobs. A guest's backup counts as overdue 12 hours after it was scheduled to run. Templates are left out."
                 + " Exits with 2 if a guest has no current backup, or with 5 if something could"
                 + " not be checked.",
             BackupsCommand::new,
             "pivm backups",
-            "guests that need attention first",
+            "guests that need attention are listed first",
             "pivm backups --json",
             "for a monitoring system"),
         CommandEntry.of(
@@ -105,8 +104,7 @@ public final class InspectionCommands {
             "A node is at risk if it is offline, uses more than 80 % of its CPU or at"
                 + " least 90 % of its memory, has more than 80 % of its memory allocated, has failed"
                 + " services or needs a reboot. Other risks are a storage that is 90 % full, a"
-                + " task running for over 12 hours, and loss of quorum. The limits are set under"
-                + " health in variables.json. Exits with 2 if anything is at risk, or with 5 if"
+                + " task running for over 12 hours, and loss of quorum. You can change these limits in the health section of variables.json. Exits with 2 if anything is at risk, or with 5 if"
                 + " something could not be checked. Predicted outages affect the exit code only if you use --if-down or --power-cut. The code is then 2 if a guest would stay down or wouldn't fit on the remaining nodes, or if quorum would be lost.",
             HealthCommand::new,
             "pivm health",

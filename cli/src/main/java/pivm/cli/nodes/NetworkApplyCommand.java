@@ -36,7 +36,7 @@ final class NetworkApplyCommand implements Command {
         .flag(
             "--confirm-when-reachable",
             "confirm automatically once the node is reachable over a new connection")
-        .value("--seconds", "N", "seconds allowed for confirming the change (default 90)");
+        .value("--seconds", "N", "time limit for confirming the change, in seconds (default 90)");
     ApplyFlow.declare(options).manifest();
   }
 

@@ -12,7 +12,7 @@ public final class NetworkCommands {
         CommandEntry.of(
             "network plan",
             "show differences between node networks and the manifest",
-            "Changes nothing, and leaves nothing pending.",
+            "This command is read-only; it doesn't write any pending changes to the nodes.",
             NetworkPlanCommand::new,
             "pivm network plan",
             "compare the nodes with " + ResourceKinds.NETWORK.path(),
@@ -21,7 +21,7 @@ public final class NetworkCommands {
         CommandEntry.of(
             "network apply",
             "change node networks, with an automatic revert",
-            "The node reverts an unconfirmed change even if PIVM or the connection fails. Needs root on the node.",
+            "If you don't confirm the change, the node reverts it, even if PIVM crashes or the connection is lost. This command needs root access on the node.",
             NetworkApplyCommand::new,
             "pivm network apply",
             "afterwards, run pivm network confirm NODE on any node",
@@ -30,7 +30,7 @@ public final class NetworkCommands {
         CommandEntry.of(
             "network confirm",
             "confirm a changed network",
-            "Only works if the node is reachable over a new connection.",
+            "You can only confirm a change if the node is reachable over a new connection.",
             () -> new NetworkSettleCommand(true),
             "pivm network confirm pve-01",
             "keep the change on pve-01"),
@@ -40,7 +40,7 @@ public final class NetworkCommands {
             "An unconfirmed change is reverted immediately. Reverting a confirmed change needs approval, and the revert itself must then be confirmed.",
             () -> new NetworkSettleCommand(false),
             "pivm network rollback pve-01",
-            "without waiting for the timeout"));
+            "revert the change now, without waiting for the timeout"));
   }
 
   private NetworkCommands() {}

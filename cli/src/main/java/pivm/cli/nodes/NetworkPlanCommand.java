@@ -18,8 +18,7 @@ import pivm.engine.model.plan.NetworkOperation;
 import pivm.engine.model.plan.Step;
 
 /**
- * {@code pivm network plan}: shows and checks the differences, including those in the interfaces
- * file.
+ * {@code pivm network plan}: shows how the nodes' networks differ from the manifest, and checks the changes against the safety rails. It can also show the changes to the interfaces file.
  */
 final class NetworkPlanCommand implements Command {
 
@@ -29,10 +28,10 @@ final class NetworkPlanCommand implements Command {
         .flag("--diff", "also show changes to /etc/network/interfaces")
         .flag(
             "--detailed-exitcode",
-            "exit with 2 if there are differences, 3 if a safety rail blocks, 5 if something"
+            "exit with 2 if there are differences, 3 if a safety rail blocks the plan, 5 if something"
                 + " can't be read")
-        .flag("--commands", "also print the equivalent commands for a node")
-        .value("--seconds", "N", "seconds allowed for confirming the change (default 90)")
+        .flag("--commands", "also print the equivalent Proxmox commands")
+        .value("--seconds", "N", "time limit for confirming the change, in seconds (default 90)")
         .connection()
         .manifest();
   }

@@ -41,7 +41,7 @@ final class NetworkSettleCommand implements Command {
         .value(
             "--seconds",
             "N",
-            "when reverting a confirmed change: seconds allowed for confirming the revert");
+            "when reverting a confirmed change: time limit for confirming the revert, in seconds");
     ApplyFlow.declare(options);
   }
 
@@ -130,7 +130,7 @@ final class NetworkSettleCommand implements Command {
                   + " was not confirmed: the node can't be reached over a new connection: "
                   + problem
                   + ".",
-              "It reverts automatically when the time is up."),
+              "The node reverts the change automatically when the time is up."),
           null);
     }
     parts.back().confirm(node, id);

@@ -30,8 +30,7 @@ import pivm.engine.report.TextTable;
 import pivm.proxmox.json.Json;
 
 /**
- * {@code pivm nodes}: shows the memory available for guests on each node, calculated in the same
- * way as the memory safety rail does.
+ * {@code pivm nodes}: shows the memory available for guests on each node. It uses the same calculation as the safety rail for memory.
  */
 public final class NodesCommand implements Command {
   /** The width of the bar; each cell represents 4 % of a node's memory. */

@@ -24,7 +24,7 @@ record OutageOutput(CommandCall call, OutageForecast forecast) {
     return table.build();
   }
 
-  /** Returns the command that explains the first harmful outage; null if there is none. */
+  /** Returns the command that shows the details of the first outage that would cause problems; null if no outage would. */
   @Nullable String next() {
     return forecast.all().stream()
         .filter(outage -> outage.harmful() || outage.uncertain())
@@ -49,7 +49,7 @@ record OutageOutput(CommandCall call, OutageForecast forecast) {
   }
 
   /**
-   * Shows one outage, guest by guest.
+   * Shows how one outage would affect each guest.
    *
    * @param node null for the power cut
    */

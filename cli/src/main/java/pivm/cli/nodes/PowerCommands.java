@@ -10,8 +10,8 @@ public final class PowerCommands {
         CommandEntry.of(
             "cluster shutdown",
             "shut down all guests in order, then the nodes",
-            "Disarms HA and sets Ceph's noout. Guests shut down before the guests they"
-                + " depend on, and the node that PIVM uses shuts down last. To undo it all, run pivm"
+            "Also disarms HA and sets Ceph's noout flag. Guests shut down before the guests they"
+                + " depend on, and the node that PIVM is connected to shuts down last. To bring the cluster back, run pivm"
                 + " cluster start.",
             ClusterShutdownCommand::new,
             "pivm cluster shutdown --dry-run",
@@ -21,8 +21,8 @@ public final class PowerCommands {
         CommandEntry.of(
             "cluster start",
             "start the guests after a shutdown, and arm HA",
-            "Run it after switching the nodes on. It waits for the nodes and for Ceph, then starts"
-                + " the guests that were running before. Does nothing if there was no shutdown.",
+            "Run this command after switching the nodes on. It waits for the nodes and for Ceph, then starts"
+                + " the guests that were running before. If PIVM didn't shut the cluster down, the command does nothing.",
             ClusterStartCommand::new,
             "pivm cluster start --yes",
             "this can also be run every time a node boots"));

@@ -198,7 +198,7 @@ public final class StatusCommand implements Command {
   }
 
   /**
-   * Evaluates only the cluster's resource list, which is fast; {@code pivm health} also queries the
+   * For speed, this only evaluates the cluster's resource list; {@code pivm health} also queries the
    * nodes.
    */
   private static ClusterHealth health(CommandCall call, Inventory seen) {

@@ -83,7 +83,7 @@ final class StatusRows {
     }
   }
 
-  /** Adds the number of guests in each state, unless all are in sync. */
+  /** Adds the number of guests in each state, unless all guests are in sync. */
   void states(PlanReport report, int declared) {
     SequencedMap<GuestState, List<String>> states = GuestStates.names(report, screen.dates());
     int others = 0;

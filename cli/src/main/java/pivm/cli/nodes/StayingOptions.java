@@ -21,7 +21,7 @@ final class StayingOptions {
         .values(
             "--shutdown",
             "GUEST",
-            "shut this guest down until its node is back, instead of moving it")
+            "shut this guest down instead of moving it, and start it again when its node is back")
         .values("--stay", "GUEST", "leave this guest running where it is");
   }
 
@@ -49,8 +49,7 @@ final class StayingOptions {
   }
 
   /**
-   * Asks about each guest. Once the user refuses, the remaining guests stay undecided, which blocks
-   * the plan.
+   * Asks what to do with each guest. If the user answers "refuse", the remaining guests are left undecided, so the plan is blocked.
    */
   static StayingGuests ask(CommandCall call, StayingGuests given, List<Evacuation.Fate> undecided) {
     var prompt = new Prompt(call);

@@ -12,9 +12,7 @@ public final class UpdateCommands {
         CommandEntry.of(
             "update all",
             "update containers, VMs and nodes in one run",
-            "Run as root on a node. Asks all questions first, then updates the guests and"
-                + " the nodes. A container that restarts to move off its node isn't restarted"
-                + " again for its package updates.",
+            "Run as root on a node. PIVM asks for all approvals at the start, then updates the guests and the nodes. If a container restarts anyway because it moves off its node, it isn't restarted a second time for its package updates.",
             UpdateAllCommand::new,
             "pivm update all --dry-run",
             "show what would be done",
@@ -39,8 +37,7 @@ public final class UpdateCommands {
         CommandEntry.of(
             "update vms",
             "update the packages in Linux VMs, each after a snapshot",
-            "The updates run through the guest agent, so an API token is enough. VMs of a group are"
-                + " updated one at a time. Windows isn't supported. The settings are the same as"
+            "The updates run through the guest agent, so an API token is enough. VMs in the same group are updated one at a time. Windows isn't supported. The settings are the same as"
                 + " for containers.",
             () -> new UpdateGuestsCommand(GuestType.QEMU),
             "pivm update vms",
@@ -52,13 +49,12 @@ public final class UpdateCommands {
         CommandEntry.of(
             "update hosts",
             "update the nodes, one at a time",
-            "Run as root on a node. Continues with the next node when the previous one is"
-                + " healthy again. Archives each node's configuration first. Moves guests and restarts the node only if the upgrade requires it.",
+            "Run as root on a node. PIVM archives each node's configuration before upgrading it, and waits until the node is healthy again before starting on the next one. It only moves guests and restarts a node if the upgrade requires a restart.",
             UpdateHostsCommand::new,
             "pivm update hosts --dry-run",
             "available updates for every node, with security fixes marked",
             "pivm update hosts",
-            "all nodes, this one last",
+            "update all nodes, finishing with the one that PIVM runs on",
             "pivm update hosts pve-02",
             "only that node"),
         CommandEntry.of(
@@ -68,13 +64,13 @@ public final class UpdateCommands {
                 + " maintenance ends, no guest is placed or started on that node. If the command is interrupted, run it again.",
             NodeMaintenanceCommand::new,
             "pivm node maintenance pve-2 --dry-run",
-            "where each guest goes, and how long it takes",
+            "show where each guest would go, and how long the moves would take",
             "pivm node maintenance pve-2 --reason \"new memory\"",
             "empty the node",
             "pivm node maintenance pve-2 --shutdown 102",
             "102 can't move, so it is shut down until the node is back",
             "pivm node maintenance pve-2 --end",
-            "the same guests move back"));
+            "move the guests back to the node"));
   }
 
   private UpdateCommands() {}

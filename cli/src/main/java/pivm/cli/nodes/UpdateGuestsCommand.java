@@ -32,7 +32,7 @@ import pivm.proxmox.TimeSource;
 import pivm.proxmox.json.Json;
 
 /**
- * {@code pivm update containers} and {@code vms}: install updates in guests, each after a snapshot.
+ * {@code pivm update containers} and {@code vms}: take a snapshot of each guest, then install its package updates.
  */
 public final class UpdateGuestsCommand implements Command {
   private final GuestType type;
@@ -48,7 +48,7 @@ public final class UpdateGuestsCommand implements Command {
             "GUEST",
             0,
             Integer.MAX_VALUE,
-            "VMIDs, ranges, names, tag:NAME or pool:NAME (default: all that the manifest selects)")
+            "VMIDs, ranges, names, tag:NAME or pool:NAME (default: all guests that the manifest selects)")
         .flag("--dry-run", "only show the plan and the results of the safety rails")
         .value("--updates", "FILE", "another manifest for " + noun() + " updates")
         .flag("--last", "only show each " + noun() + "'s last result");

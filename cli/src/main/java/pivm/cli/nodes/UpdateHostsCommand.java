@@ -36,7 +36,7 @@ public final class UpdateHostsCommand implements Command {
     options
         .parameters("NODE", 0, Integer.MAX_VALUE, "the nodes to update (default: all)")
         .flag("--dry-run", "only show the packages, the plan and the results of the safety rails")
-        .value("--updates", "FILE", "another manifest for node updates")
+        .value("--updates", "FILE", "use a different manifest for node updates")
         .flag("--continue", "continue an update that was interrupted by a restart of this node")
         .flag("--last", "only show each node's last result");
     ApplyFlow.declare(StayingOptions.declare(options)).manifest();

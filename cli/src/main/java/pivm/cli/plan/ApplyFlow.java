@@ -60,7 +60,7 @@ public final class ApplyFlow implements ApplyClient {
     this.request = request;
   }
 
-  /** Declares the options of all commands that make changes. */
+  /** Declares the options shared by all commands that make changes. */
   public static CommandOptions declare(CommandOptions options) {
     return options
         .values("--confirm", "ID", "approve a change by giving the id that an earlier run printed")
@@ -75,7 +75,7 @@ public final class ApplyFlow implements ApplyClient {
             "skip blocked changes without asking; exits with 5 if any were skipped")
         .flag("--atomic", "apply all changes or none")
         .value("--parallel", "N", "number of steps to run in parallel on a node (default 4)")
-        .flag("--commands", "also print the equivalent commands for a node")
+        .flag("--commands", "also print the equivalent Proxmox commands")
         .connection();
   }
 
@@ -104,7 +104,7 @@ public final class ApplyFlow implements ApplyClient {
     return this;
   }
 
-  /** Omits the result after a successful run, because the command prints it. */
+  /** Doesn't print the result of a successful run, because the calling command prints its own. */
   public ApplyFlow untoldWhenDone() {
     tells = false;
     return this;
@@ -239,7 +239,7 @@ public final class ApplyFlow implements ApplyClient {
           List.of(
               "The saved plan "
                   + awaited
-                  + " is out of date: manifests or guests have changed, and it would now be plan "
+                  + " is out of date: manifests or guests have changed, and the current plan is "
                   + id
                   + ". Nothing was changed.",
               "To plan again: pivm plan"),

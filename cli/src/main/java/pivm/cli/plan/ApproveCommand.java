@@ -198,7 +198,7 @@ public final class ApproveCommand implements Command {
     manager.approvals().approve(proposal, answers);
     call.output()
         .line(
-            "Approved for the next apply within 7 days, as long as that apply makes no other changes and loses no other data.");
+            "Approved for the next apply within 7 days, provided that the changes and any data loss stay the same as shown here.");
     return ExitCode.DONE;
   }
 
@@ -245,7 +245,7 @@ public final class ApproveCommand implements Command {
         proposal.settled().forEach(one -> call.output().line(PrintableText.line(one) + "."));
       }
       draft.lines().forEach(line -> call.output().line("  " + PrintableText.line(line)));
-      // They contain commands to copy, which must not be wrapped.
+      // These lines contain commands that the user may copy, so they must not be wrapped.
       PlanNotes.of(draft).forEach(note -> call.output().text(note + "\n"));
       List<String> lasting = ApprovalNeed.consents(kept.resolved());
       lasting.forEach(one -> call.output().line("Permanent settings: " + PrintableText.line(one)));

@@ -23,7 +23,7 @@ import pivm.engine.run.history.History;
 import pivm.engine.run.history.Run;
 import pivm.proxmox.json.Json;
 
-/** {@code pivm changes}: lists all changes on the cluster, declared or not. */
+/** {@code pivm changes}: lists all recent changes on the cluster, whether or not the affected objects are in a manifest. */
 public final class ChangesCommand implements Command {
   private static final String SINCE = "--since";
 
@@ -33,7 +33,7 @@ public final class ChangesCommand implements Command {
         .parameters(
             "GUEST", 0, Integer.MAX_VALUE, "only show these guests: VMIDs, ranges, names, tag:NAME")
         .value(SINCE, "TIME", "24h (default), 7d, or a day such as 2026-12-17")
-        .value("--by", "USER", "only changes by this user, including API tokens")
+        .value("--by", "USER", "only show changes made by this user or by the user's API tokens")
         .flag("--others", "leave out PIVM's own changes")
         .allClusters()
         .connection();

@@ -43,8 +43,7 @@ public final class DriftCommand implements Command {
   }
 
   /**
-   * The fields whose values have the same format in manifests and in Proxmox, mapped to their names
-   * in manifests.
+   * Maps a field to its name in the manifests. Only contains fields whose values have the same format in manifests and in Proxmox.
    */
   private static final Map<String, String> SETTABLE =
       Map.of("memory", "memory", "swap", "swap", "cores", "cores", "power", "state");
@@ -271,7 +270,7 @@ public final class DriftCommand implements Command {
         "\nReset to git   " + reset + "\nUpdate git     " + update + "\nIgnore         " + ignore);
   }
 
-  /** Programs depend on the format and the column titles. */
+  /** Other programs parse this output, so the format and the column titles must not change. */
   private static TextTable forPrograms(Plan plan) {
     TextTable.Builder table = TextTable.of("Guest", "Node", "Field", "Is", "Declared", "Effect");
     plan.changes().forEach(change -> rows(change, table));

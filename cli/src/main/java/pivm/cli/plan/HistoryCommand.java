@@ -21,7 +21,7 @@ import pivm.engine.run.history.JournalRecord;
 import pivm.engine.run.history.Run;
 import pivm.proxmox.json.Json;
 
-/** {@code pivm history}: lists past runs, or the steps of one. */
+/** {@code pivm history}: lists past runs, or the steps of a single run. */
 public final class HistoryCommand implements Command {
 
   private static final int SHORTEST_ID = 4;
@@ -164,7 +164,7 @@ public final class HistoryCommand implements Command {
     return start == null ? run.id() : call.output().dates().moment(start.at()) + " by " + by(start);
   }
 
-  /** Describes a run by its time and changes. */
+  /** Describes when a run took place and what it changed. */
   public static String told(CommandCall call, Run run) {
     JournalRecord.RunStarted start = run.started();
     String what = CompletedWork.of(run, changes(run, null));

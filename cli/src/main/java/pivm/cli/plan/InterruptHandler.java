@@ -21,8 +21,7 @@ final class InterruptHandler implements AutoCloseable {
     hook =
         Thread.ofPlatform()
             .unstarted(() -> {
-              // Install the handler before announcing it, so that no signal is lost.
-              // Java itself would keep waiting for this hook.
+              // Install the handler for the second Ctrl-C before telling the user about it, so that no signal is lost. Without the handler, Java would keep waiting for this shutdown hook.
               CtrlC.runs(() -> Runtime.getRuntime().halt(CtrlC.EXIT_CODE));
               told.run();
               stop.ask();

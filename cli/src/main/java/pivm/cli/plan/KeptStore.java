@@ -21,8 +21,7 @@ import pivm.proxmox.ProxmoxException;
 public record KeptStore(Store store, ExitCode end) {
 
   /**
-   * If the cluster is unreachable, falls back to the only cluster that has stored data and prints a
-   * message.
+   * If the cluster is unreachable and only one cluster has stored data, this method uses that data and tells the user.
    *
    * @throws PivmException if several clusters have stored data
    */

@@ -13,7 +13,7 @@ public final class MannerOptions {
   public static void declare(CommandOptions options) {
     options.flag(
         ONE_BY_ONE,
-        "change one guest at a time; stop at the first one that isn't healthy afterwards");
+        "change one guest at a time; stop if a guest isn't healthy after its change");
   }
 
   /** Declares the options for applying manifests. */

@@ -36,12 +36,12 @@ public final class PlanCommand implements Command {
             "GUEST|KIND", 0, Integer.MAX_VALUE, SelectedResources.EXAMPLES + "; default: all")
         .flag(
             "--detailed-exitcode",
-            "exit with 2 if there are differences, 3 if a safety rail blocks, 5 if something"
+            "exit with 2 if there are differences, 3 if a safety rail blocks the plan, 5 if something"
                 + " can't be read")
-        .flag("--commands", "also print the equivalent commands for a node")
+        .flag("--commands", "also print the equivalent Proxmox commands")
         .flag(
             "--try",
-            "also test the changes on copies of the latest backups; exits with 1 if a copy breaks")
+            "also test the changes on copies restored from the latest backups; exits with 1 if a change breaks a copy")
         .flag("--upgrades", "with --try: also upgrade the packages of containers")
         .flag("--markdown", "same as --output markdown, for a pull request")
         .value("--html", "FILE", "also write the plan as an HTML page")

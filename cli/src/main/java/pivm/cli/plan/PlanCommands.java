@@ -20,7 +20,7 @@ public final class PlanCommands {
                 + " can try more commands.",
             DemoCommand::new,
             "pivm demo",
-            "shows importing, creating, drift, a node failure and destroying",
+            "demonstrates an import, a new guest, drift, a node failure and a removal",
             "pivm demo --serve",
             "serve the web page, with changes to approve and a run to watch"),
         CommandEntry.of(
@@ -44,11 +44,11 @@ public final class PlanCommands {
             "pivm plan --commands --save plan.json",
             "show the equivalent commands and save the plan for pivm apply plan.json",
             "pivm plan --html plan.html",
-            "a page to read or share"),
+            "write the plan as a web page that you can share"),
         CommandEntry.of(
             "apply",
             "apply the manifests, within the safety rails",
-            "Shows the plan and asks first. Changes nothing if a safety rail blocks the plan. To destroy"
+            "Shows the plan and asks for confirmation before applying it. Changes nothing if a safety rail blocks the plan. To destroy"
                 + " a guest, you have to type its name.",
             ApplyCommand::new,
             "pivm apply",
@@ -56,19 +56,18 @@ public final class PlanCommands {
             "pivm apply guests --dry-run",
             "show what would be done",
             "pivm apply --confirm 1f2e3d4c",
-            "give the approval that a run asked for in the last 15 minutes"),
+            "approve a change with the id that an apply printed in the last 15 minutes"),
         CommandEntry.of(
             "approve",
             "approve a plan for an assistant or a timer to apply",
-            "Only a person can approve, and only in a terminal.",
+            "Only a person working in a terminal can approve a plan.",
             ApproveCommand::new,
             "pivm approve 7f3c2a9b01de",
             "show the plan and ask"),
         CommandEntry.of(
             "undo",
             "undo a run, including its manifest changes",
-            "Uses the same safety rails as any plan. Keeps later changes by other people, and"
-                + " lists what can't be undone.",
+            "An undo is checked by the same safety rails as any other plan. It doesn't overwrite changes that other people made after the run, and it lists anything that can't be undone.",
             () -> new UndoCommand(followed),
             "pivm undo",
             "the last run that changed something",
@@ -77,7 +76,7 @@ public final class PlanCommands {
         CommandEntry.of(
             "resume",
             "finish an interrupted run",
-            "Every apply starts with this step automatically.",
+            "Every apply also does this automatically before it starts.",
             ResumeCommand::new,
             "pivm resume",
             "after a crash"));

@@ -35,7 +35,7 @@ public final class PlanPrinter {
   static final String APPLY = "Next: pivm apply";
 
   /**
-   * Matches commands in the messages of safety rails. Granting privileges may take several
+   * Matches the commands that the safety rails suggest in their messages. Granting privileges may take several
    * commands, separated by semicolons.
    */
   private static final Pattern COMMAND =
@@ -103,7 +103,7 @@ public final class PlanPrinter {
   }
 
   /**
-   * Returns the exit code for a read-only command that reports its findings through the exit code.
+   * Returns the exit code with which a read-only command reports what the plan found.
    */
   public static ExitCode found(PlanningResult planned) {
     PlanReport report = report(planned);
@@ -123,7 +123,7 @@ public final class PlanPrinter {
     return ExitCode.of(ends);
   }
 
-  /** Returns the exit code of an apply that has nothing (more) to do. */
+  /** Returns the exit code for an apply that has no changes left to make. */
   public static ExitCode left(PlanningResult planned) {
     return report(planned).inSync() ? ExitCode.DONE : ExitCode.PARTLY_DONE;
   }

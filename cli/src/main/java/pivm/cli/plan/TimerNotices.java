@@ -18,7 +18,7 @@ import pivm.proxmox.TimeSource;
 import pivm.server.manager.PageAddress;
 
 /**
- * Sends notifications about a timer's findings and runs, because its output usually goes unread.
+ * Sends notifications about what a timer found and changed, because people rarely read a timer's output.
  */
 final class TimerNotices {
 

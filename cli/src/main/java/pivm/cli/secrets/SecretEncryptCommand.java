@@ -26,8 +26,7 @@ import pivm.proxmox.GuestType;
 import pivm.proxmox.json.Json;
 
 /**
- * {@code pivm secret encrypt}: adds an encrypted secret to a manifest. Only PIVM can decrypt it,
- * and only for the intended guests and field.
+ * {@code pivm secret encrypt}: adds an encrypted secret to a manifest. PIVM only accepts the encrypted value for the guests and the field that it was created for.
  */
 public final class SecretEncryptCommand implements Command {
   private static final String FROM = "--from";

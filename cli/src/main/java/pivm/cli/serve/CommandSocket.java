@@ -29,8 +29,7 @@ import pivm.engine.workspace.StateFolder;
 
 /**
  * Runs read-only commands in an already running process, on behalf of launchers started by the same
- * user. This avoids Java's start-up time. If a command is refused, the launcher runs it in a new
- * process.
+ * user. This avoids Java's start-up time. If this process refuses a command, the launcher starts a new process for that command.
  */
 public final class CommandSocket implements AutoCloseable {
   private static final int MOST_COMMANDS = 4;
@@ -58,7 +57,7 @@ public final class CommandSocket implements AutoCloseable {
    */
   public static @Nullable CommandSocket open(CommandCall call) {
     Path state = StateFolder.of(call.workspace());
-    // The state folder must be the same, because a service can't write to any other state folder.
+    // The command must use the same state folder as this process, because a service can't write to any other state folder.
     return open(
         state.resolve("serve").resolve("commands"),
         command -> StateFolder.of(command.workspace()).equals(state));
@@ -155,8 +154,7 @@ public final class CommandSocket implements AutoCloseable {
   }
 
   /**
-   * Interrupts the command when the launcher exits. The launcher sends nothing more, so the read
-   * blocks until the launcher exits.
+   * Interrupts the command when the launcher exits. The launcher sends no further data after the command, so a read from the socket blocks until then.
    */
   private static void endWith(SocketChannel caller, Thread command) {
     try {

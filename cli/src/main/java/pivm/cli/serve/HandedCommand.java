@@ -14,7 +14,7 @@ import pivm.cli.terminal.CommandEnvironment;
 import pivm.cli.terminal.Terminal;
 
 /**
- * A command from a launcher, in the format of {@code manager.pl}.
+ * A command that a launcher has handed over, in the format that {@code manager.pl} sends.
  *
  * @param build identifies PIVM's program files
  * @param place identifies its root folder and current folder
@@ -28,7 +28,7 @@ record HandedCommand(
     Path directory,
     Map<String, String> environment,
     List<String> java) {
-  /** Larger than the limit for a process's arguments in Linux (execve(2)). */
+  /** This size exceeds Linux's limit on the arguments of a process (execve(2)). */
   private static final int LONGEST = 8 << 20;
 
   static HandedCommand read(InputStream from) throws IOException {
@@ -72,7 +72,7 @@ record HandedCommand(
         .orElse("");
   }
 
-  /** Creates the same environment as in a separate process, except for standard input. */
+  /** Creates the environment that the command would have in its own process, except for standard input. */
   CommandEnvironment shell(OutputStream out, OutputStream err) {
     Path home = directory.resolve(property("pivm.home"));
     String shipped = property("pivm.shipped");

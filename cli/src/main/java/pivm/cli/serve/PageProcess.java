@@ -22,10 +22,8 @@ import pivm.server.web.PageServer;
 import pivm.server.web.PemKeys;
 
 /**
- * The main class of the listening process. Its arguments are the manager's socket, the address to
- * listen on, and the accepted host names. It receives the key on standard input, because it can't
- * read the key file. Renewed certificates arrive the same way. It exits at the end of the input,
- * when the manager stops.
+ * The main class of the process that serves the web page. Its arguments are the manager's socket, the address to
+ * listen on, and the accepted host names. The process receives the TLS key on standard input, because it isn't allowed to read the key file. Renewed certificates arrive the same way. When the manager stops, standard input is closed and the process exits.
  */
 final class PageProcess {
   /** The manager's socket. */
@@ -42,7 +40,7 @@ final class PageProcess {
   }
 
   /**
-   * Serves until the input ends.
+   * Serves the web page until the input stream is closed.
    *
    * @param out receives the port, or the reason why the process can't listen
    */

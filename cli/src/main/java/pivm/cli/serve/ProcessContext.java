@@ -49,7 +49,7 @@ record ProcessContext(String build, String mounts, String clock, String language
             : "";
   }
 
-  /** The locale C means English. */
+  /** In the C locale, messages are in English. */
   private static String language(Map<String, String> environment) {
     String locale =
         Stream.of("LC_ALL", "LC_MESSAGES", "LANG")

@@ -21,8 +21,7 @@ import pivm.engine.workspace.StateFolder;
 import pivm.engine.workspace.secret.ThisUser;
 
 /**
- * The folder that holds the sockets between the manager and the web process, as well as copies of
- * classes that the web process couldn't read elsewhere. If the manager is root, the web process
+ * The folder that holds the sockets that connect the manager to the web process. It also holds copies of any classes that the web process isn't allowed to read in their original location. If the manager is root, the web process
  * runs as {@code nobody}.
  *
  * @param lowered true if the web process runs as another user
@@ -77,7 +76,7 @@ record ServeFolder(Path folder, boolean lowered) implements AutoCloseable {
     return Path.of(System.getProperty("java.home"), "bin", "java");
   }
 
-  /** Lets other users access files in the folder by name, but not list them. */
+  /** Lets other users open files in the folder by name, but doesn't let them list the folder. */
   private static void enterable(Path folder) throws IOException {
     Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("rwx--x--x"));
   }
@@ -93,7 +92,7 @@ record ServeFolder(Path folder, boolean lowered) implements AutoCloseable {
     return folder.resolve(name);
   }
 
-  /** Gives only the web process access to a socket. */
+  /** Restricts a socket so that only the web process can connect to it. */
   void give(Path socket) throws IOException {
     if (lowered) {
       Files.setOwner(
@@ -116,8 +115,7 @@ record ServeFolder(Path folder, boolean lowered) implements AutoCloseable {
   }
 
   /**
-   * Returns a class path that the web process can read. For example, that process can't read
-   * classes in root's home folder.
+   * Returns a class path that the web process can read. The original class path may be unreadable to that process, for example if it is in root's home folder.
    *
    * @param path in Java's format, with {@code FOLDER/*} for all jars in a folder
    */
@@ -201,7 +199,7 @@ record ServeFolder(Path folder, boolean lowered) implements AutoCloseable {
       try {
         TemporaryFolders.delete(folder);
       } catch (IOException | UncheckedIOException inUse) {
-        // The next manager deletes it.
+        // The next manager that starts will delete the folder.
       }
     }
   }

@@ -38,7 +38,7 @@ final class ShownCertificate {
     String certificate = call.parsed().given("--cert");
     String key = call.parsed().given("--key");
     if ((certificate == null) != (key == null)) {
-      throw call.parsed().usage("--cert and --key belong together");
+      throw call.parsed().usage("--cert and --key must be given together");
     }
     if (!call.parsed().has("--node-cert")) {
       return new ShownCertificate(null, path(call, certificate), path(call, key));

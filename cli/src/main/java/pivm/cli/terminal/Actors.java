@@ -7,7 +7,7 @@ import pivm.engine.PivmException;
 import pivm.engine.rails.Actor;
 import pivm.engine.report.PrintableText;
 
-/** Determines the actor from the environment. */
+/** Uses the environment variables to determine whether a person, a timer or an assistant is running the command. */
 public final class Actors {
 
   /** Variables that AI clients set in the shells they open, each paired with the client's name. */
@@ -38,8 +38,7 @@ public final class Actors {
   }
 
   /**
-   * {@code PIVM_ACTOR} is {@code human}, {@code timer:UNIT} or {@code assistant:CLIENT}. Any other
-   * value gets the rights of an assistant.
+   * {@code PIVM_ACTOR} is {@code human}, {@code timer:UNIT} or {@code assistant:CLIENT}. With any other value, the caller is treated as an assistant.
    */
   public static Actor of(CommandEnvironment shell) {
     Map<String, String> environment = shell.environment();
@@ -63,7 +62,7 @@ public final class Actors {
   }
 
   /**
-   * Rejects assistants. This prevents mistakes; it doesn't protect against an assistant with root
+   * Refuses the action if the caller is an assistant. This check prevents mistakes; it doesn't protect against an assistant with root
    * access.
    *
    * @param what the action, worded to follow "only a person can"

@@ -8,7 +8,7 @@ import pivm.engine.report.ScreenStyle;
 
 /**
  * An output stream that removes all control characters except PIVM's own colours. External text is
- * already escaped when it is inserted into a line; this is a second line of defence.
+ * already escaped when it is inserted into a line; this stream is a second line of defence.
  */
 public final class CleanStream extends PrintStream {
   /** Matches the escape sequences that {@link pivm.engine.report.ScreenStyle} writes, and tabs. */

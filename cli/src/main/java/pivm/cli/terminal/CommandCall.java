@@ -16,7 +16,7 @@ import pivm.engine.workspace.GuestManifests;
 import pivm.engine.workspace.Workspace;
 import pivm.gitops.cluster.ManagedClusters;
 
-/** A call of a command, with its arguments, environment and output. */
+/** One invocation of a command, with its arguments, environment and output. */
 public final class CommandCall {
 
   /** The output formats. */
@@ -92,7 +92,7 @@ public final class CommandCall {
     return new ClusterHints(parsed.places().get(Workspace.CLUSTER));
   }
 
-  /** Prints a progress message, unless the call is quiet. */
+  /** Prints a progress message, unless {@code --quiet} was given. */
   public void say(String told) {
     if (!quiet()) {
       String sentence = hints().in(told);
@@ -102,8 +102,7 @@ public final class CommandCall {
   }
 
   /**
-   * Prints the reason why nothing was done. The reason is printed even for a quiet call, on a
-   * single line.
+   * Prints the reason why nothing was done. With {@code --quiet}, the reason is still printed, but on a single line.
    */
   public void sayWhyNot(String told) {
     if (quiet()) {

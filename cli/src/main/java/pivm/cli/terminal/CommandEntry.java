@@ -19,7 +19,7 @@ public record CommandEntry(
     List<Example> examples,
     Supplier<Command> command) {
 
-  /** A command line with its purpose. */
+  /** An example command line and an explanation of what it does. */
   public record Example(String line, String purpose) {}
 
   public CommandEntry {

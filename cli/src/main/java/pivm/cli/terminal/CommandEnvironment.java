@@ -31,7 +31,7 @@ public record CommandEnvironment(
     PrintStream err,
     Terminal terminal) {
 
-  /** Prevents output from controlling the user's terminal. */
+  /** Filters the output so that escape sequences in it can't control the user's terminal. */
   public CommandEnvironment {
     out =
         CleanStream.of(

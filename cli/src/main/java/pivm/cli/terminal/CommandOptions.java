@@ -8,8 +8,7 @@ import picocli.CommandLine.Model.PositionalParamSpec;
 import pivm.engine.workspace.Workspace;
 
 /**
- * Declares a command's options in code. Annotations would have to be read at each start, which is
- * slow.
+ * Declares a command's options in code. Picocli's annotations aren't used, because reading them would slow down every start.
  */
 public final class CommandOptions {
   public static final String ALL_CLUSTERS = "--all-clusters";
@@ -99,7 +98,7 @@ public final class CommandOptions {
     return this;
   }
 
-  /** Returns the label of the parameter at an index; the last label is used for all that follow. */
+  /** Returns the label of the parameter at an index; the last label also applies to any further parameters. */
   public String label(int index) {
     String[] labels = label.split(" ");
     return labels[Math.min(index, labels.length - 1)];
@@ -140,7 +139,7 @@ public final class CommandOptions {
             "trust the certificate with this fingerprint (or PIVM_FINGERPRINT)"));
     common(
         valueSpec(
-            "--pmxcfs", "PATH", "read the cluster file system: /etc/pve on a node, or a copy"));
+            "--pmxcfs", "PATH", "read the cluster file system from this folder: /etc/pve on a node, or a copy of it"));
     common(
         valueSpec(
             "--via",
@@ -151,7 +150,7 @@ public final class CommandOptions {
 
   /** Lets a read-only command run on all clusters at once. */
   public CommandOptions allClusters() {
-    flag(ALL_CLUSTERS, "run on every cluster that this machine's git agent manages");
+    flag(ALL_CLUSTERS, "run the command on every cluster that this machine's git agent manages");
     common(
         valueSpec(
             CLUSTER_TIMEOUT,
@@ -185,8 +184,7 @@ public final class CommandOptions {
   }
 
   /**
-   * A flag may be repeated, because a script that calls a command may add a flag that is already
-   * there.
+   * A flag may be repeated, because a wrapper script may add a flag that the user has also given.
    */
   private static OptionSpec flagSpec(String names, String help) {
     return OptionSpec.builder(names.split(" "))
@@ -204,7 +202,7 @@ public final class CommandOptions {
         .build();
   }
 
-  /** Picocli formats descriptions with printf's rules. */
+  /** Picocli treats descriptions as printf format strings. */
   public static String escape(String text) {
     return text.replace("%", "%%");
   }

@@ -83,7 +83,7 @@ public final class CommandOutput {
     }
   }
 
-  /** Writes a value on one line. */
+  /** Writes a JSON value on a single line. */
   public void json(Json json) {
     shell.out().println(JsonText.write(json));
   }

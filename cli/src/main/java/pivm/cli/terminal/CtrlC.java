@@ -5,8 +5,7 @@ import java.lang.reflect.Proxy;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Handles Ctrl-C until it is closed. Unlike a shutdown hook, it ignores other ways in which a
- * process ends. The signal API is called by reflection, because javac warns about any direct use of
+ * Handles Ctrl-C until this object is closed. Unlike a shutdown hook, the handler doesn't run when the process ends for any other reason. The signal API is called by reflection, because javac warns about any direct use of
  * the module jdk.unsupported. If that module is missing, Ctrl-C keeps its usual effect.
  */
 public final class CtrlC implements AutoCloseable {

@@ -8,8 +8,7 @@ import pivm.simulator.api.call.SimRequest;
 import pivm.simulator.api.call.SimResponse;
 
 /**
- * Limits the number of configurations read per second to the rate that a real node achieves,
- * regardless of the number of connections.
+ * Slows down reads of guest configurations to the rate of a real node, no matter how many connections are used.
  */
 public final class PacedProxmox implements SimulatedCluster.Interceptor {
   private static final Duration EACH = Duration.ofNanos(1_000_000_000 / 1400);

@@ -50,8 +50,7 @@ public final class ParsedArguments {
   }
 
   /**
-   * Returns a command line that repeats the request, omitting any options that give answers,
-   * secrets or an output format.
+   * Returns a command line that repeats the request, without the options that answer prompts, contain secrets or select an output format.
    */
   public String line() {
     var line = new StringBuilder("pivm " + command);
@@ -88,7 +87,7 @@ public final class ParsedArguments {
     return has(option) ? text(option) : null;
   }
 
-  /** Returns the options that define the locations of files and the cluster. */
+  /** Returns the options that tell PIVM where to find its files and the cluster. */
   public Map<String, String> places() {
     var places = new HashMap<String, String>();
     for (String option : PLACES) {
@@ -130,8 +129,7 @@ public final class ParsedArguments {
   }
 
   /**
-   * Returns a time in the past, given either as a duration before now or as a day, which means the
-   * start of that day.
+   * Returns a time in the past. The option's value is either a duration before now, or a date, which stands for the start of that day.
    *
    * @throws PivmException if the value is neither
    */

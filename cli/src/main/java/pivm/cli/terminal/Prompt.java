@@ -42,8 +42,7 @@ public final class Prompt {
   }
 
   /**
-   * True if a person approves the plan just shown, now or with {@code --yes}; otherwise prints the
-   * reason.
+   * Returns true if a person approves the plan that was just shown, either at the prompt or with {@code --yes}. Otherwise, prints why nothing is changed.
    */
   public boolean agreed(String question) {
     if (call.parsed().has("--yes")) {
@@ -123,7 +122,7 @@ public final class Prompt {
     return answers;
   }
 
-  /** Returns the steps whose questions were declined. */
+  /** Returns the steps that the user declined to approve. */
   public static SortedSet<String> leftOut(List<Answer> answers) {
     var steps = new TreeSet<String>();
     answers.stream().filter(Answer::isDecline).forEach(one -> steps.addAll(one.question().steps()));
@@ -143,7 +142,7 @@ public final class Prompt {
   }
 
   /**
-   * Asks the user to approve a whole plan for its next run. The user types the name of each guest
+   * Asks the user to approve a whole plan, which a later run will apply. The user types the name of each guest
    * that will lose data, then types yes once to cover everything else.
    *
    * @param planned null if only settings change
@@ -175,7 +174,7 @@ public final class Prompt {
     return answers;
   }
 
-  /** True if the person typed no for the last plan, rather than just pressing Enter. */
+  /** True if the person declined the last plan by typing "no", rather than just pressing Enter. */
   public boolean declined() {
     return declined;
   }
@@ -239,7 +238,7 @@ public final class Prompt {
   }
 
   /**
-   * Prints how questions can be answered without a terminal.
+   * Tells the user how to give the approvals when there is no terminal.
    *
    * @param rest true if something else is done meanwhile
    */

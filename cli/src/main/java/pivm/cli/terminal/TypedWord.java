@@ -20,8 +20,7 @@ final class TypedWord implements NetworkConfirmation {
   }
 
   /**
-   * Returns an implementation that never asks if there is no terminal or if the caller is a timer
-   * or an assistant.
+   * If there is no terminal, or the caller is a timer or an assistant, returns an implementation that never prompts.
    */
   static NetworkConfirmation of(CommandCall call) {
     Terminal terminal = call.shell().terminal();

@@ -8,8 +8,7 @@ import pivm.engine.model.inventory.Inventory;
 import pivm.engine.rails.GrantCommands;
 
 /**
- * Warns about guests that the user may not be able to see. Proxmox filters a list rather than
- * refusing the request, so a list is complete only if the user has sufficient rights.
+ * Warns about guests that the user may not be able to see. Proxmox silently omits guests that the user may not see, so a guest list is only complete if the user has sufficient privileges.
  */
 public final class VisibilityNote {
 
@@ -29,7 +28,7 @@ public final class VisibilityNote {
   }
 
   /**
-   * Requires that all guests are visible, for actions that would otherwise be wrong.
+   * Checks that the user can see all guests. Actions that would go wrong with an incomplete guest list must call this first.
    *
    * @throws PivmException if some guests may be hidden
    */
