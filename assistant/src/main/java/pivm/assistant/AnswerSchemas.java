@@ -5,7 +5,9 @@ import org.jspecify.annotations.Nullable;
 import pivm.proxmox.json.Json;
 
 /**
- * Creates the schemas of structured answers from examples: {@code {"vmid": 0, "name": "text"}} is an object with a number and a string. A string that starts with {@code $} refers to another example.
+ * Creates the schemas of structured answers from examples: {@code {"vmid": 0, "name": "text"}} is
+ * an object with a number and a string. A string that starts with {@code $} refers to another
+ * example.
  */
 record AnswerSchemas(Json.Obj examples) {
 

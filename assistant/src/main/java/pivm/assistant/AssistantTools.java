@@ -20,15 +20,18 @@ import pivm.proxmox.json.Json;
 import pivm.proxmox.json.JsonText;
 
 /**
- * The tools for AI assistants. Plans and runs are identified by ids, so the tools don't need sessions.
- * Only {@code apply_plan} changes a cluster, and no tool argument counts as approval.
+ * The tools for AI assistants. Plans and runs are identified by ids, so the tools don't need
+ * sessions. Only {@code apply_plan} changes a cluster, and no tool argument counts as approval.
  */
 public final class AssistantTools implements ToolCalls, AutoCloseable {
   /** Tools that compare the cluster with its manifests. */
   private static final Set<String> COMPARING =
       Set.of("cluster_status", "list_guests", "show_guest", "show_infrastructure", "list_changes");
 
-  /** The tools that are called on an existing plan. They may wait for a run to finish or for a person's approval. */
+  /**
+   * The tools that are called on an existing plan. They may wait for a run to finish or for a
+   * person's approval.
+   */
   private static final Set<String> LONG = Set.of(ToolCatalog.APPLY, ToolCatalog.SHOW);
 
   /** Some clients time out after a minute, so calls must return before then. */

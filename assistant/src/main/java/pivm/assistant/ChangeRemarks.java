@@ -32,7 +32,8 @@ import pivm.engine.report.NameList;
 import pivm.proxmox.GuestType;
 
 /**
- * Builds the remarks below a change in a plan. The remarks never contain text that comes from inside a guest.
+ * Builds the remarks below a change in a plan. The remarks never contain text that comes from
+ * inside a guest.
  */
 record ChangeRemarks(PlanningResult planned) {
   private static final int MOST_KEYS = 3;
@@ -143,7 +144,10 @@ record ChangeRemarks(PlanningResult planned) {
     };
   }
 
-  /** Warns about surprising Proxmox defaults. Clones get no warnings, because they inherit their values from the source guest. */
+  /**
+   * Warns about surprising Proxmox defaults. Clones get no warnings, because they inherit their
+   * values from the source guest.
+   */
   private List<String> undeclared(int vmid) {
     DesiredGuest entry = planned.desired().guest(vmid);
     if (entry == null || entry.origin() instanceof Origin.Clone) {

@@ -76,7 +76,8 @@ record ChangesTool(ToolContext scene) {
         CountedNouns.of(history.changes().size(), "change")
             + " since "
             + scene.dates().moment(from));
-    // This note goes on the first page, so that the assistant doesn't assume that the list is complete.
+    // This note goes on the first page, so that the assistant doesn't assume that the list is
+    // complete.
     gaps.forEach(gap -> lines.add("Not known: " + UntrustedText.sentence(gap, scene.seen())));
     List<String> undoable = history.undoable();
     if (!undoable.isEmpty()) {
@@ -88,8 +89,8 @@ record ChangesTool(ToolContext scene) {
   }
 
   /**
-   * Each change causes up to four safety snapshot tasks. Listing these tasks would drown out the changes
-   * themselves.
+   * Each change causes up to four safety snapshot tasks. Listing these tasks would drown out the
+   * changes themselves.
    */
   private static boolean isSafetySnapshot(ActivityEntry deed, Run run) {
     Upid task = Upid.parse(deed.task());

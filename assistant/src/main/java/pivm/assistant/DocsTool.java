@@ -18,7 +18,8 @@ import pivm.proxmox.GuestType;
 import pivm.proxmox.schema.GuestKeys;
 
 /**
- * {@code read_docs}: provides short guides, and describes manifest fields. The descriptions come from the field tables of the manifest readers.
+ * {@code read_docs}: provides short guides, and describes manifest fields. The descriptions come
+ * from the field tables of the manifest readers.
  */
 final class DocsTool {
 

@@ -74,7 +74,10 @@ record GitPlans(ToolContext scene, ManagerCaller caller, PlanRecords records, Ti
     }
   }
 
-  /** If the git server has a web page for the proposal, a person can merge the proposal on that page. */
+  /**
+   * If the git server has a web page for the proposal, a person can merge the proposal on that
+   * page.
+   */
   private static Json.Obj data(PlanRecord kept, String state, Needs needs) {
     boolean page = needs == Needs.PERSON && kept.told().matches("https?://\\S+");
     return PlanData.of(kept, state, needs, page ? kept.told() : "");

@@ -137,7 +137,8 @@ record GuestListTool(ToolContext scene) {
   }
 
   /**
-   * Splits a long list of guests into several lines, so that the answer can be split into pages between those lines.
+   * Splits a long list of guests into several lines, so that the answer can be split into pages
+   * between those lines.
    */
   private static List<String> rows(String place, List<String> guests) {
     List<String> rows = new ArrayList<>();

@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
 import pivm.proxmox.TimeSource;
 
 /**
- * Handles calls that can take longer than a client's timeout. A slow call keeps running in the background,
- * and the client gets the result when it repeats the call.
+ * Handles calls that can take longer than a client's timeout. A slow call keeps running in the
+ * background, and the client gets the result when it repeats the call.
  */
 final class LongCalls {
   /** An answer that is older than this may be out of date. */

@@ -145,7 +145,10 @@ record NewGuestCompletion(ToolContext scene, Set<Integer> planned) {
         .replaceAll("[ _]+", "-");
   }
 
-  /** Replaces {@code like=GUEST} with that guest's fields. Fields that the request sets explicitly take precedence. */
+  /**
+   * Replaces {@code like=GUEST} with that guest's fields. Fields that the request sets explicitly
+   * take precedence.
+   */
   private void copy(Map<String, String> set) {
     String like = set.remove("like");
     if (like == null) {
@@ -219,7 +222,9 @@ record NewGuestCompletion(ToolContext scene, Set<Integer> planned) {
     }
   }
 
-  /** Returns the defaults from the guest manifest. Lists and objects are returned as empty values. */
+  /**
+   * Returns the defaults from the guest manifest. Lists and objects are returned as empty values.
+   */
   private Map<String, String> defaults() {
     try {
       Path file = GuestManifests.of(scene.site()).main();

@@ -11,7 +11,8 @@ import pivm.engine.report.OutageText;
 import pivm.proxmox.json.Json;
 
 /**
- * {@code cluster_status} with {@code if_down}: predicts what happens if a node fails or the power is cut.
+ * {@code cluster_status} with {@code if_down}: predicts what happens if a node fails or the power
+ * is cut.
  */
 record OutageTool(ToolContext scene) {
   private static final int MOST_NAMED = 20;

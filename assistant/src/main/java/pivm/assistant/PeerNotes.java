@@ -23,7 +23,10 @@ import pivm.proxmox.ApiCall;
 import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.json.Json;
 
-/** Compares the tags, VLAN and backup job of each new guest with those of existing guests that provide the same service. */
+/**
+ * Compares the tags, VLAN and backup job of each new guest with those of existing guests that
+ * provide the same service.
+ */
 record PeerNotes(ToolContext scene) {
   private static final Pattern PURPOSE = Pattern.compile("(?:auto-)?([a-z]{1,30})");
   private static final int MOST_NAMED = 3;
@@ -118,7 +121,10 @@ record PeerNotes(ToolContext scene) {
             .toList();
   }
 
-  /** Returns the enabled backup jobs; if they can't be read, the result is empty and the notes don't mention backup jobs. */
+  /**
+   * Returns the enabled backup jobs; if they can't be read, the result is empty and the notes don't
+   * mention backup jobs.
+   */
   private List<Json.Obj> jobs() {
     try {
       return scene
@@ -139,7 +145,8 @@ record PeerNotes(ToolContext scene) {
   private static List<String> covering(List<Json.Obj> jobs, int vmid, @Nullable String pool) {
     return jobs.stream()
         .filter(job ->
-            // If a job is restricted to one node, the restriction is ignored, because the guest may be placed on that node.
+            // If a job is restricted to one node, the restriction is ignored, because the guest may
+            // be placed on that node.
             BackupSelection.of(job::text).covers(vmid, pool, job.text("node", "")))
         .map(job -> job.text("id", ""))
         .toList();

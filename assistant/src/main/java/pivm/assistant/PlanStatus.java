@@ -215,7 +215,8 @@ final class PlanStatus {
   }
 
   /**
-   * Explains why the plan would be refused even with an approval, for example because of a limit or missing permissions. Returns an empty string if an approval would be enough.
+   * Explains why the plan would be refused even with an approval, for example because of a limit or
+   * missing permissions. Returns an empty string if an approval would be enough.
    */
   String outside(PlanDraft draft) {
     String limit = ApprovalNeed.outside(AssistantPolicy.of(records.store()), draft);

@@ -61,7 +61,8 @@ record RequestCompletion(ToolContext scene, Set<Integer> planned) {
   }
 
   /**
-   * Extends a completed request so that it also grows file systems, provided that the request changes disks and PIVM can grow the file systems on those disks.
+   * Extends a completed request so that it also grows file systems, provided that the request
+   * changes disks and PIVM can grow the file systems on those disks.
    */
   Json.Obj withFileSystems(Json.Obj resolved) {
     List<Integer> vms =
@@ -114,7 +115,10 @@ record RequestCompletion(ToolContext scene, Set<Integer> planned) {
         : change;
   }
 
-  /** Accepts Proxmox's keys with or without the prefix {@code options.}, and converts them to the form used in manifest entries. */
+  /**
+   * Accepts Proxmox's keys with or without the prefix {@code options.}, and converts them to the
+   * form used in manifest entries.
+   */
   private static Json.Obj named(Json.Obj change) {
     if (!change.has("set")) {
       return change;
@@ -131,7 +135,8 @@ record RequestCompletion(ToolContext scene, Set<Integer> planned) {
   }
 
   /**
-   * Converts relative amounts to absolute values, and creates one change for each group of guests that end up with the same values.
+   * Converts relative amounts to absolute values, and creates one change for each group of guests
+   * that end up with the same values.
    */
   private List<Json.Obj> absolute(Json.Obj change) {
     List<String> words = words(change);

@@ -29,8 +29,8 @@ import pivm.server.manager.AssistantProvider;
 import pivm.server.service.AccessRefused;
 
 /**
- * Provides the tools through PIVM's web server. Each token has the permissions of a Proxmox user, so
- * PIVM only reads and changes what that user could read and change in Proxmox.
+ * Provides the tools through PIVM's web server. Each token has the permissions of a Proxmox user,
+ * so PIVM only reads and changes what that user could read and change in Proxmox.
  */
 public final class ServedAssistants implements AssistantProvider {
 
@@ -44,8 +44,8 @@ public final class ServedAssistants implements AssistantProvider {
     private static final Duration FRESH = Duration.ofSeconds(30);
 
     /**
-     * The limit applies to each token, so that one client can't block the server for other clients or use
-     * up the agent's memory.
+     * The limit applies to each token, so that one client can't block the server for other clients
+     * or use up the agent's memory.
      */
     private static final int MOST_CALLS = 16;
 

@@ -2,7 +2,10 @@ package pivm.assistant;
 
 import pivm.proxmox.json.Json;
 
-/** Handles tool calls from assistants. The calls run either in this process or in a server's manager process. */
+/**
+ * Handles tool calls from assistants. The calls run either in this process or in a server's manager
+ * process.
+ */
 @FunctionalInterface
 public interface ToolCalls {
 

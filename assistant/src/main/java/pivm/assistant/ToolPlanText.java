@@ -270,7 +270,10 @@ final class ToolPlanText {
     return lines;
   }
 
-  /** Shortens each value separately, so that one long value doesn't cause the following values to be cut off. */
+  /**
+   * Shortens each value separately, so that one long value doesn't cause the following values to be
+   * cut off.
+   */
   private static String each(String values) {
     return Stream.of(values.split(", "))
         .map(UntrustedText::value)
@@ -285,7 +288,8 @@ final class ToolPlanText {
     List<FieldChange> beside = RequestedChanges.beside(resolved, change);
     List<FieldChange> asked = new ArrayList<>(change.fields());
     asked.removeAll(beside);
-    // The node itself isn't restarted when it is emptied; any guests that restart are named in the remarks.
+    // The node itself isn't restarted when it is emptied; any guests that restart are named in the
+    // remarks.
     asked.replaceAll(field ->
         change.vmid() == null && field.path().equals("state")
             ? new FieldChange(

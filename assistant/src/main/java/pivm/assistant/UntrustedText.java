@@ -97,7 +97,10 @@ final class UntrustedText {
     return text.length() <= longest ? text : text.substring(0, longest - 1) + "…";
   }
 
-  /** Formats a message from PIVM, marking guest names so that they can't be mistaken for PIVM's own words. */
+  /**
+   * Formats a message from PIVM, marking guest names so that they can't be mistaken for PIVM's own
+   * words.
+   */
   static String sentence(String text, Inventory seen) {
     String shown = PrintableText.line(text);
     for (ObservedGuest guest : seen.guests().values()) {
@@ -110,8 +113,8 @@ final class UntrustedText {
   }
 
   /**
-   * Formats untrusted text. Each line is prefixed with a vertical bar, so that no part of the text can pass itself off as trusted output.
-   * Invisible characters are made visible.
+   * Formats untrusted text. Each line is prefixed with a vertical bar, so that no part of the text
+   * can pass itself off as trusted output. Invisible characters are made visible.
    */
   static List<String> foreign(String text) {
     List<String> lines = new ArrayList<>();

@@ -25,7 +25,10 @@ import pivm.gitops.reason.ManifestCommits;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.json.Json;
 
-/** {@code read_untrusted}: the only tool that returns untrusted text. Each call to this tool is recorded. */
+/**
+ * {@code read_untrusted}: the only tool that returns untrusted text. Each call to this tool is
+ * recorded.
+ */
 record UntrustedTool(ToolContext scene) {
   private static final int SHORTEST_COMMIT = 4;
   private static final String TASK =

@@ -142,7 +142,9 @@ class ApprovalPageTest {
         "{'action': 'change', 'kind': 'container_updates', 'set': ['schedule=Sun 04:00']}";
     String link = link(tool("plan_change", "{'changes': [" + change + "]}"));
     assertThat(login(link, "root@pam", "simulated"))
-        .contains("systemctl enable --now pivm-containers.timer pivm-vms.timer", "vms=* selects all of them");
+        .contains(
+            "systemctl enable --now pivm-containers.timer pivm-vms.timer",
+            "vms=* selects all of them");
   }
 
   @Test

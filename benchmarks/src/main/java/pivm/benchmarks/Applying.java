@@ -34,7 +34,8 @@ import pivm.simulator.state.SimulatedTime;
 import pivm.simulator.state.Task;
 
 /**
- * Creates and starts containers on a simulated cluster, and compares the simulated duration with the theoretical minimum for any order of the steps.
+ * Creates and starts containers on a simulated cluster, and compares the simulated duration with
+ * the theoretical minimum for any order of the steps.
  */
 final class Applying {
   private static final int NODES = 8;
@@ -42,7 +43,9 @@ final class Applying {
 
   /**
    * @param seconds simulated time from the start of the first step to the end of the last
-   * @param bound the theoretical minimum, assuming that each step takes as long as its task. It is the largest of three durations: the longest chain of dependent steps, the sum of the steps in any one lane, and the sum of any one node's steps divided by the node's number of slots
+   * @param bound the theoretical minimum, assuming that each step takes as long as its task. It is
+   *     the largest of three durations: the longest chain of dependent steps, the sum of the steps
+   *     in any one lane, and the sum of any one node's steps divided by the node's number of slots
    */
   record Result(int steps, double seconds, double bound) {
     double ratio() {

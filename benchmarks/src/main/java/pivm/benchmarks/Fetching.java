@@ -26,7 +26,8 @@ import pivm.engine.kinds.image.source.WebException;
 import pivm.proxmox.TimeSource;
 
 /**
- * Measures downloads from a local HTTP server; the source file and the copies are on the same disk. PIVM's image downloader and curl take turns, so that both run under the same conditions.
+ * Measures downloads from a local HTTP server; the source file and the copies are on the same disk.
+ * PIVM's image downloader and curl take turns, so that both run under the same conditions.
  */
 final class Fetching {
   private static final int SIZE = 512 << 20;

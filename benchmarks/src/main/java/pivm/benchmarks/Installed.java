@@ -5,7 +5,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * Creates a copy of the build with the same directory layout as the installed package. Unlike the launcher in the source tree, the installed launcher doesn't check for newer sources.
+ * Creates a copy of the build with the same directory layout as the installed package. Unlike the
+ * launcher in the source tree, the installed launcher doesn't check for newer sources.
  */
 final class Installed {
   private Installed() {}

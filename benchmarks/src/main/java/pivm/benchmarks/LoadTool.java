@@ -22,8 +22,9 @@ import javax.net.ssl.X509TrustManager;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends read requests over persistent connections as fast as possible, and discards the responses. The measured time is a lower bound for any client. This tool accepts every certificate, so use it only with
- * servers on this machine.
+ * Sends read requests over persistent connections as fast as possible, and discards the responses.
+ * The measured time is a lower bound for any client. This tool accepts every certificate, so use it
+ * only with servers on this machine.
  */
 final class LoadTool {
   private final URI endpoint;

@@ -9,7 +9,8 @@ import java.util.Map;
 import pivm.simulator.Simulation;
 
 /**
- * Measures a single manager that serves many clusters. The clusters share one repository, with a separate folder for each cluster.
+ * Measures a single manager that serves many clusters. The clusters share one repository, with a
+ * separate folder for each cluster.
  */
 final class ManyClusters implements AutoCloseable {
   private static final int CLUSTERS = 50;

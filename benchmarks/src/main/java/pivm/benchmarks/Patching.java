@@ -52,7 +52,9 @@ import pivm.simulator.state.SimulatedTime;
 import pivm.simulator.state.Task;
 
 /**
- * Updates containers on a simulated cluster, and compares the simulated duration with the theoretical minimum for the configured limits. Each upgrade takes between 15 seconds and two minutes.
+ * Updates containers on a simulated cluster, and compares the simulated duration with the
+ * theoretical minimum for the configured limits. Each upgrade takes between 15 seconds and two
+ * minutes.
  */
 final class Patching {
   private static final int NODES = 4;
@@ -61,7 +63,9 @@ final class Patching {
 
   /**
    * @param seconds simulated time from the start of the first step to the end of the last
-   * @param bound the theoretical minimum. It is the largest of three durations: the time for the slowest container, the sum of any one node's tasks and upgrades divided by the node's limit, and a lower bound for running any one node's upgrades in the best order
+   * @param bound the theoretical minimum. It is the largest of three durations: the time for the
+   *     slowest container, the sum of any one node's tasks and upgrades divided by the node's
+   *     limit, and a lower bound for running any one node's upgrades in the best order
    */
   private record Result(double seconds, double bound) {
     double ratio() {
@@ -215,9 +219,9 @@ final class Patching {
   }
 
   /**
-   * Returns a lower bound on the duration that holds for any order of the upgrades. Among the longest {@code n * atOnce + 1}
-   * upgrades, {@code n + 1} must share a slot, and together they take at least as long as the
-   * {@code n + 1} shortest upgrades in that group.
+   * Returns a lower bound on the duration that holds for any order of the upgrades. Among the
+   * longest {@code n * atOnce + 1} upgrades, {@code n + 1} must share a slot, and together they
+   * take at least as long as the {@code n + 1} shortest upgrades in that group.
    */
   private static double inRounds(List<Double> times, int atOnce) {
     List<Double> longest = times.stream().sorted(Comparator.reverseOrder()).toList();

@@ -18,7 +18,9 @@ import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.observe.ObservationRequest;
 import pivm.engine.observe.Observer;
 
-/** Measures PIVM's commands as whole processes, and prints the table used in {@code docs/speed.md}. */
+/**
+ * Measures PIVM's commands as whole processes, and prints the table used in {@code docs/speed.md}.
+ */
 public final class Report {
   private static final List<String> WHOLE =
       List.of(
@@ -136,7 +138,10 @@ public final class Report {
     tenThousand(ratio("the simulator's own pace"));
   }
 
-  /** Each round measures both the raw API reads and a plan, so that they run under the same conditions. */
+  /**
+   * Each round measures both the raw API reads and a plan, so that they run under the same
+   * conditions.
+   */
   private double ratio(String pace, String... how) throws IOException, InterruptedException {
     try (Processes.Cluster cluster = processes.cluster(1000, how)) {
       Path folder = processes.declared("thousand", cluster);

@@ -51,7 +51,8 @@ final class Serving implements AutoCloseable {
   record Cost(double cores, long bytes, double calls) {}
 
   /**
-   * @param follows true if the cluster follows a git repository, so that the repository is polled too
+   * @param follows true if the cluster follows a git repository, so that the repository is polled
+   *     too
    */
   Serving(Processes processes, Path launcher, Path work, int guests, boolean follows)
       throws IOException, InterruptedException {
@@ -299,7 +300,8 @@ final class Serving implements AutoCloseable {
 
   @Override
   public void close() throws IOException {
-    // A graceful shutdown would wait for the current run to finish, which is pointless because the cluster is about to stop.
+    // A graceful shutdown would wait for the current run to finish, which is pointless because the
+    // cluster is about to stop.
     process.descendants().forEach(ProcessHandle::destroyForcibly);
     process.destroyForcibly();
     browser.close();

@@ -179,7 +179,8 @@ final class UpdatingAll {
   }
 
   /**
-   * Makes a container's script wait for the upgrade on the given clock instead of the simulator's clock.
+   * Makes a container's script wait for the upgrade on the given clock instead of the simulator's
+   * clock.
    */
   private record WaitingNodes(NodeShell nodes, TimeSource clock) implements NodeShell {
     @Override
@@ -232,9 +233,9 @@ final class UpdatingAll {
   }
 
   /**
-   * Returns the sum of two durations. The first is the time to snapshot and upgrade the guests of the busiest
-   * node. The second is the time to upgrade and restart every node, and to migrate its guests away
-   * and back. Four guests per node are processed at a time.
+   * Returns the sum of two durations. The first is the time to snapshot and upgrade the guests of
+   * the busiest node. The second is the time to upgrade and restart every node, and to migrate its
+   * guests away and back. Four guests per node are processed at a time.
    */
   private double leastTime() {
     double snapshot = seconds("(vz|qm)snapshot").getAverage();

@@ -89,7 +89,8 @@ final class AotTraining {
   }
 
   /**
-   * Runs commands against a simulated cluster. The simulator runs in a separate process so that its classes stay out of the cache, because the whole cache is loaded each time PIVM starts.
+   * Runs commands against a simulated cluster. The simulator runs in a separate process so that its
+   * classes stay out of the cache, because the whole cache is loaded each time PIVM starts.
    */
   private static void withCluster(Path folder, Consumer<Map<String, String>> commands)
       throws IOException {

@@ -14,7 +14,10 @@ import pivm.engine.report.TextTable;
 import pivm.proxmox.json.Json;
 import pivm.proxmox.json.JsonText;
 
-/** Prints the results from several clusters in one of three forms: merged into tables, one cluster after another, or as JSON. */
+/**
+ * Prints the results from several clusters in one of three forms: merged into tables, one cluster
+ * after another, or as JSON.
+ */
 final class ClusterAnswerPrinter {
   /** The commands that print their result as a list. */
   private static final Set<String> LISTS =
@@ -76,9 +79,7 @@ final class ClusterAnswerPrinter {
     output.text(new ClusterHints(answer.cluster()).in(answer.text()));
   }
 
-  /**
-   * Tables of the same kind have the same first column, but their other columns may differ.
-   */
+  /** Tables of the same kind have the same first column, but their other columns may differ. */
   private void join(List<ClusterAnswer> answers) {
     List<String> sentences = new ArrayList<>();
     Map<String, Map<String, TextTable>> kinds = new LinkedHashMap<>();

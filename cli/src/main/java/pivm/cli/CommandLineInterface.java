@@ -51,7 +51,8 @@ public final class CommandLineInterface {
 
   /**
    * The first two options write files; {@code --debug} needs its own process for meaningful stack
-   * traces, and {@code --all-clusters} may leave behind threads that are still waiting for a cluster.
+   * traces, and {@code --all-clusters} may leave behind threads that are still waiting for a
+   * cluster.
    */
   private static final Set<String> NOT_ONLY_LOOKING =
       Set.of("--html", "--save", "--debug", CommandOptions.ALL_CLUSTERS);
@@ -122,7 +123,10 @@ public final class CommandLineInterface {
     return asked ? ExitCode.DONE : ExitCode.WRONG_USAGE;
   }
 
-  /** Moves the command's name to the front of the arguments, because options may precede it, as in {@code pivm --json plan}. */
+  /**
+   * Moves the command's name to the front of the arguments, because options may precede it, as in
+   * {@code pivm --json plan}.
+   */
   private List<String> namesFirst(List<String> args) {
     int at = 0;
     while (at < args.size() && args.get(at).startsWith("-")) {

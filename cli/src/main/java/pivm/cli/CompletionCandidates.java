@@ -20,7 +20,8 @@ import pivm.engine.model.manifest.edit.EntryFields;
 import pivm.engine.workspace.GuestManifests;
 
 /**
- * Suggests declared guests and field names for shell completion. The suggestions come from the manifests, because querying the cluster would take too long.
+ * Suggests declared guests and field names for shell completion. The suggestions come from the
+ * manifests, because querying the cluster would take too long.
  */
 final class CompletionCandidates {
   private final CommandCall call;
@@ -48,7 +49,8 @@ final class CompletionCandidates {
   }
 
   /**
-   * Offers only the prefix {@code options.} until the user has typed the dot, and then offers the individual options.
+   * Offers only the prefix {@code options.} until the user has typed the dot, and then offers the
+   * individual options.
    */
   private static String upToDot(String candidate, int typed) {
     int dot = candidate.endsWith("=") ? candidate.indexOf('.') : -1;

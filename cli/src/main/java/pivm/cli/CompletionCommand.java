@@ -17,7 +17,8 @@ final class CompletionCommand implements Command {
   private static final String WORDS = "words";
 
   /**
-   * PIVM takes a moment to start, so the completion script only calls it if no command or option matches the typed word.
+   * PIVM takes a moment to start, so the completion script only calls it if no command or option
+   * matches the typed word.
    */
   private static final String NAMES =
       """

@@ -75,7 +75,10 @@ final class HelpText {
     }
   }
 
-  /** Returns a line that tells the user where the common options are described, since a command's own help omits them. */
+  /**
+   * Returns a line that tells the user where the common options are described, since a command's
+   * own help omits them.
+   */
   private static String common(CommandSpec spec) {
     String some =
         Stream.of("--json", "--manifest", "--endpoint", "--token")

@@ -93,7 +93,8 @@ class AssistantCommandsTest {
     InProcess.Result approved = person("yes").run("approve", id);
     assertThat(approved.exit()).as(approved.toString()).isEqualTo(ExitCode.DONE);
     assertThat(approved.out())
-        .contains("Planned by assistant gemini-cli", "auto-web-210", "The assistant can apply the plan");
+        .contains(
+            "Planned by assistant gemini-cli", "auto-web-210", "The assistant can apply the plan");
   }
 
   @Test

@@ -105,12 +105,14 @@ class FollowingTimersTest extends FollowedScene {
     var variables = new HashMap<>(environment());
     variables.put("PIVM_SETUP_INSTALL_DIR", installed.toString());
     InProcess.Result ended = pivm().with(variables).run("gitops", "disable", "--yes");
-    assertThat(ended.out()).contains("has the manifests of commit", "The previous manifests are in ");
+    assertThat(ended.out())
+        .contains("has the manifests of commit", "The previous manifests are in ");
     assertThat(installed.resolve("compute/guest/old.json")).doesNotExist();
     assertThat(timer(false, "plan").out()).contains("in sync");
     assertThat(Files.readString(installed.resolve(ResourceKinds.CONTAINER_UPDATES.path())))
         .contains("100");
-    Path before = Path.of(ended.out().replaceFirst("(?s).*previous manifests are in (\\S+).*", "$1"));
+    Path before =
+        Path.of(ended.out().replaceFirst("(?s).*previous manifests are in (\\S+).*", "$1"));
     assertThat(before.resolve("compute/guest/old.json")).exists();
   }
 

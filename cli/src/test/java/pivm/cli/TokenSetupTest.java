@@ -96,7 +96,9 @@ class TokenSetupTest {
 
     InProcess.Result second = run(again);
     assertThat(second.exit()).isEqualTo(ExitCode.DONE);
-    assertThat(second.out().replaceAll("\\s+", " ")).contains("use --new-token to replace the token").doesNotContain("PIVM_TOKEN");
+    assertThat(second.out().replaceAll("\\s+", " "))
+        .contains("use --new-token to replace the token")
+        .doesNotContain("PIVM_TOKEN");
 
     InProcess.Result replaced =
         run("setup", "--token-only", "--yes", "--password", "file:password", "--new-token");

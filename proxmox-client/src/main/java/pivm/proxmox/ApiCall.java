@@ -73,7 +73,8 @@ public record ApiCall(Method method, String path, SequencedMap<String, String> p
   }
 
   /**
-   * Splits a parameter's value into the individual values to send. The parameter is repeated once for each value.
+   * Splits a parameter's value into the individual values to send. The parameter is repeated once
+   * for each value.
    */
   public static List<String> elements(String name, String value) {
     return isRepeated(name) ? value.lines().toList() : List.of(value);

@@ -6,8 +6,9 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the reason why a backup failed. The task of a failed backup always ends with the same generic exit status, so the reason has to be taken from its log (pve-manager, PVE/VZDump.pm, exec_backup and
- * exec_backup_task).
+ * Finds the reason why a backup failed. The task of a failed backup always ends with the same
+ * generic exit status, so the reason has to be taken from its log (pve-manager, PVE/VZDump.pm,
+ * exec_backup and exec_backup_task).
  */
 public final class BackupErrors {
   private static final String END = "job errors";

@@ -8,8 +8,9 @@ import pivm.proxmox.json.Json;
 /**
  * A connection to a Proxmox VE cluster, which sends API calls and returns Proxmox's responses.
  *
- * <p>A call that starts a task returns the task's {@link Upid} as text; use {@code ProxmoxTasks} to follow the task. Implementations that run commands on a node return only when the task has ended. They
- * return {@link Json.Null} if they don't know the task's ID, and throw {@link
+ * <p>A call that starts a task returns the task's {@link Upid} as text; use {@code ProxmoxTasks} to
+ * follow the task. Implementations that run commands on a node return only when the task has ended.
+ * They return {@link Json.Null} if they don't know the task's ID, and throw {@link
  * ProxmoxException.TaskFailed} if the task failed.
  */
 public interface Proxmox extends AutoCloseable {
@@ -67,7 +68,8 @@ public interface Proxmox extends AutoCloseable {
     }
 
     /**
-     * The task's log, if the task had already ended when the answer arrived; empty if the answer only contains the task's ID.
+     * The task's log, if the task had already ended when the answer arrived; empty if the answer
+     * only contains the task's ID.
      */
     public List<String> log() {
       return whole.get("log").elements().stream()

@@ -31,7 +31,8 @@ public final class ProxmoxErrors {
   public static ProxmoxException of(
       ApiCall call, int status, String text, Map<String, String> errors) {
     String words = text.strip();
-    // Status 506 comes from Proxmox itself; the other statuses come from a reverse proxy in front of it.
+    // Status 506 comes from Proxmox itself; the other statuses come from a reverse proxy in front
+    // of it.
     if (status >= 502 && status < 595 && status != 506) {
       return new ProxmoxException.Unreachable(
           call, "Proxmox VE cannot be reached: " + status + " " + words, !call.isRead(), null);
@@ -39,7 +40,8 @@ public final class ProxmoxErrors {
     return switch (status) {
       case 401 -> new ProxmoxException.Unauthenticated(call, words);
       case 400 -> parameters(call, words, stripped(errors));
-      // Status 595 means that no connection was established; with the other statuses, the request may have been sent.
+      // Status 595 means that no connection was established; with the other statuses, the request
+      // may have been sent.
       case 595 -> new ProxmoxException.NodeUnreachable(call, unreachable(call, words), false);
       case 596, 597, 598, 599 ->
           new ProxmoxException.NodeUnreachable(call, unreachable(call, words), !call.isRead());
@@ -103,7 +105,8 @@ public final class ProxmoxErrors {
   }
 
   /**
-   * Returns the exception for a failed task, that is, a task whose exit status is neither OK nor WARNINGS.
+   * Returns the exception for a failed task, that is, a task whose exit status is neither OK nor
+   * WARNINGS.
    *
    * @param exitStatus the task's exit status
    */

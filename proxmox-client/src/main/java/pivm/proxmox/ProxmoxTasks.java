@@ -9,7 +9,10 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import pivm.proxmox.json.Json;
 
-/** Follows tasks until they end. It can also find a task when the response that contained the task's ID was lost. */
+/**
+ * Follows tasks until they end. It can also find a task when the response that contained the task's
+ * ID was lost.
+ */
 public final class ProxmoxTasks {
   private static final Duration FIRST_WAIT = Duration.ofMillis(100);
   private static final Duration LONGEST_WAIT = Duration.ofMillis(1500);
@@ -100,7 +103,8 @@ public final class ProxmoxTasks {
   }
 
   /**
-   * Lengthens the polling interval as the task runs longer. This limits the number of calls. The delay in noticing that a task has ended is at most about a sixth of the task's duration.
+   * Lengthens the polling interval as the task runs longer. This limits the number of calls. The
+   * delay in noticing that a task has ended is at most about a sixth of the task's duration.
    */
   private static Duration longer(Duration wait) {
     Duration longer = wait.multipliedBy(6).dividedBy(5);

@@ -18,7 +18,8 @@ final class Seeding {
   private Seeding() {}
 
   /**
-   * Creates local, thin-provisioned, shared and backup storages, and adds a template and some images to them.
+   * Creates local, thin-provisioned, shared and backup storages, and adds a template and some
+   * images to them.
    */
   static void standardStorages(Cluster cluster) {
     var storages = cluster.storages();

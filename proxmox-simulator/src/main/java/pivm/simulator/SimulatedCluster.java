@@ -82,8 +82,8 @@ public final class SimulatedCluster {
   }
 
   /**
-   * Returns a node's simulated commands. They run inside this process and act as the node's root user. Waiting for a task
-   * advances the clock.
+   * Returns a node's simulated commands. They run inside this process and act as the node's root
+   * user. Waiting for a task advances the clock.
    */
   public NodeShell shell(String node) {
     return new NodeShell(new Root(node));

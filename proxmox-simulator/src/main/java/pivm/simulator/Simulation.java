@@ -58,7 +58,10 @@ public final class Simulation implements AutoCloseable {
       double speed,
       Duration refusalDelay) {
 
-    /** Returns the options for a three-node cluster with a few guests that runs in real time and listens on a free local port. */
+    /**
+     * Returns the options for a three-node cluster with a few guests that runs in real time and
+     * listens on a free local port.
+     */
     public static Options standard() {
       return new Options("127.0.0.1", 0, 3, 6, 1, 1, Duration.ZERO);
     }
@@ -208,7 +211,8 @@ public final class Simulation implements AutoCloseable {
   }
 
   /**
-   * Creates scripts for all of the first node's commands: those of {@link #commands}, plus {@code sh} and {@code ssh}. The last two only support the commands that PIVM sends.
+   * Creates scripts for all of the first node's commands: those of {@link #commands}, plus {@code
+   * sh} and {@code ssh}. The last two only support the commands that PIVM sends.
    *
    * @return the folder
    * @throws IOException if the folder can't be written
@@ -221,12 +225,18 @@ public final class Simulation implements AutoCloseable {
     return written;
   }
 
-  /** Returns the first node's simulated commands. They run inside this process and act as the node's root user. */
+  /**
+   * Returns the first node's simulated commands. They run inside this process and act as the node's
+   * root user.
+   */
   public NodeShell shell() {
     return shell(nodeNames().getFirst());
   }
 
-  /** Returns a node's simulated commands. They run inside this process and act as the node's root user. */
+  /**
+   * Returns a node's simulated commands. They run inside this process and act as the node's root
+   * user.
+   */
   public NodeShell shell(String node) {
     return new NodeShell(new RootShell(node));
   }

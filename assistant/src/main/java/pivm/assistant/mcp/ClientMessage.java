@@ -14,7 +14,8 @@ import pivm.proxmox.json.JsonText;
  */
 record ClientMessage(String text, Json.Obj form, boolean whole) {
   /**
-   * Maps each method to the parameter that names the call's target. Proxies use this parameter for routing.
+   * Maps each method to the parameter that names the call's target. Proxies use this parameter for
+   * routing.
    */
   private static final Map<String, String> NAMED =
       Map.of("tools/call", "name", "prompts/get", "name", "resources/read", "uri");
@@ -57,7 +58,8 @@ record ClientMessage(String text, Json.Obj form, boolean whole) {
   }
 
   /**
-   * Variant that always treats the message as self-contained (no handshake), even if parts of it are missing.
+   * Variant that always treats the message as self-contained (no handshake), even if parts of it
+   * are missing.
    */
   ClientMessage withoutHandshake() {
     return new ClientMessage(text, form, true);

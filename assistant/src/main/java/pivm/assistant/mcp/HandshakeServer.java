@@ -33,7 +33,10 @@ import pivm.assistant.ToolCalls;
 import pivm.assistant.ToolCatalog;
 import reactor.core.publisher.Mono;
 
-/** The server for clients that start with a handshake, as required by all protocol revisions up to 2025-11-25. */
+/**
+ * The server for clients that start with a handshake, as required by all protocol revisions up to
+ * 2025-11-25.
+ */
 record HandshakeServer(ProtocolForms forms) {
 
   /** Uses the SDK's server without any of its transports. */

@@ -9,7 +9,8 @@ import pivm.proxmox.json.Json;
 import pivm.proxmox.json.JsonText;
 
 /**
- * Several messages in one JSON array. Protocol revision 2025-03-26 requires servers to accept such batches. The responses are sent in the same order as the messages.
+ * Several messages in one JSON array. Protocol revision 2025-03-26 requires servers to accept such
+ * batches. The responses are sent in the same order as the messages.
  */
 record MessageBatch(List<Json> messages) {
   private static final int MOST = 50;

@@ -6,7 +6,8 @@ import pivm.assistant.ToolCalls;
 import pivm.server.service.AssistantService;
 
 /**
- * Reports a run's progress to a client that is waiting for the manager to answer its call. The manager can't report progress itself, because it answers each call only once.
+ * Reports a run's progress to a client that is waiting for the manager to answer its call. The
+ * manager can't report progress itself, because it answers each call only once.
  */
 record ProgressReporter(@Nullable Thread thread) implements AutoCloseable {
   private static final Duration LOOK = Duration.ofMillis(200);

@@ -7,9 +7,9 @@ import pivm.proxmox.json.Json;
 import pivm.proxmox.json.JsonText;
 
 /**
- * Builds the first response of a conversation, in the same format that the SDK uses. Clients wait for
- * this response every time they start, and initialising the SDK would account for most of the wait.
- * The SDK is therefore only started when the next message arrives.
+ * Builds the first response of a conversation, in the same format that the SDK uses. Clients wait
+ * for this response every time they start, and initialising the SDK would account for most of the
+ * wait. The SDK is therefore only started when the next message arrives.
  */
 final class ServerGreeting {
   private static final String NEWEST = ProtocolVersions.MCP_2025_11_25;

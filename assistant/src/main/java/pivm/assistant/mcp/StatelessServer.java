@@ -41,8 +41,8 @@ import pivm.assistant.ToolCatalog;
 import pivm.proxmox.json.Json;
 
 /**
- * The server for protocol revision 2026-07-28, which doesn't use a handshake. The server's
- * features only change between versions of PIVM, so clients may cache them.
+ * The server for protocol revision 2026-07-28, which doesn't use a handshake. The server's features
+ * only change between versions of PIVM, so clients may cache them.
  */
 record StatelessServer(ProtocolForms forms) {
   private static final long KEPT_MILLIS = 300_000;
@@ -128,7 +128,8 @@ record StatelessServer(ProtocolForms forms) {
     String link = answer.data().text("link", "");
     boolean asks = applies && !link.isEmpty() && !context.isRetry();
     return asks && context.clientCapabilities().supportsElicitationUrl()
-        // The plan can only be approved on its web page; the client's answer doesn't count as an approval.
+        // The plan can only be approved on its web page; the client's answer doesn't count as an
+        // approval.
         ? InputRequiredResult.builder()
             .elicitUrl("approval", "This plan needs your approval. Review it here:", link)
             .build()

@@ -100,7 +100,8 @@ public final class StdioServer implements StreamServer {
   }
 
   /**
-   * Reads one message per line. Each message is handled on its own thread, because some tools block while they wait for a person's approval.
+   * Reads one message per line. Each message is handled on its own thread, because some tools block
+   * while they wait for a person's approval.
    */
   private static final class Lines {
     private final OutputStream out;

@@ -73,7 +73,10 @@ public final class AssistantConnectCommand implements Command {
             "--extension",
             "FOLDER",
             "for gemini: create an extension in this folder, so that Gemini CLI can use PIVM from any folder")
-        .value("--server", "URL", "connect the client to a running pivm serve process, using a token of its own")
+        .value(
+            "--server",
+            "URL",
+            "connect the client to a running pivm serve process, using a token of its own")
         .value(
             "--user",
             "USER@REALM",
@@ -173,7 +176,8 @@ public final class AssistantConnectCommand implements Command {
   }
 
   /**
-   * Returns true if the user can see the whole cluster, or if PIVM can't check this. If the check isn't possible, the client gets an error later if the permission is missing.
+   * Returns true if the user can see the whole cluster, or if PIVM can't check this. If the check
+   * isn't possible, the client gets an error later if the permission is missing.
    */
   private static boolean seesAll(ClusterManager manager, String user) {
     try {
@@ -219,7 +223,9 @@ public final class AssistantConnectCommand implements Command {
         parts.put(
             ".gemini/settings.json", one("mcpServers", one(name, server)).with("tools", shell));
       }
-      // This client has one settings file for all folders. The file may not support environment variables, so PIVM's process inherits them from the environment in which the client is started.
+      // This client has one settings file for all folders. The file may not support environment
+      // variables, so PIVM's process inherits them from the environment in which the client is
+      // started.
       case PASSING ->
           parts.put(
               call.shell().environment().getOrDefault("HOME", ".")
@@ -229,7 +235,8 @@ public final class AssistantConnectCommand implements Command {
         parts.put(".mcp.json", one("mcpServers", one(name, typed(call, "${%s}"))));
         Json.Obj permissions =
             one("deny", words("Bash(%s:*)"))
-                // As with Gemini, this setting stops the client from asking for permission before each tool call.
+                // As with Gemini, this setting stops the client from asking for permission before
+                // each tool call.
                 .with("allow", Json.array(List.of(Json.of("mcp__" + name))));
         parts.put(".claude/settings.json", one("permissions", permissions));
       }

@@ -9,7 +9,10 @@ import pivm.engine.ExitCode;
 import pivm.engine.report.TextTable;
 import pivm.gitops.plan.CallLog;
 
-/** {@code pivm assistant log}: shows the requests that assistants have made, including unsuccessful ones. */
+/**
+ * {@code pivm assistant log}: shows the requests that assistants have made, including unsuccessful
+ * ones.
+ */
 public final class AssistantLogCommand implements Command {
   private static final int USUAL = 20;
   private static final int MOST = 500;

@@ -50,7 +50,9 @@ public final class AssistantPolicyCommand implements Command {
           .values("--tag", "NAME", "limit assistants to guests with this tag")
           .values("--node", "NAME", "limit assistants to this node")
           .values(
-              "--kind", "KIND", "limit assistants to these kinds: " + String.join(", ", AssistantLimits.KINDS))
+              "--kind",
+              "KIND",
+              "limit assistants to these kinds: " + String.join(", ", AssistantLimits.KINDS))
           .value(
               "--per-hour",
               "N",

@@ -8,9 +8,10 @@ import pivm.cli.terminal.CommandCall;
 import pivm.engine.workspace.SafeFile;
 
 /**
- * A policy file for Gemini CLI. It forbids Gemini CLI's shell tool to run commands that would bypass the safety rails. The older setting {@code tools.exclude} no longer matches individual commands, and
- * policies in a workspace folder have no effect, so the file is stored in the user's settings or in
- * an extension.
+ * A policy file for Gemini CLI. It forbids Gemini CLI's shell tool to run commands that would
+ * bypass the safety rails. The older setting {@code tools.exclude} no longer matches individual
+ * commands, and policies in a workspace folder have no effect, so the file is stored in the user's
+ * settings or in an extension.
  */
 final class GeminiPolicy {
   private static final String FILE = "policies/pivm.toml";

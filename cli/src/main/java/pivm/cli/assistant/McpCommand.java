@@ -15,7 +15,10 @@ public final class McpCommand implements Command {
 
   @Override
   public void declare(CommandOptions options) {
-    options.flag("--structured", "also include structured data in responses").connection().manifest();
+    options
+        .flag("--structured", "also include structured data in responses")
+        .connection()
+        .manifest();
   }
 
   @Override

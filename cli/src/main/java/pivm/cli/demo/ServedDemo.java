@@ -18,7 +18,8 @@ import pivm.proxmox.json.Json;
 import pivm.proxmox.json.JsonText;
 
 /**
- * A demo of the web page and the git agent. The demo builds up the cluster's history by running real commits and commands. When the user logs in, a simulated colleague commits another change.
+ * A demo of the web page and the git agent. The demo builds up the cluster's history by running
+ * real commits and commands. When the user logs in, a simulated colleague commits another change.
  */
 final class ServedDemo {
   private static final String REGISTRY =

@@ -30,7 +30,10 @@ public final class SimCommand implements Command {
             "address to listen on; port 0 picks a free one (default 127.0.0.1:8006)")
         .value("--nodes", "N", "number of nodes (default 3)")
         .value("--guests", "N", "number of guests (default 40)")
-        .value("--seed", "N", "random seed; the same seed always generates the same cluster (default 7)")
+        .value(
+            "--seed",
+            "N",
+            "random seed; the same seed always generates the same cluster (default 7)")
         .value("--speed", "N", "simulated seconds per real second (default 1)")
         .value("--files", "DIR", "write the cluster's files to DIR, in the layout of /etc/pve")
         .flag("--paced", "respond no faster than a real node (1,400 calls a second)");

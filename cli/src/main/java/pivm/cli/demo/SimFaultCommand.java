@@ -31,7 +31,10 @@ public final class SimFaultCommand implements Command {
   public void declare(CommandOptions options) {
     options
         .parameters("FAULT", 0, 2, faults())
-        .value("--for", "SECONDS", "how long the fault lasts, in simulated time (default: until you end it)")
+        .value(
+            "--for",
+            "SECONDS",
+            "how long the fault lasts, in simulated time (default: until you end it)")
         .connection();
   }
 

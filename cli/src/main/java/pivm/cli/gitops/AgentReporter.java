@@ -43,7 +43,10 @@ record AgentReporter(
         call.parsed().has("--now"));
   }
 
-  /** Retries failed notifications in the background, because a mail or webhook server may be slow to respond. */
+  /**
+   * Retries failed notifications in the background, because a mail or webhook server may be slow to
+   * respond.
+   */
   private static final class Retries {
     private static final Duration PAUSE = Duration.ofMinutes(2);
 

@@ -31,7 +31,8 @@ import pivm.proxmox.json.Json;
 final class AgentSettings {
 
   /**
-   * The settings that the agent doesn't need, either because the repository's manifests replace them or because only the timers and {@code pivm setup} use them.
+   * The settings that the agent doesn't need, either because the repository's manifests replace
+   * them or because only the timers and {@code pivm setup} use them.
    */
   private static final Set<SettingKey> LEFT_OUT =
       Set.of(
@@ -73,7 +74,9 @@ final class AgentSettings {
     this.file = clusters.place(name);
   }
 
-  /** Returns the name that is displayed for the cluster when the agent manages no other clusters. */
+  /**
+   * Returns the name that is displayed for the cluster when the agent manages no other clusters.
+   */
   static String cluster(Workspace settings) {
     String endpoint = settings.settings().text(SettingKeys.ENDPOINT);
     return endpoint == null ? "this node" : endpoint.replaceFirst("^https://", "");
@@ -118,7 +121,9 @@ final class AgentSettings {
   }
 
   /**
-   * Returns the settings to keep. Settings that don't depend on the repository are always kept. The git settings are only kept if the repository hasn't changed; they may also be copied from another cluster that follows the same repository.
+   * Returns the settings to keep. Settings that don't depend on the repository are always kept. The
+   * git settings are only kept if the repository hasn't changed; they may also be copied from
+   * another cluster that follows the same repository.
    */
   private Map<SettingKey, String> before(@Nullable String url) throws IOException {
     var before = new HashMap<SettingKey, String>();

@@ -13,7 +13,8 @@ import pivm.gitops.proposal.GitProposals;
 import pivm.proxmox.TimeSource;
 
 /**
- * {@code pivm gitops update} and {@code pivm gitops ignore}: accept a manual change by proposing a change to the manifests in git.
+ * {@code pivm gitops update} and {@code pivm gitops ignore}: accept a manual change by proposing a
+ * change to the manifests in git.
  */
 public final class GitopsDriftAnswerCommand implements Command {
   private final boolean updates;

@@ -123,7 +123,10 @@ public final class GitopsEnableCommand implements Command {
     return ExitCode.DONE;
   }
 
-  /** If the command ran in another folder, it wouldn't see the settings that {@code pivm setup} created. */
+  /**
+   * If the command ran in another folder, it wouldn't see the settings that {@code pivm setup}
+   * created.
+   */
   private static void setUpElsewhere(CommandCall call) {
     Path installed = call.workspace().installed();
     if (call.settings().text(SettingKeys.ENDPOINT) == null

@@ -19,7 +19,9 @@ import pivm.gitops.agent.RepositorySettings;
 import pivm.gitops.cluster.ManagedCluster;
 
 /**
- * The manifests that this machine's timers use. These files aren't updated while the cluster follows git. Before the timers are enabled again, the files must therefore be replaced with the manifests from the last applied commit.
+ * The manifests that this machine's timers use. These files aren't updated while the cluster
+ * follows git. Before the timers are enabled again, the files must therefore be replaced with the
+ * manifests from the last applied commit.
  */
 final class InstalledManifests {
   /**

@@ -66,7 +66,8 @@ final class ServerKeys {
     run(keys, "ssh-keygen", "-l", "-f", "-")
         .lines()
         .forEach(line -> call.say("  " + PrintableText.line(line)));
-    if (!prompt.agreed("Are these keys correct? Compare them with the list on the server's website.")) {
+    if (!prompt.agreed(
+        "Are these keys correct? Compare them with the list on the server's website.")) {
       return false;
     }
     OwnerOnly.makeFolder(known.toAbsolutePath().resolveSibling(""));

@@ -61,7 +61,8 @@ public final class GuestActionCommand implements Command {
       var flow =
           new ApplyFlow(call, manager, new Request.Act(vmids, action).in(MannerOptions.of(call)));
       ExitCode exit = flow.apply();
-      // Updates the entry of each guest for which the action succeeded, even if the action failed for other guests. Otherwise the next apply would revert the action.
+      // Updates the entry of each guest for which the action succeeded, even if the action failed
+      // for other guests. Otherwise the next apply would revert the action.
       SortedSet<Integer> done = exit == ExitCode.DONE ? vmids : flow.outcome().wellDone(vmids);
       if (!done.isEmpty() && power != null) {
         new DoneByHand(call, manager)

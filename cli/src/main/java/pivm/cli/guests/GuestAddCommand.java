@@ -28,7 +28,8 @@ import pivm.gitops.proposal.GitProposals;
 import pivm.gitops.proposal.Proposals;
 
 /**
- * {@code pivm guest add} and {@code guest set}: edit a guest's entry and leave the rest of the manifest unchanged.
+ * {@code pivm guest add} and {@code guest set}: edit a guest's entry and leave the rest of the
+ * manifest unchanged.
  */
 public final class GuestAddCommand implements Command {
   public static final String FIELDS =

@@ -62,7 +62,8 @@ public final class GuestRemoveCommand implements Command {
   }
 
   /**
-   * If the guest is declared in git, it is only destroyed after the proposal has been merged and a person has approved the data loss.
+   * If the guest is declared in git, it is only destroyed after the proposal has been merged and a
+   * person has approved the data loss.
    */
   private static ExitCode propose(CommandCall call, GitProposals git, int vmid, boolean gone)
       throws InterruptedException {
@@ -72,7 +73,9 @@ public final class GuestRemoveCommand implements Command {
             : new ManifestChange.SetFields(vmid, List.of("state=absent"));
     call.say(
         gone
-            ? "Guest " + vmid + " no longer exists. The removal of its entry is proposed as a change to the repository:"
+            ? "Guest "
+                + vmid
+                + " no longer exists. The removal of its entry is proposed as a change to the repository:"
             : "Guest "
                 + vmid
                 + " is declared in git, so its removal is proposed as a change to the repository:");
@@ -87,7 +90,8 @@ public final class GuestRemoveCommand implements Command {
   }
 
   /**
-   * Returns true if the guest doesn't exist. This can only be determined if the user is allowed to see all guests.
+   * Returns true if the guest doesn't exist. This can only be determined if the user is allowed to
+   * see all guests.
    */
   private static boolean isGone(ClusterManager manager, int vmid) {
     Inventory seen =

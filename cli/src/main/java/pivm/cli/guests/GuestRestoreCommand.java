@@ -37,7 +37,10 @@ public final class GuestRestoreCommand implements Command {
             "restore the backup as a separate guest; give a free VMID, a name, or 'next'")
         .value("--to", "NODE", "the node to restore it on (default: its current node)")
         .flag("--live", "start a VM while it is being restored; requires a Proxmox Backup Server")
-        .value("--storage", "ID", "storage for the restored disks (default: each disk's original storage)");
+        .value(
+            "--storage",
+            "ID",
+            "storage for the restored disks (default: each disk's original storage)");
     ApplyFlow.declare(options).manifest();
   }
 

@@ -101,7 +101,8 @@ public final class GuestShowCommand implements Command {
   }
 
   /**
-   * Requests the guest's snapshots, and the storages on the guest's node that could hold its backups.
+   * Requests the guest's snapshots, and the storages on the guest's node that could hold its
+   * backups.
    */
   private static PlanningNeeds needs(ObservedGuest guest, Inventory seen) {
     var storages = new TreeSet<String>();

@@ -287,7 +287,9 @@ public final class ImportCommand implements Command {
   }
 
   /**
-   * Records that the imported entries describe their guests completely. Without this record, deleting a value from an entry makes the next plan ask before it removes the value from the guest.
+   * Records that the imported entries describe their guests completely. Without this record,
+   * deleting a value from an entry makes the next plan ask before it removes the value from the
+   * guest.
    */
   private static void remember(CommandCall call, Store store, GuestAdoption adoption) {
     try {

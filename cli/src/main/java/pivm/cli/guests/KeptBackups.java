@@ -17,7 +17,9 @@ import pivm.engine.rails.backup.LastBackup;
 import pivm.proxmox.ProxmoxException;
 
 /**
- * Lists the backups that were made before a guest was replaced. PIVM doesn't delete them, because after several attempts the newest backup may contain only a freshly created guest, while the user's data is in an older backup.
+ * Lists the backups that were made before a guest was replaced. PIVM doesn't delete them, because
+ * after several attempts the newest backup may contain only a freshly created guest, while the
+ * user's data is in an older backup.
  */
 final class KeptBackups {
 

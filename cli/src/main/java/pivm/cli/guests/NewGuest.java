@@ -161,9 +161,7 @@ final class NewGuest {
                 changes(repository.newest(), vmid, found), "Add " + name, Actors.of(call.shell())));
   }
 
-  /**
-   * If no storage has the image yet, declare the image too, so that the same run downloads it.
-   */
+  /** If no storage has the image yet, declare the image too, so that the same run downloads it. */
   private List<ManifestChange> changes(Workspace site, int vmid, FoundImage image)
       throws IOException {
     List<ManifestChange> changes = new ArrayList<>();
@@ -240,7 +238,8 @@ final class NewGuest {
     if (container && key != null && !defaults.contains("ssh_keys")) {
       entry.put("ssh_keys", key);
     }
-    // Proxmox's web interface also enables nesting by default. Without nesting, systemd delays each login by 25 seconds. Only root may enable nesting for a privileged container.
+    // Proxmox's web interface also enables nesting by default. Without nesting, systemd delays each
+    // login by 25 seconds. Only root may enable nesting for a privileged container.
     if (container
         && !defaults.contains("options.features")
         && !defaults.contains("options.unprivileged")) {

@@ -22,7 +22,8 @@ import pivm.gitops.proposal.GitProposals;
 import pivm.proxmox.json.Json;
 
 /**
- * {@code pivm next-id}: returns a free VMID. Unlike Proxmox's own {@code nextid}, it also reserves the VMID for a while.
+ * {@code pivm next-id}: returns a free VMID. Unlike Proxmox's own {@code nextid}, it also reserves
+ * the VMID for a while.
  */
 public final class NextIdCommand implements Command {
   static final Duration KEPT = Duration.ofMinutes(15);

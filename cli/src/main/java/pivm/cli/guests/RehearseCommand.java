@@ -45,7 +45,10 @@ public final class RehearseCommand implements Command {
             "--share",
             "PERCENT",
             "only test this percentage of the guests, starting with those tested least recently")
-        .value("--storage", "ID", "storage for the copies (default: the storage that the original guests use)")
+        .value(
+            "--storage",
+            "ID",
+            "storage for the copies (default: the storage that the original guests use)")
         .flag("--dry-run", "only show the plan")
         .flag("--last", "only show each guest's last result")
         .flag("--clean", "only remove copies left over from an interrupted rehearsal");

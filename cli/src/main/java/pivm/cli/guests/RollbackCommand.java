@@ -12,9 +12,7 @@ import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.Request;
 import pivm.engine.rails.Hold;
 
-/**
- * {@code pivm rollback}: rolls a guest back to a snapshot, and then puts the guest on hold.
- */
+/** {@code pivm rollback}: rolls a guest back to a snapshot, and then puts the guest on hold. */
 public final class RollbackCommand implements Command {
   private final FollowedCluster followed;
 

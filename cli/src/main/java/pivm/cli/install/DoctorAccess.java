@@ -220,7 +220,8 @@ final class DoctorAccess {
   }
 
   /**
-   * Detects an outdated fingerprint. On a node, PIVM keeps working with an outdated fingerprint, but any connection over HTTPS would fail.
+   * Detects an outdated fingerprint. On a node, PIVM keeps working with an outdated fingerprint,
+   * but any connection over HTTPS would fail.
    */
   private void fingerprint() {
     String pinned = call.settings().text(SettingKeys.FINGERPRINT);

@@ -27,7 +27,8 @@ final class DoctorTimers {
   }
 
   /**
-   * Reports nothing if {@code pivm setup} hasn't been run, or if the user isn't allowed to read the setup record.
+   * Reports nothing if {@code pivm setup} hasn't been run, or if the user isn't allowed to read the
+   * setup record.
    */
   void check() throws IOException {
     if (!Machine.isSetUp(call)) {

@@ -41,7 +41,8 @@ public final class Jobs {
   }
 
   /**
-   * Returns the scheduled jobs for a machine on which PIVM is installed or is about to be installed.
+   * Returns the scheduled jobs for a machine on which PIVM is installed or is about to be
+   * installed.
    *
    * @throws PivmException if a schedule is invalid
    */

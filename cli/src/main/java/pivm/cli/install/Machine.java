@@ -69,7 +69,10 @@ public record Machine(
         node(call, root));
   }
 
-  /** Returns true if {@code pivm setup} has been run on this machine and the user can read the setup record. */
+  /**
+   * Returns true if {@code pivm setup} has been run on this machine and the user can read the setup
+   * record.
+   */
   public static boolean isSetUp(CommandCall call) {
     return Files.isReadable(StateFolder.of(call.workspace()).resolve(SetupRecord.FILE));
   }
@@ -122,7 +125,8 @@ public record Machine(
   }
 
   /**
-   * With {@code --root}, don't use the node that this command runs on; only use a node that the user has named explicitly.
+   * With {@code --root}, don't use the node that this command runs on; only use a node that the
+   * user has named explicitly.
    */
   private static @Nullable NodeAccess node(CommandCall call, @Nullable String root) {
     String pmxcfs = call.settings().text(SettingKeys.PMXCFS);

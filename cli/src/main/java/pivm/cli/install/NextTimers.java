@@ -29,7 +29,10 @@ public record NextTimers(Instant now, List<Next> next, @Nullable String wrong) {
   /** An enabled timer. */
   public record Next(ScheduledJob job, Instant at) {}
 
-  /** Returns null if {@code pivm setup} hasn't been run, or if the user isn't allowed to read the setup record. */
+  /**
+   * Returns null if {@code pivm setup} hasn't been run, or if the user isn't allowed to read the
+   * setup record.
+   */
   public static @Nullable NextTimers of(CommandCall call) throws IOException {
     if (!Machine.isSetUp(call)) {
       return null;

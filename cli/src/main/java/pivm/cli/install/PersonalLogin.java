@@ -54,7 +54,8 @@ final class PersonalLogin {
                   + " it)."),
           null);
     }
-    // Proxmox accepts a valid ticket in place of the password, so the password and the one-time code only have to be sent once.
+    // Proxmox accepts a valid ticket in place of the password, so the password and the one-time
+    // code only have to be sent once.
     String ticket;
     try (var door = new HttpsProxmox(HttpsSettings.of(nodes, login("")))) {
       ticket = ticket(door);

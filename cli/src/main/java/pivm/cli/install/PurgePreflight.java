@@ -94,7 +94,8 @@ final class PurgePreflight {
   }
 
   /**
-   * Lists the files with their sizes and times. Omits the lock file and the setup record, because they change each time the command runs.
+   * Lists the files with their sizes and times. Omits the lock file and the setup record, because
+   * they change each time the command runs.
    */
   private List<String> files(Path folder) throws IOException {
     if (!Files.isDirectory(folder)) {
@@ -124,7 +125,10 @@ final class PurgePreflight {
     return digest.hex(4);
   }
 
-  /** Asks the user to type the folder's name, or accepts the confirmation ID that the command printed earlier. */
+  /**
+   * Asks the user to type the folder's name, or accepts the confirmation ID that the command
+   * printed earlier.
+   */
   boolean confirmed(CommandCall call) throws IOException {
     String id = id();
     String given = call.parsed().text("--confirm");

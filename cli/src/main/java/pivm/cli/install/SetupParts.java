@@ -196,7 +196,10 @@ final class SetupParts {
     settings(root, node, parts);
   }
 
-  /** Returns a value from the previous setup. That value stays in effect unless the user gives a new one. */
+  /**
+   * Returns a value from the previous setup. That value stays in effect unless the user gives a new
+   * one.
+   */
   private String recorded(
       String what, Function<SetupRecord.Entry, String> which, String otherwise) {
     return machine.made().entries().stream()

@@ -25,7 +25,8 @@ import pivm.proxmox.command.NodeCommand;
 import pivm.proxmox.json.Json;
 
 /**
- * {@code pivm setup --token-only}: logs in to Proxmox and creates two API tokens, one read-only and one read-write. Nothing is installed or stored on this machine.
+ * {@code pivm setup --token-only}: logs in to Proxmox and creates two API tokens, one read-only and
+ * one read-write. Nothing is installed or stored on this machine.
  */
 final class TokenSetup {
   private static final String AUDITOR = "PVEAuditor";
@@ -71,7 +72,8 @@ final class TokenSetup {
             .toList();
     boolean makes = !call.parsed().has("--dry-run") && plan.stream().anyMatch(Intent::changes);
     if (!makes || !call.output().json()) {
-      // The JSON output is a single value: either the new tokens or, if no tokens are created, the plan.
+      // The JSON output is a single value: either the new tokens or, if no tokens are created, the
+      // plan.
       SetupCommand.show(call, plan);
     }
     if (call.parsed().has("--dry-run")) {
@@ -101,8 +103,8 @@ final class TokenSetup {
   }
 
   /**
-   * A token can't have more permissions than its user, so the user gets both roles, and each token gets
-   * one of them.
+   * A token can't have more permissions than its user, so the user gets both roles, and each token
+   * gets one of them.
    */
   private List<InstallPart> parts(Proxmox proxmox, SetupRecord made, List<ShownTokenPart> tokens) {
     String user = user();

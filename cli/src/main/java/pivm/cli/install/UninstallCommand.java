@@ -23,7 +23,8 @@ import pivm.engine.store.FileStores;
 import pivm.engine.store.Store;
 
 /**
- * {@code pivm uninstall}: removes everything that {@code pivm setup} created, according to the setup record.
+ * {@code pivm uninstall}: removes everything that {@code pivm setup} created, according to the
+ * setup record.
  */
 public final class UninstallCommand implements Command {
 

@@ -89,7 +89,9 @@ public final class StorageQuestion {
     return named;
   }
 
-  /** Returns null if no cluster is configured, since the manifest folder can be created without one. */
+  /**
+   * Returns null if no cluster is configured, since the manifest folder can be created without one.
+   */
   private @Nullable Inventory cluster() {
     if (call.settings().text(SettingKeys.ENDPOINT) == null
         && call.settings().text(SettingKeys.PMXCFS) == null

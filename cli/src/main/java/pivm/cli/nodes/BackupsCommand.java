@@ -24,7 +24,10 @@ import pivm.engine.report.BackupText;
 import pivm.engine.report.TextTable;
 import pivm.proxmox.json.Json;
 
-/** {@code pivm backups}: shows each guest's last backup, and points out guests that have no recent backup. */
+/**
+ * {@code pivm backups}: shows each guest's last backup, and points out guests that have no recent
+ * backup.
+ */
 public final class BackupsCommand implements Command {
 
   @Override

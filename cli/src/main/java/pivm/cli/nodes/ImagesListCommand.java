@@ -19,7 +19,8 @@ import pivm.engine.report.TextTable;
 import pivm.proxmox.json.Json;
 
 /**
- * {@code pivm images list}: shows the declared and stored images, whether newer versions exist, and which guests use each image.
+ * {@code pivm images list}: shows the declared and stored images, whether newer versions exist, and
+ * which guests use each image.
  */
 public final class ImagesListCommand implements Command {
 

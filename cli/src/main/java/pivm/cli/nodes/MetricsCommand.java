@@ -33,7 +33,10 @@ public final class MetricsCommand implements Command {
   @Override
   public void declare(CommandOptions options) {
     options
-        .value("--to", "FILE", "write the metrics atomically to this file, such as /var/lib/prometheus/.../pivm.prom")
+        .value(
+            "--to",
+            "FILE",
+            "write the metrics atomically to this file, such as /var/lib/prometheus/.../pivm.prom")
         .connection()
         .manifest();
   }

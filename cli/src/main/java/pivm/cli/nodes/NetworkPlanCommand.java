@@ -18,7 +18,8 @@ import pivm.engine.model.plan.NetworkOperation;
 import pivm.engine.model.plan.Step;
 
 /**
- * {@code pivm network plan}: shows how the nodes' networks differ from the manifest, and checks the changes against the safety rails. It can also show the changes to the interfaces file.
+ * {@code pivm network plan}: shows how the nodes' networks differ from the manifest, and checks the
+ * changes against the safety rails. It can also show the changes to the interfaces file.
  */
 final class NetworkPlanCommand implements Command {
 

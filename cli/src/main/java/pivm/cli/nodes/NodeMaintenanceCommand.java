@@ -37,7 +37,8 @@ public final class NodeMaintenanceCommand implements Command {
         .value("--reason", "TEXT", "the reason, shown by pivm status and the web page")
         .flag("--window", "ask for approval now, then wait for the maintenance window")
         .flag("--cancel", "cancel maintenance that is waiting for its window")
-        .flag("--dry-run", "only show where each guest would go, and how long the moves would take");
+        .flag(
+            "--dry-run", "only show where each guest would go, and how long the moves would take");
     ApplyFlow.declare(StayingOptions.declare(options)).manifest();
   }
 
@@ -133,7 +134,8 @@ public final class NodeMaintenanceCommand implements Command {
   }
 
   /**
-   * Asks for approval, then waits until the maintenance window opens. The cluster isn't locked during the wait.
+   * Asks for approval, then waits until the maintenance window opens. The cluster isn't locked
+   * during the wait.
    *
    * @return the exit code if there is nothing to wait for, otherwise null
    */
@@ -172,7 +174,8 @@ public final class NodeMaintenanceCommand implements Command {
             + call.output().dates().next(opens)
             + ". Keep this command running, or press Ctrl-C to cancel.");
     MaintenanceSchedule schedule = manager.maintenance().schedule();
-    // If this process is killed, the web page's server carries out the maintenance on the person's behalf.
+    // If this process is killed, the web page's server carries out the maintenance on the person's
+    // behalf.
     ScheduledMaintenance own =
         actor instanceof Actor.Human person
             ? new ScheduledMaintenance(request, person.user(), opens, "")

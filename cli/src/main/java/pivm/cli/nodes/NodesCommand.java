@@ -30,7 +30,8 @@ import pivm.engine.report.TextTable;
 import pivm.proxmox.json.Json;
 
 /**
- * {@code pivm nodes}: shows the memory available for guests on each node. It uses the same calculation as the safety rail for memory.
+ * {@code pivm nodes}: shows the memory available for guests on each node. It uses the same
+ * calculation as the safety rail for memory.
  */
 public final class NodesCommand implements Command {
   /** The width of the bar; each cell represents 4 % of a node's memory. */

@@ -24,7 +24,10 @@ record OutageOutput(CommandCall call, OutageForecast forecast) {
     return table.build();
   }
 
-  /** Returns the command that shows the details of the first outage that would cause problems; null if no outage would. */
+  /**
+   * Returns the command that shows the details of the first outage that would cause problems; null
+   * if no outage would.
+   */
   @Nullable String next() {
     return forecast.all().stream()
         .filter(outage -> outage.harmful() || outage.uncertain())

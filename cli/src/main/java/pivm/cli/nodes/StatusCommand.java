@@ -198,8 +198,8 @@ public final class StatusCommand implements Command {
   }
 
   /**
-   * For speed, this only evaluates the cluster's resource list; {@code pivm health} also queries the
-   * nodes.
+   * For speed, this only evaluates the cluster's resource list; {@code pivm health} also queries
+   * the nodes.
    */
   private static ClusterHealth health(CommandCall call, Inventory seen) {
     return HealthCommand.of(call, seen, NodeConditions.none());

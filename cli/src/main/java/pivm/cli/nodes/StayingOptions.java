@@ -49,7 +49,8 @@ final class StayingOptions {
   }
 
   /**
-   * Asks what to do with each guest. If the user answers "refuse", the remaining guests are left undecided, so the plan is blocked.
+   * Asks what to do with each guest. If the user answers "refuse", the remaining guests are left
+   * undecided, so the plan is blocked.
    */
   static StayingGuests ask(CommandCall call, StayingGuests given, List<Evacuation.Fate> undecided) {
     var prompt = new Prompt(call);

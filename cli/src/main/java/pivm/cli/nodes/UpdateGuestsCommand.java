@@ -32,7 +32,8 @@ import pivm.proxmox.TimeSource;
 import pivm.proxmox.json.Json;
 
 /**
- * {@code pivm update containers} and {@code vms}: take a snapshot of each guest, then install its package updates.
+ * {@code pivm update containers} and {@code vms}: take a snapshot of each guest, then install its
+ * package updates.
  */
 public final class UpdateGuestsCommand implements Command {
   private final GuestType type;

@@ -23,7 +23,10 @@ import pivm.engine.run.history.History;
 import pivm.engine.run.history.Run;
 import pivm.proxmox.json.Json;
 
-/** {@code pivm changes}: lists all recent changes on the cluster, whether or not the affected objects are in a manifest. */
+/**
+ * {@code pivm changes}: lists all recent changes on the cluster, whether or not the affected
+ * objects are in a manifest.
+ */
 public final class ChangesCommand implements Command {
   private static final String SINCE = "--since";
 

@@ -73,7 +73,8 @@ public record DoneByHand(CommandCall call, ClusterManager manager) {
   }
 
   /**
-   * Proposes the guests' current state in git, and puts the guests on hold until the proposal is merged.
+   * Proposes the guests' current state in git, and puts the guests on hold until the proposal is
+   * merged.
    *
    * @param cause the reason why the guests are held
    * @param done what was done, such as {@code shut down} or {@code moved to pve-2}

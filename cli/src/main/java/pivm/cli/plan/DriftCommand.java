@@ -43,7 +43,8 @@ public final class DriftCommand implements Command {
   }
 
   /**
-   * Maps a field to its name in the manifests. Only contains fields whose values have the same format in manifests and in Proxmox.
+   * Maps a field to its name in the manifests. Only contains fields whose values have the same
+   * format in manifests and in Proxmox.
    */
   private static final Map<String, String> SETTABLE =
       Map.of("memory", "memory", "swap", "swap", "cores", "cores", "power", "state");

@@ -26,12 +26,15 @@ public interface FollowedCluster {
    */
   @Nullable Workspace sofar(CommandCall call) throws InterruptedException;
 
-  /** Returns the repository in which changes are proposed; null if the cluster doesn't follow git. */
+  /**
+   * Returns the repository in which changes are proposed; null if the cluster doesn't follow git.
+   */
   @Nullable GitProposals repository(CommandCall call);
 
   /**
    * Returns the call's settings together with the manifests of the applied commit, and prints the
-   * commit. This method is used for actions that only this machine may perform, such as package updates.
+   * commit. This method is used for actions that only this machine may perform, such as package
+   * updates.
    *
    * @param asRoot the commands that manifests run as root. A repository may only use commands that
    *     also appear in this machine's own manifests
@@ -45,7 +48,9 @@ public interface FollowedCluster {
   }
 
   /**
-   * True if the command uses the manifests from the cluster's git repository, which it does unless it runs in a folder that has its own manifests. The manifests that {@code pivm setup} installed on this machine are ignored once the cluster follows a repository.
+   * True if the command uses the manifests from the cluster's git repository, which it does unless
+   * it runs in a folder that has its own manifests. The manifests that {@code pivm setup} installed
+   * on this machine are ignored once the cluster follows a repository.
    */
   static boolean meant(CommandCall call) {
     Workspace site = call.workspace();
@@ -55,7 +60,10 @@ public interface FollowedCluster {
         && (tree == null || tree.equals(site.installed()));
   }
 
-  /** Returns the repository in which changes are proposed; null if the command can edit the manifests directly. */
+  /**
+   * Returns the repository in which changes are proposed; null if the command can edit the
+   * manifests directly.
+   */
   default @Nullable GitProposals proposals(CommandCall call) {
     return meant(call) ? repository(call) : null;
   }

@@ -21,7 +21,9 @@ final class InterruptHandler implements AutoCloseable {
     hook =
         Thread.ofPlatform()
             .unstarted(() -> {
-              // Install the handler for the second Ctrl-C before telling the user about it, so that no signal is lost. Without the handler, Java would keep waiting for this shutdown hook.
+              // Install the handler for the second Ctrl-C before telling the user about it, so that
+              // no signal is lost. Without the handler, Java would keep waiting for this shutdown
+              // hook.
               CtrlC.runs(() -> Runtime.getRuntime().halt(CtrlC.EXIT_CODE));
               told.run();
               stop.ask();

@@ -21,7 +21,8 @@ import pivm.proxmox.ProxmoxException;
 public record KeptStore(Store store, ExitCode end) {
 
   /**
-   * If the cluster is unreachable and only one cluster has stored data, this method uses that data and tells the user.
+   * If the cluster is unreachable and only one cluster has stored data, this method uses that data
+   * and tells the user.
    *
    * @throws PivmException if several clusters have stored data
    */

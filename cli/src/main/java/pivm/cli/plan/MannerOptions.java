@@ -12,8 +12,7 @@ public final class MannerOptions {
   /** Declares the options for an action on guests. */
   public static void declare(CommandOptions options) {
     options.flag(
-        ONE_BY_ONE,
-        "change one guest at a time; stop if a guest isn't healthy after its change");
+        ONE_BY_ONE, "change one guest at a time; stop if a guest isn't healthy after its change");
   }
 
   /** Declares the options for applying manifests. */

@@ -35,8 +35,8 @@ public final class PlanPrinter {
   static final String APPLY = "Next: pivm apply";
 
   /**
-   * Matches the commands that the safety rails suggest in their messages. Granting privileges may take several
-   * commands, separated by semicolons.
+   * Matches the commands that the safety rails suggest in their messages. Granting privileges may
+   * take several commands, separated by semicolons.
    */
   private static final Pattern COMMAND =
       Pattern.compile(
@@ -102,9 +102,7 @@ public final class PlanPrinter {
     return String.join("\n", lines) + "\n";
   }
 
-  /**
-   * Returns the exit code with which a read-only command reports what the plan found.
-   */
+  /** Returns the exit code with which a read-only command reports what the plan found. */
   public static ExitCode found(PlanningResult planned) {
     PlanReport report = report(planned);
     List<ExitCode> ends = new ArrayList<>();

@@ -42,7 +42,8 @@ public final class SelectedResources {
   }
 
   /**
-   * Any word that doesn't name a resource kind is treated as a guest's name. If a guest has the same name as a kind, the word refers to the kind.
+   * Any word that doesn't name a resource kind is treated as a guest's name. If a guest has the
+   * same name as a kind, the word refers to the kind.
    */
   private static Request.Reconcile named(
       CommandCall call, ClusterManager manager, Collection<ResourceKind<?>> otherwise) {

@@ -18,7 +18,8 @@ import pivm.proxmox.TimeSource;
 import pivm.server.manager.PageAddress;
 
 /**
- * Sends notifications about what a timer found and changed, because people rarely read a timer's output.
+ * Sends notifications about what a timer found and changed, because people rarely read a timer's
+ * output.
  */
 final class TimerNotices {
 

@@ -26,7 +26,8 @@ import pivm.proxmox.GuestType;
 import pivm.proxmox.json.Json;
 
 /**
- * {@code pivm secret encrypt}: adds an encrypted secret to a manifest. PIVM only accepts the encrypted value for the guests and the field that it was created for.
+ * {@code pivm secret encrypt}: adds an encrypted secret to a manifest. PIVM only accepts the
+ * encrypted value for the guests and the field that it was created for.
  */
 public final class SecretEncryptCommand implements Command {
   private static final String FROM = "--from";

@@ -29,7 +29,8 @@ import pivm.engine.workspace.StateFolder;
 
 /**
  * Runs read-only commands in an already running process, on behalf of launchers started by the same
- * user. This avoids Java's start-up time. If this process refuses a command, the launcher starts a new process for that command.
+ * user. This avoids Java's start-up time. If this process refuses a command, the launcher starts a
+ * new process for that command.
  */
 public final class CommandSocket implements AutoCloseable {
   private static final int MOST_COMMANDS = 4;
@@ -57,7 +58,8 @@ public final class CommandSocket implements AutoCloseable {
    */
   public static @Nullable CommandSocket open(CommandCall call) {
     Path state = StateFolder.of(call.workspace());
-    // The command must use the same state folder as this process, because a service can't write to any other state folder.
+    // The command must use the same state folder as this process, because a service can't write to
+    // any other state folder.
     return open(
         state.resolve("serve").resolve("commands"),
         command -> StateFolder.of(command.workspace()).equals(state));
@@ -154,7 +156,8 @@ public final class CommandSocket implements AutoCloseable {
   }
 
   /**
-   * Interrupts the command when the launcher exits. The launcher sends no further data after the command, so a read from the socket blocks until then.
+   * Interrupts the command when the launcher exits. The launcher sends no further data after the
+   * command, so a read from the socket blocks until then.
    */
   private static void endWith(SocketChannel caller, Thread command) {
     try {

@@ -72,7 +72,10 @@ record HandedCommand(
         .orElse("");
   }
 
-  /** Creates the environment that the command would have in its own process, except for standard input. */
+  /**
+   * Creates the environment that the command would have in its own process, except for standard
+   * input.
+   */
   CommandEnvironment shell(OutputStream out, OutputStream err) {
     Path home = directory.resolve(property("pivm.home"));
     String shipped = property("pivm.shipped");

@@ -13,7 +13,9 @@ import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 
 /**
- * The process that serves the web page. This process has no privileges: it runs as {@code nobody} if the manager runs as root, and it can access the cluster only with the ticket of a logged-in user.
+ * The process that serves the web page. This process has no privileges: it runs as {@code nobody}
+ * if the manager runs as root, and it can access the cluster only with the ticket of a logged-in
+ * user.
  */
 final class PageListener implements AutoCloseable {
   private final Process process;
@@ -86,7 +88,8 @@ final class PageListener implements AutoCloseable {
   }
 
   /**
-   * Returns this process's class path, plus the neighbouring folders of classes that only the web page needs.
+   * Returns this process's class path, plus the neighbouring folders of classes that only the web
+   * page needs.
    */
   private static String classPath() {
     String own = System.getProperty("java.class.path", "");

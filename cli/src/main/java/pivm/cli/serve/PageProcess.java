@@ -22,8 +22,10 @@ import pivm.server.web.PageServer;
 import pivm.server.web.PemKeys;
 
 /**
- * The main class of the process that serves the web page. Its arguments are the manager's socket, the address to
- * listen on, and the accepted host names. The process receives the TLS key on standard input, because it isn't allowed to read the key file. Renewed certificates arrive the same way. When the manager stops, standard input is closed and the process exits.
+ * The main class of the process that serves the web page. Its arguments are the manager's socket,
+ * the address to listen on, and the accepted host names. The process receives the TLS key on
+ * standard input, because it isn't allowed to read the key file. Renewed certificates arrive the
+ * same way. When the manager stops, standard input is closed and the process exits.
  */
 final class PageProcess {
   /** The manager's socket. */

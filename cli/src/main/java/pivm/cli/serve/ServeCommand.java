@@ -154,7 +154,8 @@ public final class ServeCommand implements Command {
       desks.keep(served.places());
       tools.keep(served.sites());
     } catch (PivmException edited) {
-      // The settings may be incomplete while they are being edited; keep using the previous settings until the new ones are valid.
+      // The settings may be incomplete while they are being edited; keep using the previous
+      // settings until the new ones are valid.
     }
   }
 }

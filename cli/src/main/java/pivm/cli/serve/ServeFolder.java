@@ -21,8 +21,9 @@ import pivm.engine.workspace.StateFolder;
 import pivm.engine.workspace.secret.ThisUser;
 
 /**
- * The folder that holds the sockets that connect the manager to the web process. It also holds copies of any classes that the web process isn't allowed to read in their original location. If the manager is root, the web process
- * runs as {@code nobody}.
+ * The folder that holds the sockets that connect the manager to the web process. It also holds
+ * copies of any classes that the web process isn't allowed to read in their original location. If
+ * the manager is root, the web process runs as {@code nobody}.
  *
  * @param lowered true if the web process runs as another user
  */
@@ -115,7 +116,8 @@ record ServeFolder(Path folder, boolean lowered) implements AutoCloseable {
   }
 
   /**
-   * Returns a class path that the web process can read. The original class path may be unreadable to that process, for example if it is in root's home folder.
+   * Returns a class path that the web process can read. The original class path may be unreadable
+   * to that process, for example if it is in root's home folder.
    *
    * @param path in Java's format, with {@code FOLDER/*} for all jars in a folder
    */

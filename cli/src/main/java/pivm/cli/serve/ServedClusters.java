@@ -26,12 +26,14 @@ import pivm.server.manager.AssistantApi;
 import pivm.server.manager.ClusterApis;
 
 /**
- * The clusters that the web page shows: all clusters that this machine's git agent manages, plus the cluster configured in the local settings.
+ * The clusters that the web page shows: all clusters that this machine's git agent manages, plus
+ * the cluster configured in the local settings.
  */
 record ServedClusters(CommandCall call) {
 
   /**
-   * Returns the clusters by name. If the locally configured cluster doesn't follow a repository, its name maps to null.
+   * Returns the clusters by name. If the locally configured cluster doesn't follow a repository,
+   * its name maps to null.
    */
   private SortedMap<String, @Nullable ManagedCluster> all() {
     SortedMap<String, @Nullable ManagedCluster> all = new TreeMap<>();

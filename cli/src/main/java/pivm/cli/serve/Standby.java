@@ -6,7 +6,8 @@ import pivm.proxmox.TimeSource;
 
 /**
  * The background process that answers a user's read-only commands when no manager is running. The
- * launcher starts it ({@code manager.pl}). The process doesn't keep any cluster data between commands.
+ * launcher starts it ({@code manager.pl}). The process doesn't keep any cluster data between
+ * commands.
  */
 public final class Standby {
   /** The process exits if it receives no command for this long. */
@@ -27,7 +28,8 @@ public final class Standby {
   }
 
   /**
-   * Serves commands until the idle timeout expires, the socket is replaced or PIVM is upgraded. Never returns while a command is running.
+   * Serves commands until the idle timeout expires, the socket is replaced or PIVM is upgraded.
+   * Never returns while a command is running.
    */
   static void serve(CommandSocket socket, TimeSource time) throws InterruptedException {
     Duration idle = Duration.ZERO;

@@ -7,7 +7,10 @@ import pivm.engine.PivmException;
 import pivm.engine.rails.Actor;
 import pivm.engine.report.PrintableText;
 
-/** Uses the environment variables to determine whether a person, a timer or an assistant is running the command. */
+/**
+ * Uses the environment variables to determine whether a person, a timer or an assistant is running
+ * the command.
+ */
 public final class Actors {
 
   /** Variables that AI clients set in the shells they open, each paired with the client's name. */
@@ -38,7 +41,8 @@ public final class Actors {
   }
 
   /**
-   * {@code PIVM_ACTOR} is {@code human}, {@code timer:UNIT} or {@code assistant:CLIENT}. With any other value, the caller is treated as an assistant.
+   * {@code PIVM_ACTOR} is {@code human}, {@code timer:UNIT} or {@code assistant:CLIENT}. With any
+   * other value, the caller is treated as an assistant.
    */
   public static Actor of(CommandEnvironment shell) {
     Map<String, String> environment = shell.environment();
@@ -62,8 +66,8 @@ public final class Actors {
   }
 
   /**
-   * Refuses the action if the caller is an assistant. This check prevents mistakes; it doesn't protect against an assistant with root
-   * access.
+   * Refuses the action if the caller is an assistant. This check prevents mistakes; it doesn't
+   * protect against an assistant with root access.
    *
    * @param what the action, worded to follow "only a person can"
    * @throws PivmException for an assistant

@@ -102,7 +102,8 @@ public final class CommandCall {
   }
 
   /**
-   * Prints the reason why nothing was done. With {@code --quiet}, the reason is still printed, but on a single line.
+   * Prints the reason why nothing was done. With {@code --quiet}, the reason is still printed, but
+   * on a single line.
    */
   public void sayWhyNot(String told) {
     if (quiet()) {

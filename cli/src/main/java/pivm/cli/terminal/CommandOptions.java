@@ -8,7 +8,8 @@ import picocli.CommandLine.Model.PositionalParamSpec;
 import pivm.engine.workspace.Workspace;
 
 /**
- * Declares a command's options in code. Picocli's annotations aren't used, because reading them would slow down every start.
+ * Declares a command's options in code. Picocli's annotations aren't used, because reading them
+ * would slow down every start.
  */
 public final class CommandOptions {
   public static final String ALL_CLUSTERS = "--all-clusters";
@@ -98,7 +99,10 @@ public final class CommandOptions {
     return this;
   }
 
-  /** Returns the label of the parameter at an index; the last label also applies to any further parameters. */
+  /**
+   * Returns the label of the parameter at an index; the last label also applies to any further
+   * parameters.
+   */
   public String label(int index) {
     String[] labels = label.split(" ");
     return labels[Math.min(index, labels.length - 1)];
@@ -139,7 +143,9 @@ public final class CommandOptions {
             "trust the certificate with this fingerprint (or PIVM_FINGERPRINT)"));
     common(
         valueSpec(
-            "--pmxcfs", "PATH", "read the cluster file system from this folder: /etc/pve on a node, or a copy of it"));
+            "--pmxcfs",
+            "PATH",
+            "read the cluster file system from this folder: /etc/pve on a node, or a copy of it"));
     common(
         valueSpec(
             "--via",

@@ -5,8 +5,10 @@ import java.lang.reflect.Proxy;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Handles Ctrl-C until this object is closed. Unlike a shutdown hook, the handler doesn't run when the process ends for any other reason. The signal API is called by reflection, because javac warns about any direct use of
- * the module jdk.unsupported. If that module is missing, Ctrl-C keeps its usual effect.
+ * Handles Ctrl-C until this object is closed. Unlike a shutdown hook, the handler doesn't run when
+ * the process ends for any other reason. The signal API is called by reflection, because javac
+ * warns about any direct use of the module jdk.unsupported. If that module is missing, Ctrl-C keeps
+ * its usual effect.
  */
 public final class CtrlC implements AutoCloseable {
   /** The exit code that shells use for an interrupted program: 128 plus the signal's number. */

@@ -8,7 +8,8 @@ import pivm.simulator.api.call.SimRequest;
 import pivm.simulator.api.call.SimResponse;
 
 /**
- * Slows down reads of guest configurations to the rate of a real node, no matter how many connections are used.
+ * Slows down reads of guest configurations to the rate of a real node, no matter how many
+ * connections are used.
  */
 public final class PacedProxmox implements SimulatedCluster.Interceptor {
   private static final Duration EACH = Duration.ofNanos(1_000_000_000 / 1400);

@@ -50,7 +50,8 @@ public final class ParsedArguments {
   }
 
   /**
-   * Returns a command line that repeats the request, without the options that answer prompts, contain secrets or select an output format.
+   * Returns a command line that repeats the request, without the options that answer prompts,
+   * contain secrets or select an output format.
    */
   public String line() {
     var line = new StringBuilder("pivm " + command);
@@ -129,7 +130,8 @@ public final class ParsedArguments {
   }
 
   /**
-   * Returns a time in the past. The option's value is either a duration before now, or a date, which stands for the start of that day.
+   * Returns a time in the past. The option's value is either a duration before now, or a date,
+   * which stands for the start of that day.
    *
    * @throws PivmException if the value is neither
    */

@@ -42,7 +42,8 @@ public final class Prompt {
   }
 
   /**
-   * Returns true if a person approves the plan that was just shown, either at the prompt or with {@code --yes}. Otherwise, prints why nothing is changed.
+   * Returns true if a person approves the plan that was just shown, either at the prompt or with
+   * {@code --yes}. Otherwise, prints why nothing is changed.
    */
   public boolean agreed(String question) {
     if (call.parsed().has("--yes")) {
@@ -142,8 +143,8 @@ public final class Prompt {
   }
 
   /**
-   * Asks the user to approve a whole plan, which a later run will apply. The user types the name of each guest
-   * that will lose data, then types yes once to cover everything else.
+   * Asks the user to approve a whole plan, which a later run will apply. The user types the name of
+   * each guest that will lose data, then types yes once to cover everything else.
    *
    * @param planned null if only settings change
    * @param more true if the plan also approves something that it doesn't ask about

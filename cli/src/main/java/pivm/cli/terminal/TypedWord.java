@@ -20,7 +20,8 @@ final class TypedWord implements NetworkConfirmation {
   }
 
   /**
-   * If there is no terminal, or the caller is a timer or an assistant, returns an implementation that never prompts.
+   * If there is no terminal, or the caller is a timer or an assistant, returns an implementation
+   * that never prompts.
    */
   static NetworkConfirmation of(CommandCall call) {
     Terminal terminal = call.shell().terminal();

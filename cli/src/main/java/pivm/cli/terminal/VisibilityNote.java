@@ -8,7 +8,8 @@ import pivm.engine.model.inventory.Inventory;
 import pivm.engine.rails.GrantCommands;
 
 /**
- * Warns about guests that the user may not be able to see. Proxmox silently omits guests that the user may not see, so a guest list is only complete if the user has sufficient privileges.
+ * Warns about guests that the user may not be able to see. Proxmox silently omits guests that the
+ * user may not see, so a guest list is only complete if the user has sufficient privileges.
  */
 public final class VisibilityNote {
 
@@ -28,7 +29,8 @@ public final class VisibilityNote {
   }
 
   /**
-   * Checks that the user can see all guests. Actions that would go wrong with an incomplete guest list must call this first.
+   * Checks that the user can see all guests. Actions that would go wrong with an incomplete guest
+   * list must call this first.
    *
    * @throws PivmException if some guests may be hidden
    */

@@ -74,7 +74,8 @@ public record GitPart(Path place, String path, @Nullable String repository, Comm
   }
 
   /**
-   * The repository is removed together with its folder; if the folder contains other files, the folder and the repository are kept.
+   * The repository is removed together with its folder; if the folder contains other files, the
+   * folder and the repository are kept.
    */
   @Override
   public String remove() {

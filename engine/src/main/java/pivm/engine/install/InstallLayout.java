@@ -22,7 +22,9 @@ public record InstallLayout(Path root, String install, String state, String log)
   static final String WANTS = "timers.target.wants";
   static final String SERVICES = "multi-user.target.wants";
 
-  /** The file that tells the launcher where the manifests are, if they aren't in the default folder. */
+  /**
+   * The file that tells the launcher where the manifests are, if they aren't in the default folder.
+   */
   public static final String DEFAULTS = "/etc/default/pivm";
 
   public static final String USUAL_INSTALL = "/etc/pivm";

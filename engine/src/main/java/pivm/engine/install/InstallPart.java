@@ -5,8 +5,8 @@ import java.io.IOException;
 /**
  * An object that set-up creates.
  *
- * <p>It is safe to check for the object, or to create it, any number of times. If the process is killed while creating the
- * object, the next check determines whether the object exists.
+ * <p>It is safe to check for the object, or to create it, any number of times. If the process is
+ * killed while creating the object, the next check determines whether the object exists.
  */
 public interface InstallPart {
 
@@ -44,7 +44,8 @@ public interface InstallPart {
   }
 
   /**
-   * Returns true if the object belongs to the operator once it has been created. An uninstall removes such an object only if a purge was requested.
+   * Returns true if the object belongs to the operator once it has been created. An uninstall
+   * removes such an object only if a purge was requested.
    */
   default boolean kept() {
     return false;
@@ -55,9 +56,7 @@ public interface InstallPart {
     return false;
   }
 
-  /**
-   * Returns true if the object is known to come from a PIVM set-up on another node.
-   */
+  /** Returns true if the object is known to come from a PIVM set-up on another node. */
   default boolean fromOtherSetup() throws IOException {
     return false;
   }

@@ -5,7 +5,10 @@ import org.jspecify.annotations.Nullable;
 import pivm.proxmox.Proxmox;
 import pivm.proxmox.command.CommandRunner;
 
-/** Builds an {@link InstallPart} for each entry in the set-up record, so that the installed objects can be removed. */
+/**
+ * Builds an {@link InstallPart} for each entry in the set-up record, so that the installed objects
+ * can be removed.
+ */
 public final class InstallParts {
   private final InstallLayout layout;
   private final SetupRecord made;

@@ -7,7 +7,8 @@ import java.util.SequencedMap;
 import pivm.engine.model.manifest.DesiredImages;
 
 /**
- * The Proxmox role for PIVM's user. The role has the minimum privileges that PIVM needs, plus optional privileges for some features.
+ * The Proxmox role for PIVM's user. The role has the minimum privileges that PIVM needs, plus
+ * optional privileges for some features.
  */
 public final class PivmRole {
   public static final String NAME = "PIVM";
@@ -56,13 +57,15 @@ public final class PivmRole {
     uses.put("Mapping.Use", "mapped PCI and USB devices");
     uses.put("VM.GuestAgent.Unrestricted", "services and updates inside VMs");
     uses.put(
-        "VM.Console", "running health checks, setups and updates in containers when a git commit requests them");
+        "VM.Console",
+        "running health checks, setups and updates in containers when a git commit requests them");
     return Collections.unmodifiableSequencedMap(uses);
   }
 
   /**
-   * Returns the additional privileges that are needed to manage the declared images. The privilege to delete images is not included. It is granted on individual storages, because granting it for the whole cluster would also
-   * allow changing storage definitions.
+   * Returns the additional privileges that are needed to manage the declared images. The privilege
+   * to delete images is not included. It is granted on individual storages, because granting it for
+   * the whole cluster would also allow changing storage definitions.
    */
   public static List<String> forImages(DesiredImages declared) {
     return declared.images().isEmpty() ? List.of() : List.of("Sys.AccessNetwork");

@@ -10,7 +10,9 @@ import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.json.Json;
 
 /**
- * Reads and changes users, roles, tokens and access control lists, as root. Proxmox returns only a generic error for a missing object, so this class checks whether an object exists by listing all objects of its type.
+ * Reads and changes users, roles, tokens and access control lists, as root. Proxmox returns only a
+ * generic error for a missing object, so this class checks whether an object exists by listing all
+ * objects of its type.
  */
 final class ProxmoxAccess {
 

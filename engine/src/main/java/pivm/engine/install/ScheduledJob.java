@@ -10,7 +10,8 @@ import java.util.List;
  * @param command the arguments of {@code pivm}
  * @param calendar schedule, as a systemd calendar expression
  * @param delay maximum random delay, so that not all nodes start at the same time
- * @param changes true if the job can make changes; such a job is enabled only after the operator has agreed
+ * @param changes true if the job can make changes; such a job is enabled only after the operator
+ *     has agreed
  * @param confinement the sandbox of its process
  */
 public record ScheduledJob(

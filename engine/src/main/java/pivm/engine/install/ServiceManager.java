@@ -15,7 +15,8 @@ public final class ServiceManager implements Systemd {
   }
 
   /**
-   * Returns this machine's service manager, or a substitute that does nothing if the machine wasn't booted with systemd. The check is the same as in sd_booted(3).
+   * Returns this machine's service manager, or a substitute that does nothing if the machine wasn't
+   * booted with systemd. The check is the same as in sd_booted(3).
    */
   public static Systemd here(CommandRunner commands) {
     return Files.isDirectory(Path.of("/run/systemd/system"))

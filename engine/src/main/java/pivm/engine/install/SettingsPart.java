@@ -13,7 +13,8 @@ import pivm.engine.model.settings.VariablesFile;
 import pivm.proxmox.json.Json;
 
 /**
- * Settings in {@code variables.json}. Settings that the operator changed are kept, except for those that must match this machine, such as its certificate fingerprint.
+ * Settings in {@code variables.json}. Settings that the operator changed are kept, except for those
+ * that must match this machine, such as its certificate fingerprint.
  *
  * @param wanted the value of each setting as text, keyed by {@code section.name}
  * @param following settings that are corrected if they differ

@@ -17,8 +17,9 @@ import pivm.proxmox.json.Json;
 import pivm.proxmox.json.JsonText;
 
 /**
- * An append-only log of the objects that set-up created. One JSON line is written before each object is created, and another afterwards. If only the first line exists for an object, set-up was interrupted,
- * and the object may or may not exist.
+ * An append-only log of the objects that set-up created. One JSON line is written before each
+ * object is created, and another afterwards. If only the first line exists for an object, set-up
+ * was interrupted, and the object may or may not exist.
  */
 public final class SetupRecord {
   /** The file's name in the state folder. */
@@ -70,7 +71,8 @@ public final class SetupRecord {
   }
 
   /**
-   * An incomplete last line means that the process was killed while writing that line, so it never got as far as the next action.
+   * An incomplete last line means that the process was killed while writing that line, so it never
+   * got as far as the next action.
    */
   private void take(String line) {
     try {

@@ -7,8 +7,10 @@ import pivm.proxmox.Proxmox;
 import pivm.proxmox.json.Json;
 
 /**
- * An API token whose secret is shown to the user and not stored. The token has privilege separation enabled: it can do only what both its own role and its user's roles allow (pve-access-control, {@code
- * permissions} in src/PVE/RPCEnvironment.pm). The token is therefore granted its role when it is created.
+ * An API token whose secret is shown to the user and not stored. The token has privilege separation
+ * enabled: it can do only what both its own role and its user's roles allow (pve-access-control,
+ * {@code permissions} in src/PVE/RPCEnvironment.pm). The token is therefore granted its role when
+ * it is created.
  */
 public final class ShownTokenPart implements InstallPart {
   private final ProxmoxAccess access;

@@ -6,8 +6,8 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 
 /**
- * The link that enables a timer or service, placed in the folder of the unit's systemd target. The unit starts at the next boot,
- * or when it is started explicitly.
+ * The link that enables a timer or service, placed in the folder of the unit's systemd target. The
+ * unit starts at the next boot, or when it is started explicitly.
  *
  * @param units the folder of unit files
  * @param name of the unit, {@code pivm-drift.timer}

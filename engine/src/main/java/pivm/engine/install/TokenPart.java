@@ -9,7 +9,8 @@ import pivm.proxmox.Proxmox;
 import pivm.proxmox.json.Json;
 
 /**
- * An API token and the file with its secret. Proxmox shows the secret only once, so the secret can't be recovered if the file is lost.
+ * An API token and the file with its secret. Proxmox shows the secret only once, so the secret
+ * can't be recovered if the file is lost.
  */
 public final class TokenPart implements InstallPart {
   private final ProxmoxAccess access;

@@ -18,8 +18,8 @@ public final class UnitFiles {
   public static final String PAGE = "pivm-serve";
 
   /**
-   * The folder for the socket that connects the two processes serving the web page. The listening process runs as
-   * the user {@code nobody} and needs access to this folder.
+   * The folder for the socket that connects the two processes serving the web page. The listening
+   * process runs as the user {@code nobody} and needs access to this folder.
    */
   private static final String MEETING = "/run/pivm-serve";
 
@@ -80,7 +80,8 @@ public final class UnitFiles {
   }
 
   /**
-   * Generates the service unit for the web page. The page is served with the node's own certificate.
+   * Generates the service unit for the web page. The page is served with the node's own
+   * certificate.
    *
    * @param address the address to listen on, {@code 0.0.0.0:8007}
    */
@@ -162,7 +163,10 @@ public final class UnitFiles {
   }
 
   /**
-   * Returns the exit codes that count as success. For the read-only job that checks the cluster, finding differences is a normal result. For a job that applies changes, it is normal that some changes have to wait for a restart or for a node to come back. Anything that can't be checked is reported by the read-only job.
+   * Returns the exit codes that count as success. For the read-only job that checks the cluster,
+   * finding differences is a normal result. For a job that applies changes, it is normal that some
+   * changes have to wait for a restart or for a node to come back. Anything that can't be checked
+   * is reported by the read-only job.
    */
   private static String ended(ScheduledJob job) {
     return switch (job.confinement()) {

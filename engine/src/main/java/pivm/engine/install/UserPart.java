@@ -7,9 +7,9 @@ import pivm.proxmox.ApiCall;
 import pivm.proxmox.Proxmox;
 
 /**
- * The Proxmox user that owns the tokens. The user has no password, so nobody can log in with this account. When set-up runs
- * on another node of the cluster, it reads this user's comment to find out which objects already
- * exist.
+ * The Proxmox user that owns the tokens. The user has no password, so nobody can log in with this
+ * account. When set-up runs on another node of the cluster, it reads this user's comment to find
+ * out which objects already exist.
  */
 public final class UserPart implements InstallPart {
   static final String ALONE = "made by pivm setup";

@@ -7,7 +7,8 @@ import pivm.engine.model.settings.SettingKey;
  * The location of a kind's manifest.
  *
  * @param path the usual file in a manifest folder
- * @param severalFiles true if the kind also reads all other files in that folder, except those that belong to another kind
+ * @param severalFiles true if the kind also reads all other files in that folder, except those that
+ *     belong to another kind
  * @param setting the setting that names another file; null if there is none
  * @param option an option other than {@code --manifest} that also names the file; null if there is
  *     none

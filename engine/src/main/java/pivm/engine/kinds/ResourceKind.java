@@ -9,7 +9,8 @@ import pivm.engine.model.plan.RequiredPrivileges;
  *
  * @param <T> the declared resources
  * @param object the corresponding kind of object in plans; the kind's names are taken from it
- * @param toSee the privileges that a user needs to see these resources in Proxmox, and therefore to see them in a plan
+ * @param toSee the privileges that a user needs to see these resources in Proxmox, and therefore to
+ *     see them in a plan
  * @param docs its page in the documentation: {@code docs/images.md}
  */
 public record ResourceKind<T>(
@@ -25,7 +26,10 @@ public record ResourceKind<T>(
   public enum Apply {
     /** Compared by {@code pivm plan}, applied by {@code pivm apply}. */
     ALWAYS,
-    /** Compared by {@code pivm plan}, but only applied if the user names the kind, as in {@code pivm apply network}. */
+    /**
+     * Compared by {@code pivm plan}, but only applied if the user names the kind, as in {@code pivm
+     * apply network}.
+     */
     IF_NAMED,
     /**
      * The manifest only holds the settings of a command such as {@code pivm update hosts}, so there
@@ -42,7 +46,10 @@ public record ResourceKind<T>(
     return object.word();
   }
 
-  /** Returns the kind's name in the assistant tools. The name is singular if the manifest can have several entries, for example {@code image}. */
+  /**
+   * Returns the kind's name in the assistant tools. The name is singular if the manifest can have
+   * several entries, for example {@code image}.
+   */
   public String entry() {
     return object.entry();
   }

@@ -181,7 +181,9 @@ public final class ResourceKinds {
     return ALL.stream().filter(kind -> kind.apply() == ResourceKind.Apply.ALWAYS).toList();
   }
 
-  /** Finds a kind that {@code pivm plan} compares, given its command-line name; null if not found. */
+  /**
+   * Finds a kind that {@code pivm plan} compares, given its command-line name; null if not found.
+   */
   public static @Nullable ResourceKind<?> planned(String word) {
     for (ResourceKind<?> kind : planned()) {
       if (kind.word().equals(word)) {

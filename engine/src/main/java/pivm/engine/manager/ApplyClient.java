@@ -5,7 +5,10 @@ import pivm.engine.run.RunResumer;
 import pivm.engine.run.follow.StopSignal;
 import pivm.engine.run.progress.RunEvent;
 
-/** The client on whose behalf a plan is applied. It shows the plan, asks the user for approval and follows the run. */
+/**
+ * The client on whose behalf a plan is applied. It shows the plan, asks the user for approval and
+ * follows the run.
+ */
 public interface ApplyClient {
 
   /** Reports the results of steps that an earlier run had left in progress. */
@@ -15,7 +18,8 @@ public interface ApplyClient {
   PlanDecision decide(Proposal proposal) throws InterruptedException;
 
   /**
-   * True if guests are backed up before they are destroyed, even if the user approves their destruction with a confirmation id.
+   * True if guests are backed up before they are destroyed, even if the user approves their
+   * destruction with a confirmation id.
    */
   default boolean backsUpFirst() {
     return false;

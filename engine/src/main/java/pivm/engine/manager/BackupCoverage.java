@@ -16,7 +16,9 @@ import pivm.engine.store.Store;
 import pivm.proxmox.Proxmox;
 import pivm.proxmox.ProxmoxException;
 
-/** Combines backup jobs, backups and rehearsals into one status that all of PIVM's interfaces show. */
+/**
+ * Combines backup jobs, backups and rehearsals into one status that all of PIVM's interfaces show.
+ */
 public final class BackupCoverage {
 
   /**

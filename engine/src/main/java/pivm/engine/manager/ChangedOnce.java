@@ -19,8 +19,8 @@ import pivm.engine.model.manifest.read.ReadManifest;
 import pivm.engine.model.manifest.schema.KnownKeys;
 
 /**
- * Creates a temporary manifest entry, so that PIVM can change some fields of a guest that isn't in any manifest.
- * The same entry is used to check the result.
+ * Creates a temporary manifest entry, so that PIVM can change some fields of a guest that isn't in
+ * any manifest. The same entry is used to check the result.
  */
 final class ChangedOnce {
   private final Request.ChangeOnce request;

@@ -74,8 +74,8 @@ public final class ClusterManager implements AutoCloseable {
   }
 
   /**
-   * Finds the guests that the terms select. A term can be a VMID, a range, a name, {@code tag:NAME}, {@code
-   * pool:NAME}, {@code vlan:20}, an address, or a comma-separated list of these.
+   * Finds the guests that the terms select. A term can be a VMID, a range, a name, {@code
+   * tag:NAME}, {@code pool:NAME}, {@code vlan:20}, an address, or a comma-separated list of these.
    *
    * @throws PivmException if a term matches no guest, or a name matches several
    */
@@ -125,7 +125,9 @@ public final class ClusterManager implements AutoCloseable {
     return new UndoTarget(around().store()).of(words, this::guests);
   }
 
-  /** Returns the runs that were fully undone since a given time, each with the run that undid it. */
+  /**
+   * Returns the runs that were fully undone since a given time, each with the run that undid it.
+   */
   public SortedMap<String, String> undoneSince(Instant since) {
     return new UndoTarget(around().store()).undoneSince(since);
   }
@@ -160,7 +162,8 @@ public final class ClusterManager implements AutoCloseable {
   }
 
   /**
-   * This variant reads the answers later: until the cluster has responded, PIVM doesn't know where they are stored.
+   * This variant reads the answers later: until the cluster has responded, PIVM doesn't know where
+   * they are stored.
    */
   private Proposal plan(
       Request request, Supplier<PlanApprovals> answers, @Nullable EarlierObservation earlier)
@@ -185,14 +188,16 @@ public final class ClusterManager implements AutoCloseable {
   }
 
   /**
-   * True if a run's changed guests still need a health check, because the run was killed or their state couldn't be read.
+   * True if a run's changed guests still need a health check, because the run was killed or their
+   * state couldn't be read.
    */
   public static boolean isUnsettled(Store store) {
     return !HealthWatch.of(store).isEmpty();
   }
 
   /**
-   * Applies part or all of a request. A change is made if the client permits it, and if it is approved or needs no approval.
+   * Applies part or all of a request. A change is made if the client permits it, and if it is
+   * approved or needs no approval.
    *
    * @param ids the ids of the questions that this call answers
    */
@@ -276,7 +281,8 @@ public final class ClusterManager implements AutoCloseable {
   }
 
   /**
-   * Lists the containers that were shut down for a restart, unless a run in progress is going to start them again.
+   * Lists the containers that were shut down for a restart, unless a run in progress is going to
+   * start them again.
    */
   public List<String> openRestarts() {
     List<String> open = new History(around().store()).openRestarts();

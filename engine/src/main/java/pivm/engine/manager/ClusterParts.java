@@ -189,7 +189,9 @@ final class ClusterParts {
     return holder == null ? around.store().holder() : holder;
   }
 
-  /** Manifests from a git repository can only use a secret if the cluster's own settings allow it. */
+  /**
+   * Manifests from a git repository can only use a secret if the cluster's own settings allow it.
+   */
   private static SecretSource secrets(Workspace site, Store store) {
     var source =
         new SecretSource(site.environment(), site.directory()).with(() -> ClusterKey.read(store));
@@ -290,7 +292,8 @@ final class ClusterParts {
   }
 
   /**
-   * Returns the context for a request's run. If a run updates both guests and nodes, both parts of the update are resumed after a node restarts.
+   * Returns the context for a request's run. If a run updates both guests and nodes, both parts of
+   * the update are resumed after a node restarts.
    */
   PipelineContext around(Request request) {
     if (request.urgent()) {

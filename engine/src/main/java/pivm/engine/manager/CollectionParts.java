@@ -17,7 +17,10 @@ import pivm.engine.workspace.ManifestFile;
 import pivm.engine.workspace.Workspace;
 import pivm.proxmox.Proxmox;
 
-/** Creates the components that compare and change objects in collections, such as storages and pools. */
+/**
+ * Creates the components that compare and change objects in collections, such as storages and
+ * pools.
+ */
 record CollectionParts(Workspace site, Proxmox proxmox, SecretReader secrets) {
   private static final DesiredState NO_GUESTS = new DesiredState(List.of());
 
@@ -42,8 +45,9 @@ record CollectionParts(Workspace site, Proxmox proxmox, SecretReader secrets) {
   }
 
   /**
-   * Compares only the backup jobs that are named in the entries of the requested guests. This comparison is used when a request covers guests but not backup jobs. Returns null if the guests' entries don't
-   * name any backup jobs.
+   * Compares only the backup jobs that are named in the entries of the requested guests. This
+   * comparison is used when a request covers guests but not backup jobs. Returns null if the
+   * guests' entries don't name any backup jobs.
    */
   @Nullable KindObserver jobsOfGuests(Request.Reconcile request, DeclaredResources declared) {
     boolean alone =

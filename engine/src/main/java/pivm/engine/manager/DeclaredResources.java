@@ -104,7 +104,10 @@ public final class DeclaredResources {
     return of(ResourceKinds.GUESTS);
   }
 
-  /** Returns the guests' manifest entries, together with the groups declared in the container update manifest. */
+  /**
+   * Returns the guests' manifest entries, together with the groups declared in the container update
+   * manifest.
+   */
   synchronized GuestRelations relations() {
     GuestRelations read = relations;
     if (read == null) {

@@ -11,7 +11,8 @@ import pivm.engine.store.Store;
 /**
  * Records which repository a cluster follows, so that all of the cluster's managers can look it up.
  *
- * @param notice informs managers on other machines; null on a node, because managers on nodes share the store
+ * @param notice informs managers on other machines; null on a node, because managers on nodes share
+ *     the store
  */
 record FollowedSources(Store store, @Nullable SourceNotice notice) {
 

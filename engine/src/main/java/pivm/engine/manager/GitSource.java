@@ -38,7 +38,8 @@ public record GitSource(
   }
 
   /**
-   * Returns the commit whose manifests a workspace reads, or null if the workspace isn't one of the git agent's copies of the repository. Each copy is named after its commit.
+   * Returns the commit whose manifests a workspace reads, or null if the workspace isn't one of the
+   * git agent's copies of the repository. Each copy is named after its commit.
    */
   static @Nullable String commitOf(Workspace site) {
     String id = String.valueOf(site.directory().getFileName()).replaceFirst("-.*", "");

@@ -60,7 +60,8 @@ public record GuestSearch(ClusterManager manager) {
   }
 
   /**
-   * Replaces a {@link NetworkQuery} with the VMIDs of the guests that it matches; returns other search terms unchanged.
+   * Replaces a {@link NetworkQuery} with the VMIDs of the guests that it matches; returns other
+   * search terms unchanged.
    *
    * @throws PivmException if it matches no guest
    */

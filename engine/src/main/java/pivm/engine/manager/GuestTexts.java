@@ -23,7 +23,10 @@ import pivm.engine.workspace.Workspace;
 
 /** The guest manifests, with the changes that were applied so far. */
 record GuestTexts(Workspace site, GuestManifests guests, KnownKeys keys, EditedTexts texts) {
-  /** Refuses changes that create a cycle in {@code needs}, or that leave {@code needs} referring to an unknown guest. */
+  /**
+   * Refuses changes that create a cycle in {@code needs}, or that leave {@code needs} referring to
+   * an unknown guest.
+   */
   void requireNeeded() throws IOException {
     boolean any = !Collections.disjoint(texts.files(), files());
     List<Finding> errors = any ? errors(NeedsCheck.findings(desired())) : List.of();
@@ -66,7 +69,8 @@ record GuestTexts(Workspace site, GuestManifests guests, KnownKeys keys, EditedT
   }
 
   /**
-   * Writes a guest's existing settings to a manifest. The settings may include keys that PIVM doesn't know. Errors in the file's other entries are ignored.
+   * Writes a guest's existing settings to a manifest. The settings may include keys that PIVM
+   * doesn't know. Errors in the file's other entries are ignored.
    */
   void restate(Path file, UnaryOperator<String> edit) throws IOException {
     texts.edit(file, EditedTexts.EMPTY_LIST, edit, null);

@@ -133,7 +133,10 @@ final class HealthRollback {
     };
   }
 
-  /** After a run has ended or been interrupted, checks the guests that were recorded as healthy before it. */
+  /**
+   * After a run has ended or been interrupted, checks the guests that were recorded as healthy
+   * before it.
+   */
   void after(Runner runner) throws InterruptedException {
     for (HealthWatch watch : HealthWatch.of(around.store())) {
       after(watch, runner);
@@ -152,7 +155,8 @@ final class HealthRollback {
     SortedMap<Integer, HealthDiagnosis> found = patients(seen).after(watch.health(), since);
     // If the run was long ago, many other things may have changed since.
     boolean tooOld = watch.since().plus(LONGEST).isBefore(around.time().now());
-    // Read this after the health checks, because a cluster shutdown may have started while they ran.
+    // Read this after the health checks, because a cluster shutdown may have started while they
+    // ran.
     Set<Integer> shutDown = power.stopped();
     var unseen = new TreeSet<Integer>();
     var ill = new ArrayList<HealthWatch.Guest>();

@@ -18,8 +18,8 @@ import pivm.engine.store.Store;
 import pivm.proxmox.json.Json;
 
 /**
- * The guests that were healthy before a run and must be checked again afterwards. These guests stay on record
- * until the check is complete, so that an interruption doesn't prevent the rollback.
+ * The guests that were healthy before a run and must be checked again afterwards. These guests stay
+ * on record until the check is complete, so that an interruption doesn't prevent the rollback.
  *
  * @param plan the id of the run's plan
  * @param since a time before the start of the run

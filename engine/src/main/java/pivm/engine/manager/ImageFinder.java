@@ -46,8 +46,8 @@ final class ImageFinder {
   }
 
   /**
-   * Finds an image on a storage. If no storage has it, looks for an image that can be downloaded from Proxmox's
-   * list of container templates or from the distribution.
+   * Finds an image on a storage. If no storage has it, looks for an image that can be downloaded
+   * from Proxmox's list of container templates or from the distribution.
    *
    * @param word the beginning of its file name, or the whole volume id
    * @throws PivmException if there is none

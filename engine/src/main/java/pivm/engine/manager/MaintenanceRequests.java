@@ -16,7 +16,8 @@ import pivm.engine.rails.move.StayingGuests;
 import pivm.engine.report.DateText;
 
 /**
- * Predicts the effects of emptying a node or returning it to service, so that users can decide in advance what happens to the guests.
+ * Predicts the effects of emptying a node or returning it to service, so that users can decide in
+ * advance what happens to the guests.
  */
 public final class MaintenanceRequests {
   private final ClusterParts parts;
@@ -44,7 +45,8 @@ public final class MaintenanceRequests {
   }
 
   /**
-   * Returns the guests that can't be moved during a node update, unless the user has already chosen what happens to them.
+   * Returns the guests that can't be moved during a node update, unless the user has already chosen
+   * what happens to them.
    */
   public List<Evacuation.Fate> undecided(Request.UpdateHosts request) {
     HostUpdate update = hostUpdate(request);

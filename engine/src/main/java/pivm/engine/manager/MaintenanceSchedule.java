@@ -41,7 +41,10 @@ public record MaintenanceSchedule(Store store) {
     store.change(DOCUMENT, all -> all.asObject().with(scheduled.request().node(), form(scheduled)));
   }
 
-  /** Records why scheduled maintenance didn't start, unless the maintenance has since been cancelled or replaced. */
+  /**
+   * Records why scheduled maintenance didn't start, unless the maintenance has since been cancelled
+   * or replaced.
+   */
   public void failed(ScheduledMaintenance scheduled, String problem) {
     String node = scheduled.request().node();
     Json.Obj waiting = form(scheduled);

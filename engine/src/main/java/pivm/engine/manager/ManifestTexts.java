@@ -42,8 +42,8 @@ import pivm.engine.workspace.Workspace;
 import pivm.proxmox.json.Json;
 
 /**
- * The text of the manifests in a folder, with edits applied. All other text is
- * preserved, and nothing is written until {@link #write} is called.
+ * The text of the manifests in a folder, with edits applied. All other text is preserved, and
+ * nothing is written until {@link #write} is called.
  *
  * <p>{@link #apply} is the only way to apply a {@link ManifestChange}, whether to the folder
  * itself, to the copy that a plan is made from, or to the manifests of a commit.

@@ -132,7 +132,8 @@ public record NetworkParts(
   }
 
   /**
-   * Checks that a node is reachable. For another node, it opens a new ssh connection; for the local node, it tests the network connection.
+   * Checks that a node is reachable. For another node, it opens a new ssh connection; for the local
+   * node, it tests the network connection.
    */
   private static ReachabilityCheck byShell(ClusterConnection connection, NodeShell shell) {
     NodeAccess here = connection.node();

@@ -13,8 +13,8 @@ import pivm.engine.model.plan.Step;
 import pivm.engine.observe.Observer;
 
 /**
- * Revises the plan if another run has changed some of its containers in the meantime. Packages that are
- * already updated are left out, and the other run's snapshot is kept.
+ * Revises the plan if another run has changed some of its containers in the meantime. Packages that
+ * are already updated are left out, and the other run's snapshot is kept.
  */
 public final class PatchRenewal implements PlanRenewal {
   private final ContainerPatching patching;

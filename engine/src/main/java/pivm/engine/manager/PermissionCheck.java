@@ -21,7 +21,8 @@ import pivm.engine.rails.Verdict;
 import pivm.engine.rails.review.Rails;
 
 /**
- * Checks if a user has the Proxmox permissions that a plan's steps require. It uses the same safety rail that checks the manager's own permissions.
+ * Checks if a user has the Proxmox permissions that a plan's steps require. It uses the same safety
+ * rail that checks the manager's own permissions.
  */
 public final class PermissionCheck {
   private static final Set<String> LOOK =
@@ -48,7 +49,8 @@ public final class PermissionCheck {
             looking(person),
             seen.unknown(),
             seen.uses());
-    // The user is treated like a commit, and so also needs permissions for everything that PIVM does as root.
+    // The user is treated like a commit, and so also needs permissions for everything that PIVM
+    // does as root.
     ReviewRequest judged = plan.withInventory(theirs, plan.now()).withActor(new Actor.Commit(""));
     return new PermissionCheck(
         Rails.reviewFor(judged).verdicts().stream()

@@ -22,9 +22,9 @@ import pivm.engine.rails.review.Rails;
 import pivm.engine.workspace.Workspace;
 
 /**
- * Handles users' answers to the questions about a plan, whichever interface they come from. It stores the questions, records approvals and
- * declines, and passes these answers to the review. When the run starts, it marks the approvals as
- * used.
+ * Handles users' answers to the questions about a plan, whichever interface they come from. It
+ * stores the questions, records approvals and declines, and passes these answers to the review.
+ * When the run starts, it marks the approvals as used.
  */
 public final class PlanApprovals {
   private final PipelineContext around;
@@ -76,7 +76,9 @@ public final class PlanApprovals {
   }
 
   /**
-   * Approves a plan exactly as it was shown; the approval applies to the plan's next run. If the plan relies on permanent permissions in the manifests, the approval covers those permissions too.
+   * Approves a plan exactly as it was shown; the approval applies to the plan's next run. If the
+   * plan relies on permanent permissions in the manifests, the approval covers those permissions
+   * too.
    *
    * @param answers must include the questions for which a guest's name is typed; all others are
    *     approved by this call
@@ -123,7 +125,8 @@ public final class PlanApprovals {
   }
 
   /**
-   * Allows PIVM to remove any part of these guests that isn't listed in their entries, now and in future runs.
+   * Allows PIVM to remove any part of these guests that isn't listed in their entries, now and in
+   * future runs.
    *
    * @throws IllegalArgumentException if the actor is not a person
    */
@@ -195,7 +198,8 @@ public final class PlanApprovals {
    */
   Pipeline.ReviewInput with(SortedSet<Integer> named) {
     var given = new ArrayList<Answer>();
-    // Once the confirmation ids are used, they don't apply to the follow-up plan that verifies the result.
+    // Once the confirmation ids are used, they don't apply to the follow-up plan that verifies the
+    // result.
     for (String id : used ? List.<String>of() : ids) {
       Question asked = store.find(id);
       if (asked == null) {
@@ -213,7 +217,8 @@ public final class PlanApprovals {
   }
 
   /**
-   * Approvals are not marked as used until just before the run starts. The run may not start for hours, and users may change their minds in that time.
+   * Approvals are not marked as used until just before the run starts. The run may not start for
+   * hours, and users may change their minds in that time.
    */
   void use(PlanningResult planned) {
     List<Answer> now = store.approvals();
@@ -244,14 +249,16 @@ public final class PlanApprovals {
     return new PivmException(
         ExitCode.UNCONFIRMED,
         List.of(
-            "There is no open confirmation " + id + ": an id can only be used once, and expires after 15 minutes.",
+            "There is no open confirmation "
+                + id
+                + ": an id can only be used once, and expires after 15 minutes.",
             "Run the command without --confirm to get a new one."),
         null);
   }
 
   /**
-   * Withdraws approvals given by users who have lost their permissions in Proxmox. Days may pass between
-   * an approval and the run.
+   * Withdraws approvals given by users who have lost their permissions in Proxmox. Days may pass
+   * between an approval and the run.
    *
    * @return true if any were withdrawn, which changes the plan
    */

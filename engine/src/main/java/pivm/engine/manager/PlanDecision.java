@@ -13,7 +13,8 @@ public sealed interface PlanDecision {
   /**
    * Runs the plan.
    *
-   * @param answers the answers to the plan's questions; answers for the maintenance window are stored until it opens
+   * @param answers the answers to the plan's questions; answers for the maintenance window are
+   *     stored until it opens
    * @param leftOut ids of steps to exclude; the rest is reviewed without them
    */
   record Run(List<Answer> answers, SortedSet<String> leftOut) implements PlanDecision {

@@ -13,8 +13,10 @@ import pivm.engine.workspace.Workspace;
 import pivm.proxmox.json.Json;
 
 /**
- * A plan that is stored by its id until it is applied or expires. Users, timers and git create plans from a {@link Request}. The request is planned again when the plan is approved or applied. Assistants
- * request tasks and manifest changes, and PIVM plans these using a copy of the manifests.
+ * A plan that is stored by its id until it is applied or expires. Users, timers and git create
+ * plans from a {@link Request}. The request is planned again when the plan is approved or applied.
+ * Assistants request tasks and manifest changes, and PIVM plans these using a copy of the
+ * manifests.
  *
  * @param asked the assistant's original request; empty for others
  * @param resolved the assistant's request with all defaults filled in, so that it means the same

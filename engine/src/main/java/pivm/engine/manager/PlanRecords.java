@@ -20,7 +20,8 @@ import pivm.engine.store.Store;
 import pivm.proxmox.json.Json;
 
 /**
- * The plans for a cluster, newest last. Assistants' plans are stored separately, together with their state.
+ * The plans for a cluster, newest last. Assistants' plans are stored separately, together with
+ * their state.
  */
 public record PlanRecords(Store store) {
   private static final String PLANS = "plans";
@@ -67,8 +68,8 @@ public record PlanRecords(Store store) {
   }
 
   /**
-   * Looks up a plan by its id or an unambiguous prefix of the id. Only plans made by a user, a timer or git are searched. Returns
-   * null if the plan has expired.
+   * Looks up a plan by its id or an unambiguous prefix of the id. Only plans made by a user, a
+   * timer or git are searched. Returns null if the plan has expired.
    */
   public @Nullable PlanRecord kept(String id) {
     List<Json.Obj> found =
@@ -106,7 +107,8 @@ public record PlanRecords(Store store) {
   }
 
   /**
-   * Stores an assistant's plan. If the same plan is already stored, the stored plan and its approval are kept.
+   * Stores an assistant's plan. If the same plan is already stored, the stored plan and its
+   * approval are kept.
    *
    * @param replaced selects open plans that the new one includes completely
    */
@@ -213,8 +215,8 @@ public record PlanRecords(Store store) {
 
   /**
    * Marks a plan as running. If there are several concurrent callers, only one succeeds, so that
-   * nothing is done twice. The call also fails if the same plan has since been requested again, because the
-   * approval was for the first request.
+   * nothing is done twice. The call also fails if the same plan has since been requested again,
+   * because the approval was for the first request.
    *
    * @param judged the plan as it was when it needed no further approval
    * @param most the number of plans that may start in an hour without a person's approval

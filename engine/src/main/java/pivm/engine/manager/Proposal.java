@@ -73,7 +73,10 @@ public record Proposal(
         request, planned, all, leftOut, packages, remains, edits, objectEdits, renewal);
   }
 
-  /** Removes the given steps from the plan, along with everything else that concerns those steps' guests. */
+  /**
+   * Removes the given steps from the plan, along with everything else that concerns those steps'
+   * guests.
+   */
   Proposal without(Collection<String> steps) {
     PlanningResult rest = planned.without(steps);
     SortedSet<Integer> gone = guests(planned);

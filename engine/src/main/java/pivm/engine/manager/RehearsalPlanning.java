@@ -46,7 +46,8 @@ public record RehearsalPlanning(
     PipelineContext around, DesiredState desired, RehearsalSettings settings) {
 
   /**
-   * Guests that were rehearsed within this period count towards the requested percentage of guests, because each node may run its own rehearsal timer.
+   * Guests that were rehearsed within this period count towards the requested percentage of guests,
+   * because each node may run its own rehearsal timer.
    */
   private static final Duration LATELY = Duration.ofHours(12);
 
@@ -105,7 +106,8 @@ public record RehearsalPlanning(
   }
 
   /**
-   * Ensures that each container is only upgraded after the same upgrade has succeeded on a copy of that container.
+   * Ensures that each container is only upgraded after the same upgrade has succeeded on a copy of
+   * that container.
    */
   public Plan triedFirst(Plan updates, Inventory seen) {
     var trials = new TreeMap<Integer, RehearsalOperation.Trial>();

@@ -121,8 +121,8 @@ public sealed interface Request {
     }
 
     /**
-     * True if the request only covers a kind of resource that isn't applied by default. In this case {@code
-     * --manifest} names the manifest of that kind, and guests are not read.
+     * True if the request only covers a kind of resource that isn't applied by default. In this
+     * case {@code --manifest} names the manifest of that kind, and guests are not read.
      */
     boolean alone() {
       return resources.size() == 1 && resources.first().apply() == ResourceKind.Apply.IF_NAMED;
@@ -211,7 +211,8 @@ public sealed interface Request {
   }
 
   /**
-   * Tests backups by restoring them as temporary copies, and removes any copies that earlier runs left behind.
+   * Tests backups by restoring them as temporary copies, and removes any copies that earlier runs
+   * left behind.
    *
    * @param vmids selected guests; empty for all
    * @param share the percentage of these guests to test, starting with those that have waited
@@ -342,7 +343,8 @@ public sealed interface Request {
             "the reason can be at most " + LONGEST_REASON + " characters long");
       }
       if (end && !staying.shutDown().isEmpty()) {
-        throw new IllegalArgumentException("a request that ends maintenance can't also shut down guests");
+        throw new IllegalArgumentException(
+            "a request that ends maintenance can't also shut down guests");
       }
     }
 

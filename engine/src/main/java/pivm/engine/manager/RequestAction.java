@@ -12,7 +12,8 @@ import pivm.engine.kinds.network.NetworkOptions;
 import pivm.engine.rails.move.StayingGuests;
 
 /**
- * The actions that can be requested by name. This enum translates input from the web page and from assistants into a {@link Request}, so that names, limits and defaults are the same for both.
+ * The actions that can be requested by name. This enum translates input from the web page and from
+ * assistants into a {@link Request}, so that names, limits and defaults are the same for both.
  */
 public enum RequestAction {
   START,

@@ -75,7 +75,8 @@ record RequestApplier(
   }
 
   /**
-   * Doesn't complete interrupted runs or check their guests' health, since both can take a long time. The next run does both.
+   * Doesn't complete interrupted runs or check their guests' health, since both can take a long
+   * time. The next run does both.
    */
   private ApplyOutcome urgently(Request request, ApplyClient face) throws InterruptedException {
     var answers = new PlanApprovals(parts.around(request), site);

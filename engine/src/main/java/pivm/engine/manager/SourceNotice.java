@@ -12,7 +12,8 @@ import pivm.proxmox.json.Json;
 
 /**
  * Uses the comment of an empty resource pool to tell managers on other machines which repository
- * the cluster follows. Managers that run on nodes read this information from the cluster file system instead.
+ * the cluster follows. Managers that run on nodes read this information from the cluster file
+ * system instead.
  */
 final class SourceNotice {
   private static final String POOL = "pivm-source";

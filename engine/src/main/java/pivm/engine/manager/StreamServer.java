@@ -5,8 +5,8 @@ import java.io.OutputStream;
 import pivm.engine.workspace.Workspace;
 
 /**
- * An interface that other programs use over standard input and output. It is loaded as a service, so
- * that its libraries are only needed by the command that starts it.
+ * An interface that other programs use over standard input and output. It is loaded as a service,
+ * so that its libraries are only needed by the command that starts it.
  */
 public interface StreamServer {
 

@@ -15,7 +15,8 @@ import pivm.engine.rails.Hold;
 import pivm.engine.run.progress.RunResult;
 
 /**
- * Releases the hold on a manually started or stopped guest when a user resets the guest to its declared state.
+ * Releases the hold on a manually started or stopped guest when a user resets the guest to its
+ * declared state.
  *
  * @param leftOut guests that were requested but not selected
  */

@@ -110,7 +110,9 @@ final class UndoTarget {
     return end != null && end.result().equals("done") && (start == null || !open.is(start.plan()));
   }
 
-  /** Returns the runs that were fully undone since a given time, each with the run that undid it. */
+  /**
+   * Returns the runs that were fully undone since a given time, each with the run that undid it.
+   */
   SortedMap<String, String> undoneSince(Instant since) {
     var undone = new TreeMap<String, String>();
     for (Run run : history.latestFirst()) {
@@ -127,7 +129,10 @@ final class UndoTarget {
     return undone;
   }
 
-  /** Returns a run together with the earlier runs that it completed, such as the parts of an interrupted undo. */
+  /**
+   * Returns a run together with the earlier runs that it completed, such as the parts of an
+   * interrupted undo.
+   */
   private List<Run> together(Run last) {
     Request.Undo undo = undone(last);
     List<Run> runs = new ArrayList<>(List.of(last));

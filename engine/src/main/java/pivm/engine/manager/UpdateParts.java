@@ -46,7 +46,8 @@ public final class UpdateParts {
 
   public static ContainerPatching containers(Workspace site, Store store, NodeShell nodes) {
     String set = site.settings().text(SettingKeys.LXC_LOGS);
-    // Root writes to this folder, so a symbolic link that another user created could redirect root's writes anywhere.
+    // Root writes to this folder, so a symbolic link that another user created could redirect
+    // root's writes anywhere.
     Path logs =
         set == null ? site.trusted(site.manifests().resolve(LOGS)) : site.directory().resolve(set);
     return new ContainerPatching(nodes, store, logs, ZoneId.systemDefault());

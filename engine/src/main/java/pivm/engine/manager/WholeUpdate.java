@@ -16,11 +16,11 @@ import pivm.proxmox.GuestType;
 import pivm.proxmox.json.Json;
 
 /**
- * A combined update, which updates guests and nodes in one run. Guests are upgraded first, then the nodes. Containers
- * that weren't already restarted by a migration are restarted last.
+ * A combined update, which updates guests and nodes in one run. Guests are upgraded first, then the
+ * nodes. Containers that weren't already restarted by a migration are restarted last.
  *
- * <p>Only the update's start time is stored. The results recorded for guests and nodes since that time show
- * what remains to be done.
+ * <p>Only the update's start time is stored. The results recorded for guests and nodes since that
+ * time show what remains to be done.
  */
 public record WholeUpdate(Store store, ContainerPatching patching, HostUpdate hosts) {
   private static final String DOCUMENT = "updates/all";

@@ -12,7 +12,8 @@ import pivm.engine.model.inventory.UnreadPart;
 import pivm.proxmox.Proxmox;
 
 /**
- * Uses the API to read the configurations that the initial observation left out. Proxmox has no call that lists all IP addresses, so they can only be read from each guest's configuration.
+ * Uses the API to read the configurations that the initial observation left out. Proxmox has no
+ * call that lists all IP addresses, so they can only be read from each guest's configuration.
  */
 final class AddressReading {
 

@@ -30,7 +30,10 @@ final class ApiObserver implements Observer {
   private final Proxmox proxmox;
   private final boolean root;
 
-  /** The guests' volumes, keyed by VMID, that were carried over from an earlier observation instead of being read again. */
+  /**
+   * The guests' volumes, keyed by VMID, that were carried over from an earlier observation instead
+   * of being read again.
+   */
   private volatile Map<Integer, List<VolumeUses.Use>> keptUses = Map.of();
 
   ApiObserver(Proxmox proxmox, boolean root) {

@@ -68,8 +68,8 @@ record ClusterAnswers(Map<ClusterQuestion, Json> given, List<UnreadPart> unknown
   }
 
   /**
-   * Runs a read request. If Proxmox refuses the request, this method records the reason instead of throwing an
-   * exception.
+   * Runs a read request. If Proxmox refuses the request, this method records the reason instead of
+   * throwing an exception.
    */
   static <T> @Nullable T tolerate(String subject, List<UnreadPart> unknown, Supplier<T> reading) {
     try {

@@ -55,7 +55,8 @@ final class ClusterReading {
   }
 
   /**
-   * Returns the online state of each node by name; empty if the token lacks the permission to read the cluster's status.
+   * Returns the online state of each node by name; empty if the token lacks the permission to read
+   * the cluster's status.
    */
   SortedMap<String, Boolean> online() {
     var online = new TreeMap<String, Boolean>();

@@ -20,8 +20,8 @@ import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.json.Json;
 
 /**
- * Reads the condition of nodes: failed services, new kernels that are waiting for a reboot, and running tasks. It
- * makes two calls for each node, in parallel.
+ * Reads the condition of nodes: failed services, new kernels that are waiting for a reboot, and
+ * running tasks. It makes two calls for each node, in parallel.
  */
 public final class ConditionReader {
 
@@ -84,7 +84,8 @@ public final class ConditionReader {
   }
 
   /**
-   * Returns the newest installed kernel; null if that kernel is already running, or if the installed or running version is unknown.
+   * Returns the newest installed kernel; null if that kernel is already running, or if the
+   * installed or running version is unknown.
    */
   private @Nullable String waitingKernel(String node) {
     String running = null;

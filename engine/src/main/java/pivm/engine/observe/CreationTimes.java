@@ -19,7 +19,8 @@ import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.json.Json;
 
 /**
- * Determines when guests were created, from their configurations and their nodes' tasks. If a backup is older than the guest that now has its VMID, the backup belongs to an earlier guest.
+ * Determines when guests were created, from their configurations and their nodes' tasks. If a
+ * backup is older than the guest that now has its VMID, the backup belongs to an earlier guest.
  */
 public final class CreationTimes {
   private static final int MOST_TASKS = 5000;
@@ -75,7 +76,9 @@ public final class CreationTimes {
   }
 
   /**
-   * Returns a guest's creation time. A restored guest keeps the creation time of the original guest, which the restore task doesn't show. A clone task is logged under the source guest's VMID (pve-container, src/PVE/API2/LXC.pm {@code clone_vm}), so it is of no use here.
+   * Returns a guest's creation time. A restored guest keeps the creation time of the original
+   * guest, which the restore task doesn't show. A clone task is logged under the source guest's
+   * VMID (pve-container, src/PVE/API2/LXC.pm {@code clone_vm}), so it is of no use here.
    *
    * @param tasks returns the guest's tasks of a type
    * @return null if unknown: each node keeps only its own tasks, for a limited time

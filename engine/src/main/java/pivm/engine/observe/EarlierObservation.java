@@ -17,10 +17,11 @@ import pivm.engine.model.inventory.VolumeUses;
 import pivm.proxmox.config.GuestConfig;
 
 /**
- * An earlier observation whose guest configurations are reused, so that PIVM only has to read the guests that seem to have changed. Proxmox has no call that lists changed configurations. The cluster's resource list and task
- * list reveal most changes, but they miss some, such as a change to a container's network interface. The
- * earlier observation must therefore be recent, and must only be used for display, never for
- * changing a cluster.
+ * An earlier observation whose guest configurations are reused, so that PIVM only has to read the
+ * guests that seem to have changed. Proxmox has no call that lists changed configurations. The
+ * cluster's resource list and task list reveal most changes, but they miss some, such as a change
+ * to a container's network interface. The earlier observation must therefore be recent, and must
+ * only be used for display, never for changing a cluster.
  *
  * @param age time since it began
  * @param changed guests to read in any case, by VMID

@@ -26,7 +26,8 @@ import pivm.proxmox.files.ClusterFilesystem;
 import pivm.proxmox.files.StatusFile;
 
 /**
- * Reads the cluster file system, without any API call. If the status files are missing from that file system, the guests' power states and resource usage are unknown.
+ * Reads the cluster file system, without any API call. If the status files are missing from that
+ * file system, the guests' power states and resource usage are unknown.
  */
 final class FilesystemObserver implements Observer {
   private static final String NOT_IN_FILES = "it is not in the cluster file system";
@@ -78,8 +79,8 @@ final class FilesystemObserver implements Observer {
   }
 
   /**
-   * Returns a guest, or null if the guest no longer exists. Its configuration is included only if requested. The
-   * config file is always read, because the tags aren't stored anywhere else.
+   * Returns a guest, or null if the guest no longer exists. Its configuration is included only if
+   * requested. The config file is always read, because the tags aren't stored anywhere else.
    */
   private static @Nullable ObservedGuest guest(
       ClusterFilesystem.GuestFile file,

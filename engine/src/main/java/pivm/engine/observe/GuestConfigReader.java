@@ -20,7 +20,8 @@ import pivm.proxmox.config.GuestConfig;
 import pivm.proxmox.json.Json;
 
 /**
- * Reads the configurations of guests, with one call per guest. If a guest migrates while it is being read, it is read from its new node.
+ * Reads the configurations of guests, with one call per guest. If a guest migrates while it is
+ * being read, it is read from its new node.
  */
 final class GuestConfigReader {
 
@@ -95,8 +96,8 @@ final class GuestConfigReader {
   }
 
   /**
-   * Fills in missing guest names. The cluster's resource list has no names for guests on nodes that have not
-   * reported their status recently. Guests that can't be read stay unchanged.
+   * Fills in missing guest names. The cluster's resource list has no names for guests on nodes that
+   * have not reported their status recently. Guests that can't be read stay unchanged.
    */
   void readNames(SortedMap<Integer, ObservedGuest> guests) {
     List<ObservedGuest> nameless =

@@ -146,8 +146,8 @@ public final class LoadReader {
   }
 
   /**
-   * Makes a single call to read the current CPU usage of all running guests, each as a share of that guest's cores.
-   * The result is keyed by VMID.
+   * Makes a single call to read the current CPU usage of all running guests, each as a share of
+   * that guest's cores. The result is keyed by VMID.
    */
   public Map<Integer, Double> cpus() {
     var shares = new TreeMap<Integer, Double>();

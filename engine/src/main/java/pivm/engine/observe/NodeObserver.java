@@ -14,7 +14,10 @@ import pivm.proxmox.Proxmox;
 import pivm.proxmox.ProxmoxException;
 
 /**
- * Reads a cluster from one of its nodes, as root. The first pass only reads files, with one exception: a guest's power state is read over the API if the guest is missing from the status file, or if a task has changed the guest since that file was written. The API also supplies any data that the files lack, or that may be up to ten seconds out of date in the files.
+ * Reads a cluster from one of its nodes, as root. The first pass only reads files, with one
+ * exception: a guest's power state is read over the API if the guest is missing from the status
+ * file, or if a task has changed the guest since that file was written. The API also supplies any
+ * data that the files lack, or that may be up to ten seconds out of date in the files.
  */
 final class NodeObserver implements Observer {
   private static final int LOOKS = 3;
@@ -102,8 +105,8 @@ final class NodeObserver implements Observer {
   }
 
   /**
-   * Reads the guest from files, except for its power state. Reading files is instant, whereas running a Proxmox command
-   * takes most of a second.
+   * Reads the guest from files, except for its power state. Reading files is instant, whereas
+   * running a Proxmox command takes most of a second.
    */
   private @Nullable ObservedGuest look(int vmid) {
     ObservedGuest seen = files.guest(vmid);

@@ -8,7 +8,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The details that an inventory must contain in addition to the cluster-wide lists.
  *
- * @param managed VMIDs whose configuration is read; for other guests, the cluster's resource list is sufficient
+ * @param managed VMIDs whose configuration is read; for other guests, the cluster's resource list
+ *     is sufficient
  * @param everyConfig true to read the configuration of every guest, for an import
  * @param earlier an observation whose configurations may be used again; null to read all of them
  */
@@ -23,7 +24,8 @@ public record ObservationRequest(
   }
 
   /**
-   * Returns a request for only those guests that seem to have changed since the given observation. If that observation is null, all requested guests are read.
+   * Returns a request for only those guests that seem to have changed since the given observation.
+   * If that observation is null, all requested guests are read.
    */
   public ObservationRequest since(@Nullable EarlierObservation before) {
     return new ObservationRequest(managed, everyConfig, before);

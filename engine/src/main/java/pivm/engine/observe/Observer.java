@@ -55,8 +55,8 @@ public interface Observer {
   Inventory details(Inventory inventory, PlanningNeeds needs);
 
   /**
-   * Adds the volumes that each guest in the cluster uses, including the volumes in its snapshots. The result also
-   * lists the guests that can't be read.
+   * Adds the volumes that each guest in the cluster uses, including the volumes in its snapshots.
+   * The result also lists the guests that can't be read.
    *
    * @throws ProxmoxException as {@link #observe}
    */
@@ -79,7 +79,8 @@ public interface Observer {
   @Nullable GuestLocation locate(int vmid);
 
   /**
-   * Reads a guest's current configuration, power state, lock and HA state, whichever node the guest is on. Snapshots are not read.
+   * Reads a guest's current configuration, power state, lock and HA state, whichever node the guest
+   * is on. Snapshots are not read.
    *
    * @return null if the guest doesn't exist
    * @throws ProxmoxException if it can't be read
@@ -100,7 +101,10 @@ public interface Observer {
     return new ApiObserver(proxmox, false);
   }
 
-  /** Returns an observer that uses the API as root@pam, either locally on a node or with a login ticket. */
+  /**
+   * Returns an observer that uses the API as root@pam, either locally on a node or with a login
+   * ticket.
+   */
   static Observer overAsRoot(Proxmox proxmox) {
     return new ApiObserver(proxmox, true);
   }
@@ -111,15 +115,17 @@ public interface Observer {
   }
 
   /**
-   * Returns an observer that runs as root on a node. It uses the cluster file system where possible and the API for the rest.
+   * Returns an observer that runs as root on a node. It uses the cluster file system where possible
+   * and the API for the rest.
    */
   static Observer onNode(Path pmxcfs, Proxmox proxmox) {
     return new NodeObserver(pmxcfs, proxmox, true);
   }
 
   /**
-   * Returns an observer that runs as root on a node and uses the cluster file system where possible. Everything else is read over the API with the credentials of a user or token. The access rights are those of that user, who will also run the
-   * steps.
+   * Returns an observer that runs as root on a node and uses the cluster file system where
+   * possible. Everything else is read over the API with the credentials of a user or token. The
+   * access rights are those of that user, who will also run the steps.
    */
   static Observer onNodeByToken(Path pmxcfs, Proxmox proxmox) {
     return new NodeObserver(pmxcfs, proxmox, false);

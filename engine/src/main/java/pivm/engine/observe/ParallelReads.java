@@ -23,8 +23,8 @@ final class ParallelReads {
   private static final int WORTH_A_CONNECTION = 16;
 
   /**
-   * The maximum number of connections for reads that may wait for a storage or another node. Such reads benefit from more
-   * connections.
+   * The maximum number of connections for reads that may wait for a storage or another node. Such
+   * reads benefit from more connections.
    */
   private static final int SLOW = 8;
 
@@ -45,7 +45,8 @@ final class ParallelReads {
 
   private static <T, R> List<R> map(List<T> items, int width, Function<T, R> function) {
     if (width == 1) {
-      // The reads run sequentially in this thread, because starting the first additional thread takes about ten milliseconds.
+      // The reads run sequentially in this thread, because starting the first additional thread
+      // takes about ten milliseconds.
       return inTurn(items, function);
     }
     Map<Integer, R> results = new ConcurrentSkipListMap<>();

@@ -13,8 +13,9 @@ import pivm.proxmox.json.Json;
 
 /**
  * Finds guests whose listed power state may be outdated. The resource list shows the state as of
- * pvestatd's last update, which can be ten seconds old, or older if a storage hangs. If a task has run on a guest since that update, the guest may have stopped, or been replaced by another guest with the
- * same VMID.
+ * pvestatd's last update, which can be ten seconds old, or older if a storage hangs. If a task has
+ * run on a guest since that update, the guest may have stopped, or been replaced by another guest
+ * with the same VMID.
  *
  * <p>Tasks count as recent if they are close in time to the node's newest task. This rule covers
  * all tasks from the last few seconds and doesn't require synchronised clocks.
@@ -25,7 +26,8 @@ final class RecentTasks {
   private static final long ROUNDS = 60;
 
   /**
-   * The longest time, in seconds, that a task is assumed to run if newer entries have pushed it out of the log.
+   * The longest time, in seconds, that a task is assumed to run if newer entries have pushed it out
+   * of the log.
    */
   private static final long LONG_TASK = 300;
 

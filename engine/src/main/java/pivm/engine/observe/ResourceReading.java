@@ -113,8 +113,8 @@ final class ResourceReading {
   }
 
   /**
-   * If a VM's QEMU process exists, Proxmox reports QEMU's state ({@code paused}, {@code prelaunch}). A VM
-   * uses memory in all of these states, so the VM counts as running.
+   * If a VM's QEMU process exists, Proxmox reports QEMU's state ({@code paused}, {@code
+   * prelaunch}). A VM uses memory in all of these states, so the VM counts as running.
    */
   static PowerState power(String status, @Nullable String lock) {
     return switch (status) {

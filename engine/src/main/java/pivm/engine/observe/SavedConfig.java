@@ -18,7 +18,8 @@ public final class SavedConfig {
    * Asks a node to extract the configuration from a backup.
    *
    * @param backup volume ID
-   * @return null if the backup contains no configuration, or the user isn't allowed to read the backup
+   * @return null if the backup contains no configuration, or the user isn't allowed to read the
+   *     backup
    * @throws ProxmoxException if Proxmox can't be reached
    */
   public static @Nullable GuestConfig in(

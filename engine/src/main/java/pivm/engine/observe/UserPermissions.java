@@ -14,9 +14,9 @@ import pivm.proxmox.json.Json;
 public final class UserPermissions {
 
   /**
-   * Returns the rights of a user. They are read with the manager's own login, so that login needs {@code Sys.Audit}
-   * on {@code /access}. Proxmox returns rights for disabled accounts too, so the account's state is
-   * checked as well.
+   * Returns the rights of a user. They are read with the manager's own login, so that login needs
+   * {@code Sys.Audit} on {@code /access}. Proxmox returns rights for disabled accounts too, so the
+   * account's state is checked as well.
    *
    * @return null if the account doesn't exist, is disabled or expired, or can't be read
    * @throws pivm.proxmox.ProxmoxException if the cluster can't be reached

@@ -34,7 +34,8 @@ final class UsesReading {
   private final Inventory inventory;
 
   /**
-   * Nodes whose guests are no longer queried, mapped to the reason. They are skipped because each failed call can take half a minute to time out.
+   * Nodes whose guests are no longer queried, mapped to the reason. They are skipped because each
+   * failed call can take half a minute to time out.
    */
   private final Map<String, String> silent = new ConcurrentHashMap<>();
 

@@ -36,7 +36,9 @@ public sealed interface Actor {
    */
   record Assistant(String client) implements Actor {}
 
-  /** Parses the result of {@link #label}. A label without a type prefix is treated as a user's name. */
+  /**
+   * Parses the result of {@link #label}. A label without a type prefix is treated as a user's name.
+   */
   static Actor parse(String label) {
     int colon = label.indexOf(':');
     String detail = label.substring(colon + 1);
@@ -55,8 +57,8 @@ public sealed interface Actor {
   }
 
   /**
-   * Returns the name that is shown to users: {@code mara@pam}, {@code timer pivm-guests}, {@code mara@pam,
-   * commit 9c41e7a}.
+   * Returns the name that is shown to users: {@code mara@pam}, {@code timer pivm-guests}, {@code
+   * mara@pam, commit 9c41e7a}.
    */
   default String displayName() {
     return switch (this) {

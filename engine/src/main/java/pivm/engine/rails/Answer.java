@@ -5,8 +5,9 @@ import java.time.Instant;
 
 /**
  * A user's answer to a question about a plan. An answer for the current run expires when that run
- * ends. An advance approval is valid until it is used or withdrawn, until there is a change in what the plan would do or destroy, or until {@link #VALID} has passed. A decline is valid until the plan's actions
- * change or a user approves the plan.
+ * ends. An advance approval is valid until it is used or withdrawn, until there is a change in what
+ * the plan would do or destroy, or until {@link #VALID} has passed. A decline is valid until the
+ * plan's actions change or a user approves the plan.
  *
  * @param by the user; empty for the one who started the current run
  * @param backup true if a backup is made before anything is destroyed
@@ -34,7 +35,10 @@ public record Answer(Question question, When when, String by, Instant at, boolea
     NEXT_RUN,
     /** The answer applies to the next run during a maintenance window. */
     WINDOW,
-    /** The answer applies to every run until the manifest entry changes: see {@link Question#standing}. */
+    /**
+     * The answer applies to every run until the manifest entry changes: see {@link
+     * Question#standing}.
+     */
     STANDING,
     /** Declined. */
     NEVER
@@ -128,7 +132,10 @@ public record Answer(Question question, When when, String by, Instant at, boolea
     return !at.isAfter(now) && !at.plus(VALID).isBefore(now);
   }
 
-  /** True if this answer applies to the given question, and what would be lost hasn't changed since the answer was given. */
+  /**
+   * True if this answer applies to the given question, and what would be lost hasn't changed since
+   * the answer was given.
+   */
   public boolean answers(Question asked) {
     return question.sameQuestion(asked) && question.content().equals(asked.content());
   }

@@ -18,10 +18,10 @@ import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.TextDigest;
 
 /**
- * Generates commands that grant missing privileges on a path without taking away any existing privileges. A role
- * on a path replaces all inherited roles (pve-access-control, src/PVE/AccessControl.pm {@code
- * roles}), so the new role also contains the existing privileges. The commands create the role,
- * because the role {@code PIVM} only exists if set-up has run.
+ * Generates commands that grant missing privileges on a path without taking away any existing
+ * privileges. A role on a path replaces all inherited roles (pve-access-control,
+ * src/PVE/AccessControl.pm {@code roles}), so the new role also contains the existing privileges.
+ * The commands create the role, because the role {@code PIVM} only exists if set-up has run.
  *
  * @param who {@code USER@REALM} or {@code USER@REALM!TOKEN}; null if unknown
  * @param rights the current privileges
@@ -70,7 +70,8 @@ public record GrantCommands(
   }
 
   /**
-   * Returns the privileges needed on a path. Each key is the command-line option that names the user or token who needs them.
+   * Returns the privileges needed on a path. Each key is the command-line option that names the
+   * user or token who needs them.
    */
   private SequencedMap<String, SortedSet<String>> own(String path, SortedSet<String> missing) {
     var all = new LinkedHashMap<String, SortedSet<String>>();
@@ -116,8 +117,8 @@ public record GrantCommands(
     }
 
     /**
-     * True if the role doesn't grant more privileges than were requested, either on this path or on the role's other
-     * paths.
+     * True if the role doesn't grant more privileges than were requested, either on this path or on
+     * the role's other paths.
      */
     private boolean takes(String path, SortedSet<String> asked) {
       return addsNothing(path, privileges, asked)

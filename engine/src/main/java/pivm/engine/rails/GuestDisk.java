@@ -27,7 +27,10 @@ public record GuestDisk(GuestType type, String key, String value, @Nullable Disk
     return config == null ? List.of() : of(config);
   }
 
-  /** Returns the disks that are included in snapshots. CD-ROM drives and unused volumes are left out. */
+  /**
+   * Returns the disks that are included in snapshots. CD-ROM drives and unused volumes are left
+   * out.
+   */
   public static List<GuestDisk> of(GuestConfig config) {
     return among(config, (key, value) -> !isUnused(key) && !isCdrom(config.type(), key, value));
   }
@@ -72,7 +75,9 @@ public record GuestDisk(GuestType type, String key, String value, @Nullable Disk
     return read(type, key, value).setting() instanceof DiskSetting.CdRom;
   }
 
-  /** Returns the volume's id or path. If the config value can't be parsed, returns the whole value. */
+  /**
+   * Returns the volume's id or path. If the config value can't be parsed, returns the whole value.
+   */
   public String volume() {
     return setting == null ? value : setting.volume();
   }
@@ -101,7 +106,8 @@ public record GuestDisk(GuestType type, String key, String value, @Nullable Disk
   }
 
   /**
-   * Returns the format as Proxmox's storage plugins derive it from the volume's name. A file's format is its extension; all other volumes are raw.
+   * Returns the format as Proxmox's storage plugins derive it from the volume's name. A file's
+   * format is its extension; all other volumes are raw.
    */
   public String format() {
     String name = name();

@@ -27,7 +27,10 @@ public record Hold(
     ROLLED_BACK,
     /** The guest didn't work after a change, so the change was reverted. */
     UNHEALTHY,
-    /** A person has started or stopped the guest, so its power state differs from its manifest entry. */
+    /**
+     * A person has started or stopped the guest, so its power state differs from its manifest
+     * entry.
+     */
     SWITCHED,
     /** A person has moved the guest or undone a run, so the guest no longer matches its entry. */
     CHANGED;
@@ -104,7 +107,10 @@ public record Hold(
         : now.isBefore(until);
   }
 
-  /** Returns a hash of everything that an entry declares. The hash doesn't depend on the entry's position in the file. */
+  /**
+   * Returns a hash of everything that an entry declares. The hash doesn't depend on the entry's
+   * position in the file.
+   */
   public static String entry(DesiredGuest guest) {
     return TextDigest.of(guest.text(), 16);
   }

@@ -100,7 +100,8 @@ public record MemoryEffect(String node, @Nullable Long bytes, long whole, @Nulla
   }
 
   /**
-   * Returns the memory that the guest will need at its next start, in bytes; null if the step doesn't set the memory, or if the new value takes effect immediately.
+   * Returns the memory that the guest will need at its next start, in bytes; null if the step
+   * doesn't set the memory, or if the new value takes effect immediately.
    */
   public static @Nullable Long atNextStart(Step step, ProjectedCluster before) {
     ProjectedGuest guest = before.guest(step.vmid());

@@ -3,9 +3,10 @@ package pivm.engine.rails;
 import pivm.engine.model.inventory.Snapshot;
 
 /**
- * The snapshot that PIVM takes before a change. Each guest has one such snapshot, which always has the same name, and PIVM deletes it automatically. Since Proxmox can't rename snapshots, the new state is
- * first saved as {@link #INTERIM}; only then is the older snapshot deleted, so that a rollback is
- * always possible.
+ * The snapshot that PIVM takes before a change. Each guest has one such snapshot, which always has
+ * the same name, and PIVM deletes it automatically. Since Proxmox can't rename snapshots, the new
+ * state is first saved as {@link #INTERIM}; only then is the older snapshot deleted, so that a
+ * rollback is always possible.
  */
 public final class OwnSnapshot {
   public static final String NAME = "pre_automation_backup";

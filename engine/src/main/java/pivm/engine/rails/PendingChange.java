@@ -110,7 +110,10 @@ public record PendingChange(
     return known != null && PropertyString.parseLeniently(known, value).isOn("link_down");
   }
 
-  /** Describes the loss in a phrase to which the caller appends the guest's name; empty if nothing is lost. */
+  /**
+   * Describes the loss in a phrase to which the caller appends the guest's name; empty if nothing
+   * is lost.
+   */
   public String loss() {
     return losing == null ? "" : losing.verb + " " + lost;
   }

@@ -144,7 +144,8 @@ public final class ProjectedCluster {
     Long known = memory.bytes();
     long bytes = known == null ? 0 : known;
     added.merge(memory.node(), Math.max(0, bytes), Long::sum);
-    // The guest is only started so that it can be upgraded. A later step can wait until the guest is stopped
+    // The guest is only started so that it can be upgraded. A later step can wait until the guest
+    // is stopped
     // again.
     boolean passing = step.operation() instanceof Work work && work.has(Trait.STARTS_GUEST);
     free(memory.node(), step, passing ? bytes : -bytes);

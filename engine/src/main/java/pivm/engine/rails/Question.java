@@ -115,14 +115,17 @@ public record Question(
     return loss == Loss.RESTART;
   }
 
-  /** True if the user has to type the guest's name, because the action would destroy the guest's data. */
+  /**
+   * True if the user has to type the guest's name, because the action would destroy the guest's
+   * data.
+   */
   public boolean takesName() {
     return loss == Loss.DATA;
   }
 
   /**
-   * Returns the word that the user must type to approve: the guest's name if its data would be lost, otherwise
-   * {@link #YES}.
+   * Returns the word that the user must type to approve: the guest's name if its data would be
+   * lost, otherwise {@link #YES}.
    */
   public String word() {
     return takesName() ? name() : YES;

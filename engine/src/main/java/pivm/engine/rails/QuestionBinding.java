@@ -18,8 +18,8 @@ import pivm.proxmox.config.GuestConfig;
 
 /**
  * The state of a guest that an answer is bound to. If any of it changes, the answer is no longer
- * valid. Services and uptime are shown to the user but aren't part of this state, because they change
- * constantly.
+ * valid. Services and uptime are shown to the user but aren't part of this state, because they
+ * change constantly.
  *
  * @param meaning hash of the guest's config, without keys that snapshots and locks add
  * @param booted the time of its start; null if it isn't running
@@ -69,7 +69,8 @@ public record QuestionBinding(
   }
 
   /**
-   * Prefers the data of the pre-flight check, which comes from the guest's node, unless the guest has been restarted since that check.
+   * Prefers the data of the pre-flight check, which comes from the guest's node, unless the guest
+   * has been restarted since that check.
    */
   private static @Nullable BootTime booted(
       ObservedGuest guest, @Nullable Preflight preflight, Instant now) {
@@ -131,7 +132,10 @@ public record QuestionBinding(
     return changed;
   }
 
-  /** Describes anything that would now be lost but wasn't shown to the user. It doesn't matter if less would be lost than before. */
+  /**
+   * Describes anything that would now be lost but wasn't shown to the user. It doesn't matter if
+   * less would be lost than before.
+   */
   public List<String> lostSince(QuestionBinding now) {
     List<String> more = new ArrayList<>();
     note(more, type != now.type || vmid != now.vmid, "it is another guest");
@@ -167,7 +171,10 @@ public record QuestionBinding(
         new TreeSet<>());
   }
 
-  /** Replaces the list of snapshots. Use this method when a new reading doesn't include the snapshots. */
+  /**
+   * Replaces the list of snapshots. Use this method when a new reading doesn't include the
+   * snapshots.
+   */
   public QuestionBinding withSnapshots(SortedSet<String> names) {
     return new QuestionBinding(
         vmid, type, name, meaning, booted, power, disks, names, protection, ha, ports);

@@ -8,13 +8,13 @@ public enum Rail {
   PLAN("plan"),
   RIGHTS("rights"),
   /**
-   * Checks that the connected token isn't read-only. In machine-readable output, this check
-   * appears as the rights rail.
+   * Checks that the connected token isn't read-only. In machine-readable output, this check appears
+   * as the rights rail.
    */
   TOKEN("rights"),
   /**
-   * Checks for the privilege to delete files on a storage. If this privilege is missing, other files can still
-   * be downloaded.
+   * Checks for the privilege to delete files on a storage. If this privilege is missing, other
+   * files can still be downloaded.
    */
   FILE_RIGHTS("file-rights", true),
   QUORUM("quorum"),

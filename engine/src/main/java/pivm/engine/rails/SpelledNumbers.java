@@ -14,7 +14,8 @@ public final class SpelledNumbers {
   private SpelledNumbers() {}
 
   /**
-   * Formats memory: {@code 1024 MiB}, {@code 62.7 GiB}. Amounts below 10 GiB are shown in MiB, the unit in which guests' memory is configured.
+   * Formats memory: {@code 1024 MiB}, {@code 62.7 GiB}. Amounts below 10 GiB are shown in MiB, the
+   * unit in which guests' memory is configured.
    */
   public static String memory(long bytes) {
     if (Math.abs(bytes) < 10 * GIB) {

@@ -7,7 +7,9 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Fits columns into a given width. Cells are wrapped between words. If that isn't enough, optional columns are left out. If the table is still too wide, the cells of the last columns are printed below their row.
+ * Fits columns into a given width. Cells are wrapped between words. If that isn't enough, optional
+ * columns are left out. If the table is still too wide, the cells of the last columns are printed
+ * below their row.
  */
 final class ColumnGrid {
   private static final String GAP = "  ";

@@ -98,7 +98,8 @@ public record DiskGrowth(ObservedGuest guest, FileSystemUse full, List<GuestDisk
   }
 
   /**
-   * This variant is for runs that can't be given command-line options, such as those of the git agent.
+   * This variant is for runs that can't be given command-line options, such as those of the git
+   * agent.
    *
    * @param automatic true if the settings make every run enlarge file systems
    */

@@ -53,8 +53,8 @@ final class LineWrapper {
   }
 
   /**
-   * Returns the position of the last line break that fits, or of the first possible break if none fits; -1 if
-   * the text can't be wrapped.
+   * Returns the position of the last line break that fits, or of the first possible break if none
+   * fits; -1 if the text can't be wrapped.
    */
   private static int end(String text, int room) {
     int space = text.lastIndexOf(' ', room);

@@ -64,7 +64,8 @@ public record LoadText(DateText dates, UnaryOperator<String> path) {
   }
 
   /**
-   * Returns a node's current shortages and the tasks that may be causing them. If the node currently has no shortage, returns the most recent one.
+   * Returns a node's current shortages and the tasks that may be causing them. If the node
+   * currently has no shortage, returns the most recent one.
    */
   public String summary(NodeLoad load) {
     LoadSeries series = load.series();
@@ -144,8 +145,8 @@ public record LoadText(DateText dates, UnaryOperator<String> path) {
   }
 
   /**
-   * Describes how heavily the node is using the resource that the guest is short of. If a guest waits for a
-   * CPU while its node has idle CPUs, the guest's own limit is the cause.
+   * Describes how heavily the node is using the resource that the guest is short of. If a guest
+   * waits for a CPU while its node has idle CPUs, the guest's own limit is the cause.
    */
   private static String onNode(Shortage one, @Nullable NodeLoad node) {
     LoadSeries series = node == null ? null : node.series();

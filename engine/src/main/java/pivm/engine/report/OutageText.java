@@ -58,7 +58,8 @@ public record OutageText(DateText dates) {
   }
 
   /**
-   * Describes the worst outage. This is the outage after which the most guests stay down despite being configured to start again. Returns null if there is no such outage.
+   * Describes the worst outage. This is the outage after which the most guests stay down despite
+   * being configured to start again. Returns null if there is no such outage.
    */
   public static @Nullable String risk(OutageForecast forecast) {
     return forecast.all().stream()

@@ -12,7 +12,10 @@ import pivm.engine.model.plan.ChangeAction;
 public final class PastChanges {
   private static final int MOST_NAMES = 4;
 
-  /** The format of {@code Change.sentence}. Earlier versions of PIVM didn't include the values in the sentence. */
+  /**
+   * The format of {@code Change.sentence}. Earlier versions of PIVM didn't include the values in
+   * the sentence.
+   */
   private static final Pattern SENTENCE = Pattern.compile("([a-z]+) (.+?)(?:: (.*))?");
 
   private record Effect(ChangeAction action, String values) {}

@@ -14,8 +14,8 @@ import pivm.engine.rails.review.PreflightText;
 import pivm.engine.report.PlanReport.StepLine;
 
 /**
- * Shows everything that a plan does to one guest: every field, the results of the safety rails, and the
- * commands.
+ * Shows everything that a plan does to one guest: every field, the results of the safety rails, and
+ * the commands.
  */
 public final class PlanDetails {
   private final PlanReport report;

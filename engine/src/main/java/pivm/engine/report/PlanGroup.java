@@ -5,7 +5,10 @@ import java.util.List;
 import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
-/** A group of changes in a plan that belong to the same category. Groups that need a decision come first. */
+/**
+ * A group of changes in a plan that belong to the same category. Groups that need a decision come
+ * first.
+ */
 public record PlanGroup(Category category, List<Line> lines) {
   private static final int MOST_NAMES = 6;
   private static final int MOST_TO_ANSWER = 100;

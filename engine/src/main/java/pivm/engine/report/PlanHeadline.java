@@ -40,8 +40,8 @@ final class PlanHeadline {
   }
 
   /**
-   * Returns the reason why no changes are possible at all. In that case, problems with
-   * individual guests don't matter.
+   * Returns the reason why no changes are possible at all. In that case, problems with individual
+   * guests don't matter.
    */
   private static Optional<String> nothing(List<PlanLine> changes) {
     return changes.stream()

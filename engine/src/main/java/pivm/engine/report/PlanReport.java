@@ -178,7 +178,8 @@ public record PlanReport(
   }
 
   /**
-   * Removes the grant command from an individual message if the report already has one command that grants all missing permissions.
+   * Removes the grant command from an individual message if the report already has one command that
+   * grants all missing permissions.
    */
   String said(String sentence) {
     return grant.isEmpty() ? sentence : sentence.replaceFirst("(?s); grant (?:it|them): .*", ".");
@@ -211,8 +212,8 @@ public record PlanReport(
   }
 
   /**
-   * True if all declared resources were compared and their declared settings are in effect. All messages and exit codes that
-   * report "in sync" must use this method.
+   * True if all declared resources were compared and their declared settings are in effect. All
+   * messages and exit codes that report "in sync" must use this method.
    */
   public boolean inSync() {
     return isEmpty() && coverage.complete() && waiting().isEmpty() && gone().isEmpty();

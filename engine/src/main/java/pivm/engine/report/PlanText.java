@@ -63,7 +63,8 @@ public final class PlanText {
   }
 
   /**
-   * Formats a plan from another user or program, for a reader who has to approve the plan as a whole.
+   * Formats a plan from another user or program, for a reader who has to approve the plan as a
+   * whole.
    */
   public static String ofAnother(PlanReport report, OutputMedium screen) {
     return of(new PlanText(report, screen, true, "Changes"), null);

@@ -85,7 +85,10 @@ public final class RehearsalText {
         + ".";
   }
 
-  /** Returns the last lines of output from failed tasks and guests. Each excerpt is preceded by an empty line and a heading. */
+  /**
+   * Returns the last lines of output from failed tasks and guests. Each excerpt is preceded by an
+   * empty line and a heading.
+   */
   public static List<String> output(
       Collection<RehearsalResult> results, Map<Integer, String> names) {
     List<String> lines = new ArrayList<>();

@@ -50,7 +50,8 @@ public record ScreenStyle(boolean colour, boolean unicode) {
   }
 
   /**
-   * Marks harmless or positive text. Uses blue, which colour-blind users can distinguish from the other colours.
+   * Marks harmless or positive text. Uses blue, which colour-blind users can distinguish from the
+   * other colours.
    */
   public String good(String text) {
     return dress("94", text);

@@ -3,7 +3,9 @@ package pivm.engine.report;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Wraps text to the width of a terminal, but never breaks a command that the user may want to copy. */
+/**
+ * Wraps text to the width of a terminal, but never breaks a command that the user may want to copy.
+ */
 public final class WrappedText {
   /**
    * Matches commands: everything after "Next:", and node commands that follow a colon. Within a

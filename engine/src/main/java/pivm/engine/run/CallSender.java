@@ -168,8 +168,8 @@ final class CallSender {
   }
 
   /**
-   * Returns true if the call only sent a request to the HA manager. PIVM can tell from the task's type. If
-   * the connection can't identify the task, the result is derived from the guest's state.
+   * Returns true if the call only sent a request to the HA manager. PIVM can tell from the task's
+   * type. If the connection can't identify the task, the result is derived from the guest's state.
    */
   private static boolean onlyAsked(Sending sending) {
     Upid upid = sending.flight().upid();
@@ -289,8 +289,9 @@ final class CallSender {
   }
 
   /**
-   * Checks if the guest is in the desired state despite the error, which happens if someone else has just changed it. If Proxmox reported a timeout for a start, the process may still exit soon, so the
-   * guest is checked again after a pause.
+   * Checks if the guest is in the desired state despite the error, which happens if someone else
+   * has just changed it. If Proxmox reported a timeout for a start, the process may still exit
+   * soon, so the guest is checked again after a pause.
    */
   private StepAttempt overtaken(Sending sending, String exitStatus, List<String> log) {
     try {
@@ -363,7 +364,8 @@ final class CallSender {
   }
 
   /**
-   * The object belongs to this run only if an earlier attempt's task created it. That attempt may have been interrupted, or its response lost.
+   * The object belongs to this run only if an earlier attempt's task created it. That attempt may
+   * have been interrupted, or its response lost.
    */
   private StepAttempt exists(Sending sending, String message) {
     if (!sending.life().sentBefore()) {

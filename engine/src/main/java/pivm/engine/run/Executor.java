@@ -56,7 +56,8 @@ public final class Executor {
    * run is in the history when this method returns; {@link RunResumer} later settles steps whose
    * result could not be determined.
    *
-   * @throws java.io.UncheckedIOException if the journal can't be written; no further steps are sent in that case
+   * @throws java.io.UncheckedIOException if the journal can't be written; no further steps are sent
+   *     in that case
    */
   public RunResult run(ReviewedPlan plan, RunContext context, RunEventListener listener) {
     return new Running(plan, context, listener).run(commit);

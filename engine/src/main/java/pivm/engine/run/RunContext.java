@@ -19,7 +19,8 @@ import pivm.proxmox.TimeSource;
  * The context of a run: connections, settings and the user.
  *
  * @param run its name, from {@link pivm.engine.run.history.History#runName}
- * @param user the Proxmox user or token of this connection ({@code pivm@pve!main}); null if unknown, in which case any user's tasks may belong to this run
+ * @param user the Proxmox user or token of this connection ({@code pivm@pve!main}); null if
+ *     unknown, in which case any user's tasks may belong to this run
  * @param version PIVM's version, for the journal
  * @param cluster the cluster's identity, for the journal; null if unknown
  * @param observer the observer that created the plan's inventory, so that new readings are

@@ -316,7 +316,10 @@ public final class RunResumer {
           intent.step(), intent.command(), settlement.decision(), settlement.evidence(), remarks);
     }
 
-    /** The task that submits an HA request succeeds immediately, even if HA later fails to carry out the request. */
+    /**
+     * The task that submits an HA request succeeds immediately, even if HA later fails to carry out
+     * the request.
+     */
     private CallSettlement acted(CallSettlement asked, SentCall flight) {
       Upid upid = flight.upid();
       if (!(asked instanceof CallSettlement.Done)

@@ -7,7 +7,8 @@ import pivm.engine.model.plan.Step;
 final class StepLife {
 
   /**
-   * The number of times that someone else may migrate the guest during a step. Any further migration counts as a failed attempt.
+   * The number of times that someone else may migrate the guest during a step. Any further
+   * migration counts as a failed attempt.
    */
   private static final int MOVES = 10;
 
@@ -48,7 +49,10 @@ final class StepLife {
     return sent > 1;
   }
 
-  /** Records that the call had no effect because the guest was migrated while the call was in progress. */
+  /**
+   * Records that the call had no effect because the guest was migrated while the call was in
+   * progress.
+   */
   void moved() {
     if (++moves <= MOVES) {
       tries--;

@@ -11,8 +11,10 @@ import java.time.Duration;
 /**
  * A lock that prevents other nodes from changing PIVM's files in the cluster file system. That file
  * system has no file locks between nodes, but only one node can create a given folder in {@code
- * priv/lock}. A waiting node requests the lock by setting the folder's modification time to 0. If the holder has crashed, the file system removes the folder two minutes after the first such request (pve-cluster, {@code
- * src/PVE/Cluster.pm cfs_lock}, {@code src/pmxcfs/memdb.c memdb_lock_expired}).
+ * priv/lock}. A waiting node requests the lock by setting the folder's modification time to 0. If
+ * the holder has crashed, the file system removes the folder two minutes after the first such
+ * request (pve-cluster, {@code src/PVE/Cluster.pm cfs_lock}, {@code src/pmxcfs/memdb.c
+ * memdb_lock_expired}).
  */
 final class ClusterFileLock implements AutoCloseable {
   private static final Duration PATIENCE = Duration.ofSeconds(150);
@@ -48,7 +50,8 @@ final class ClusterFileLock implements AutoCloseable {
       Files.getFileAttributeView(lock, BasicFileAttributeView.class)
           .setTimes(RELEASE, RELEASE, null);
     } catch (IOException stillHeld) {
-      // The request fails as long as the holder isn't considered to have crashed. It also fails if the lock has just been released.
+      // The request fails as long as the holder isn't considered to have crashed. It also fails if
+      // the lock has just been released.
       return;
     }
   }

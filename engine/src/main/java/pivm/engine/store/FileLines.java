@@ -17,7 +17,8 @@ public final class FileLines implements Store.Lines {
 
   /**
    * Opens a file to append to it, and creates it if necessary. If the process was killed while
-   * writing the last line, that line is terminated first, so that the next entry starts on a new line.
+   * writing the last line, that line is terminated first, so that the next entry starts on a new
+   * line.
    */
   public static FileLines append(Path path) throws IOException {
     boolean fresh = !Files.exists(path);

@@ -10,7 +10,8 @@ import java.util.Locale;
 import java.util.stream.Stream;
 
 /**
- * The stores of the clusters that this machine manages. Each cluster has its own store, because different clusters may use the same VMIDs and node names.
+ * The stores of the clusters that this machine manages. Each cluster has its own store, because
+ * different clusters may use the same VMIDs and node names.
  *
  * <p>A cluster's folder is {@code clusters/<the first 16 digits of its identity>}.
  */

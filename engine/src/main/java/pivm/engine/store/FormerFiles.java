@@ -11,7 +11,8 @@ import pivm.proxmox.json.JsonText;
 
 /**
  * Reads documents in the formats of earlier versions: {@code NAME.jsonl} with one element per line,
- * or a folder with a file for each member. These files are used until the next time the document is written.
+ * or a folder with a file for each member. These files are used until the next time the document is
+ * written.
  */
 final class FormerFiles {
   private static final String ENDING = ".json";

@@ -13,8 +13,9 @@ import org.jspecify.annotations.Nullable;
 import pivm.proxmox.json.Json;
 
 /**
- * The store that PIVM uses when it runs on a node. The cluster file system holds the data that a manager on another node would need in order to take over. Everything else, including the full journals, is stored on the
- * node itself.
+ * The store that PIVM uses when it runs on a node. The cluster file system holds the data that a
+ * manager on another node would need in order to take over. Everything else, including the full
+ * journals, is stored on the node itself.
  *
  * <p>The cluster file system supports files of up to 1 MiB. It sends every write to all nodes, and
  * each node writes the whole file to its disk (pve-cluster, {@code src/pmxcfs/memdb.c
@@ -63,7 +64,9 @@ public final class NodeStore implements Store {
     return SHARED.contains(document) ? DocumentMerge.of(shared.read(document), own) : own;
   }
 
-  /** If the document isn't in the cluster file system yet, the node's local copy is migrated to it. */
+  /**
+   * If the document isn't in the cluster file system yet, the node's local copy is migrated to it.
+   */
   @Override
   public void change(String document, UnaryOperator<Json> change) {
     if (!SHARED.contains(document)) {
@@ -143,12 +146,17 @@ public final class NodeStore implements Store {
         why);
   }
 
-  /** Writes every line to the local journal, and also writes the journal's extract to the cluster file system. */
+  /**
+   * Writes every line to the local journal, and also writes the journal's extract to the cluster
+   * file system.
+   */
   private final class SharedLines implements Lines {
     private final String journal;
     private final Lines lines;
 
-    /** The extract as last written to the cluster file system. {@code kept} is the current extract. */
+    /**
+     * The extract as last written to the cluster file system. {@code kept} is the current extract.
+     */
     private String known;
 
     private String kept;
@@ -169,7 +177,8 @@ public final class NodeStore implements Store {
           publish(line);
           known = kept;
         } catch (IOException unwritable) {
-          // It is harmless if finished calls remain in the extract for a while, because a manager that settles the run will find that they have finished.
+          // It is harmless if finished calls remain in the extract for a while, because a manager
+          // that settles the run will find that they have finished.
           if (!known.lines().toList().containsAll(kept.lines().toList())) {
             throw unwritable(journal, unwritable);
           }
@@ -182,7 +191,8 @@ public final class NodeStore implements Store {
         OwnerOnly.replace(shared.runFile(journal), kept);
         return;
       }
-      // Other managers that started the run or tried to settle it still have a journal in which the run hasn't ended.
+      // Other managers that started the run or tried to settle it still have a journal in which the
+      // run hasn't ended.
       if (Files.deleteIfExists(takenOver(journal))) {
         OwnerOnly.replace(endedElsewhere(journal), line + "\n");
       }

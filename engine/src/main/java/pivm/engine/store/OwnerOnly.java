@@ -65,7 +65,8 @@ public final class OwnerOnly {
   }
 
   /**
-   * Replaces a file atomically, so that a kill or power failure can't leave an incomplete file. Creates the file's folder if necessary.
+   * Replaces a file atomically, so that a kill or power failure can't leave an incomplete file.
+   * Creates the file's folder if necessary.
    */
   public static void replace(Path file, String text) throws IOException {
     Path folder = file.toAbsolutePath().resolveSibling("");

@@ -26,13 +26,16 @@ import pivm.proxmox.GuestType;
 import pivm.proxmox.json.Json;
 
 /**
- * Converts records to JSON and back. Each record component becomes a JSON member with the same name; components that are null are omitted. A component can be a string, number, boolean, enum, record or any type with a
- * {@link Spelling}. It can also be a list, sorted set or map of these types.
+ * Converts records to JSON and back. Each record component becomes a JSON member with the same
+ * name; components that are null are omitted. A component can be a string, number, boolean, enum,
+ * record or any type with a {@link Spelling}. It can also be a list, sorted set or map of these
+ * types.
  *
  * @param names of members that differ from their component: by {@code component}, or by {@code
  *     Record.component}
  * @param flat records whose members are written among those of the record that contains them
- * @param spellings for types that have their own text representation; if several match, the first one is used
+ * @param spellings for types that have their own text representation; if several match, the first
+ *     one is used
  */
 public record RecordCodec(
     Map<String, String> names, Set<Class<?>> flat, List<Spelling<?>> spellings) {
@@ -242,7 +245,8 @@ public record RecordCodec(
   }
 
   /**
-   * Reads a value of a supported type. If an element of a list or set is read as null, that element is left out.
+   * Reads a value of a supported type. If an element of a list or set is read as null, that element
+   * is left out.
    *
    * @throws IllegalArgumentException if the JSON doesn't fit the type
    */

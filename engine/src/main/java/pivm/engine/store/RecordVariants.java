@@ -6,8 +6,8 @@ import org.jspecify.annotations.Nullable;
 import pivm.proxmox.json.Json;
 
 /**
- * Converts the records of a sealed type to JSON and back. One member holds a word that identifies the record type: {@code {"do":
- * "start"}}.
+ * Converts the records of a sealed type to JSON and back. One member holds a word that identifies
+ * the record type: {@code {"do": "start"}}.
  */
 public final class RecordVariants<T> {
   private final Class<T> type;

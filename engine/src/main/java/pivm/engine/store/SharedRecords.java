@@ -15,7 +15,9 @@ import pivm.proxmox.json.JsonText;
 
 /**
  * Migrates data from versions that kept the state of all clusters together. Each cluster gets a
- * copy of the data, except for the runs that name another cluster. This ensures that no hold is lost. If a cluster inherits a hold that it doesn't need, the hold ends when the guest's manifest entry next changes.
+ * copy of the data, except for the runs that name another cluster. This ensures that no hold is
+ * lost. If a cluster inherits a hold that it doesn't need, the hold ends when the guest's manifest
+ * entry next changes.
  */
 final class SharedRecords {
   private static final String RUNS = "runs";
@@ -44,7 +46,8 @@ final class SharedRecords {
   /**
    * Copies the data to a cluster's new folder.
    *
-   * @return the new folder. If a run of an earlier version is in progress or nothing can be written, the old folder is returned instead, so that its data stays in use
+   * @return the new folder. If a run of an earlier version is in progress or nothing can be
+   *     written, the old folder is returned instead, so that its data stays in use
    */
   static Path takeAlong(Path state, Path folder, String cluster) {
     try (var _ = new FileStore(state).lock("upgrade of its records")) {
@@ -77,7 +80,9 @@ final class SharedRecords {
     }
   }
 
-  /** Returns the cluster that the first line of a journal names; null if that line names no cluster. */
+  /**
+   * Returns the cluster that the first line of a journal names; null if that line names no cluster.
+   */
   private static @Nullable String cluster(String journal) {
     try {
       return JsonText.read(journal.lines().findFirst().orElse("{}")).asObject().text("cluster");

@@ -24,8 +24,8 @@ public interface Store {
   Json read(String document);
 
   /**
-   * Changes a document atomically, so that even a power failure can't leave it half written. Concurrent changes are applied one
-   * after the other, and none is lost.
+   * Changes a document atomically, so that even a power failure can't leave it half written.
+   * Concurrent changes are applied one after the other, and none is lost.
    *
    * @param change receives the result of {@link #read}; nothing is written if it returns an equal
    *     value
@@ -42,8 +42,8 @@ public interface Store {
   Lines append(String journal);
 
   /**
-   * Acquires the lock that allows only one run at a time. The lock is released when it is closed, or when the
-   * process ends for any reason.
+   * Acquires the lock that allows only one run at a time. The lock is released when it is closed,
+   * or when the process ends for any reason.
    *
    * @param what a description for other users: {@code apply}
    * @throws Busy if it is already held
@@ -51,15 +51,18 @@ public interface Store {
   Held lock(String what);
 
   /**
-   * Returns the current holder, such as {@code process 12, apply}; null if the lock is free.
-   * This method doesn't acquire the lock, so it never delays a run.
+   * Returns the current holder, such as {@code process 12, apply}; null if the lock is free. This
+   * method doesn't acquire the lock, so it never delays a run.
    */
   @Nullable String holder();
 
   /** A local folder for large files that can be downloaded again. */
   Path downloads();
 
-  /** Returns the part of the store that is kept on this machine and can therefore be written without quorum. */
+  /**
+   * Returns the part of the store that is kept on this machine and can therefore be written without
+   * quorum.
+   */
   default Store local() {
     return this;
   }

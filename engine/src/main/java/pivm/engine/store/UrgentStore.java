@@ -30,7 +30,9 @@ public final class UrgentStore implements Store {
   }
 
   /**
-   * Falls back to the node's local copy if the shared document can't be written. Later reads include that copy, and the next successful change writes its content to the cluster file system.
+   * Falls back to the node's local copy if the shared document can't be written. Later reads
+   * include that copy, and the next successful change writes its content to the cluster file
+   * system.
    */
   @Override
   public void change(String document, UnaryOperator<Json> change) {

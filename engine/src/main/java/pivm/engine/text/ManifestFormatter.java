@@ -7,7 +7,9 @@ import pivm.proxmox.json.Json;
 import pivm.proxmox.json.JsonText;
 
 /**
- * Formats manifests. Each level is indented by two spaces, each field of an entry gets its own line, short values stay on one line, and trailing commas are removed. Preserves order, spelling, comments and single blank lines. A short entry that is already on a single line is not split.
+ * Formats manifests. Each level is indented by two spaces, each field of an entry gets its own
+ * line, short values stay on one line, and trailing commas are removed. Preserves order, spelling,
+ * comments and single blank lines. A short entry that is already on a single line is not split.
  */
 public final class ManifestFormatter {
   private static final int WIDTH = 100;

@@ -80,7 +80,9 @@ public final class TextEdit {
         parent.start() + 1, parent.end() - 1, gap + newline + inner + shown + newline + outer);
   }
 
-  /** Inserts text after an item, and adds the separating comma before or after the text, as needed. */
+  /**
+   * Inserts text after an item, and adds the separating comma before or after the text, as needed.
+   */
   private String after(
       JsonTree parent, List<Item> items, int anchor, String shown, String inner, boolean ownLine) {
     boolean last = anchor == items.size() - 1;

@@ -1,5 +1,7 @@
 /**
- * Reads, formats and edits JSON with comments and trailing commas. It records the position of each value, so that an edit leaves the rest of the text unchanged. This package knows nothing about the meaning of the JSON.
+ * Reads, formats and edits JSON with comments and trailing commas. It records the position of each
+ * value, so that an edit leaves the rest of the text unchanged. This package knows nothing about
+ * the meaning of the JSON.
  */
 @NullMarked
 package pivm.engine.text;

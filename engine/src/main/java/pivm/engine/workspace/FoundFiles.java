@@ -12,9 +12,9 @@ import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.workspace.secret.FileTrust;
 
 /**
- * Checks the settings and manifests that PIVM finds in the current folder. These files determine how guests
- * are changed and which server receives the token, so they are only used if no other user can write
- * to them. Files named by an option or variable are trusted.
+ * Checks the settings and manifests that PIVM finds in the current folder. These files determine
+ * how guests are changed and which server receives the token, so they are only used if no other
+ * user can write to them. Files named by an option or variable are trusted.
  *
  * @param ownTree true if PIVM's own folder is a manifest folder too
  */

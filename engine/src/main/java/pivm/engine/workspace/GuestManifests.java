@@ -96,7 +96,10 @@ public final class GuestManifests {
     return first();
   }
 
-  /** Returns the file to which new entries would be added, even if {@link #main} would reject that file. */
+  /**
+   * Returns the file to which new entries would be added, even if {@link #main} would reject that
+   * file.
+   */
   public Path first() {
     for (Path file : files()) {
       if (file.endsWith(FILE)) {

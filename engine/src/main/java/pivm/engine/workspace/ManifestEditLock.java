@@ -10,7 +10,8 @@ import pivm.engine.PivmException;
 import pivm.engine.store.OwnerOnly;
 
 /**
- * Ensures that manifests are edited one after the other. Text editors don't use this lock, so PIVM checks whether a file has changed since it was read, and if so reads it again.
+ * Ensures that manifests are edited one after the other. Text editors don't use this lock, so PIVM
+ * checks whether a file has changed since it was read, and if so reads it again.
  */
 public final class ManifestEditLock {
   private static final int TRIES = 5;
@@ -19,7 +20,8 @@ public final class ManifestEditLock {
   private static final Object TURN = new Object();
 
   /**
-   * An action that reads and edits manifests, and then saves them with {@link SafeFile#replace}. The action may be run more than once.
+   * An action that reads and edits manifests, and then saves them with {@link SafeFile#replace}.
+   * The action may be run more than once.
    */
   @FunctionalInterface
   public interface Edit<T extends @Nullable Object> {
@@ -40,7 +42,8 @@ public final class ManifestEditLock {
   }
 
   /**
-   * Returns null if the lock file can't be created. In that case, the only protection against conflicts is the check of whether a file has changed.
+   * Returns null if the lock file can't be created. In that case, the only protection against
+   * conflicts is the check of whether a file has changed.
    */
   private static @Nullable FileChannel open(Path state) {
     try {

@@ -17,7 +17,10 @@ import pivm.engine.model.manifest.read.ReadManifest;
 import pivm.engine.model.manifest.schema.KnownKeys;
 
 /**
- * The manifest of one kind of resource in a workspace: usually a single file, although guests can be declared in several files. PIVM uses the location from the command line options if there is one, then the location from the settings, and otherwise looks in the manifest folder. A file is only read if no other user can write to it.
+ * The manifest of one kind of resource in a workspace: usually a single file, although guests can
+ * be declared in several files. PIVM uses the location from the command line options if there is
+ * one, then the location from the settings, and otherwise looks in the manifest folder. A file is
+ * only read if no other user can write to it.
  */
 public final class ManifestFile<T> {
   private static final List<String> EXTENSIONS = List.of(".json", ".yaml", ".yml");
@@ -60,7 +63,8 @@ public final class ManifestFile<T> {
   }
 
   /**
-   * Finds the manifests of all kinds. If {@code --manifest} names a file or folder, only the manifests in that file or folder are returned.
+   * Finds the manifests of all kinds. If {@code --manifest} names a file or folder, only the
+   * manifests in that file or folder are returned.
    *
    * @throws PivmException if a named file does not exist, or another user can write to it
    */
@@ -76,7 +80,10 @@ public final class ManifestFile<T> {
     return new ManifestFile<>(site, kind, new ManifestSearch(site, kind, false).inNamed());
   }
 
-  /** Finds the file at the given path, with either a JSON or a YAML extension; returns null if neither exists. */
+  /**
+   * Finds the file at the given path, with either a JSON or a YAML extension; returns null if
+   * neither exists.
+   */
   static @Nullable Path find(Path json) {
     for (String extension : EXTENSIONS) {
       Path file = json.resolveSibling(stem(json) + extension);

@@ -23,7 +23,10 @@ import pivm.engine.model.settings.SettingKeys;
 record ManifestSearch(Workspace site, ResourceKind<?> kind, boolean alone) {
   private static final String OPTION = "--manifest";
 
-  /** Settings files may be in the same folder as the manifests, but they don't declare any resources. */
+  /**
+   * Settings files may be in the same folder as the manifests, but they don't declare any
+   * resources.
+   */
   private static final String SETTINGS = "variables";
 
   /** Returns the files that a command uses. */
@@ -34,7 +37,8 @@ record ManifestSearch(Workspace site, ResourceKind<?> kind, boolean alone) {
       return named(named);
     }
     List<Path> found = byOption();
-    // If an update ran without its manifest, it would include the guests or nodes that the manifest excludes.
+    // If an update ran without its manifest, it would include the guests or nodes that the manifest
+    // excludes.
     return found == null || (found.isEmpty() && !kind.planned()) ? elsewhere() : found;
   }
 
@@ -112,7 +116,9 @@ record ManifestSearch(Workspace site, ResourceKind<?> kind, boolean alone) {
   }
 
   /**
-   * If a file's content doesn't reveal its kind and only one kind was requested, the file is assumed to be of that kind. If several kinds were requested, it is assumed to be a guest manifest.
+   * If a file's content doesn't reveal its kind and only one kind was requested, the file is
+   * assumed to be of that kind. If several kinds were requested, it is assumed to be a guest
+   * manifest.
    */
   private boolean isMine(Path file) {
     ResourceKind<?> found = recognized(file);

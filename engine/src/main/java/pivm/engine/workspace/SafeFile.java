@@ -77,7 +77,8 @@ public final class SafeFile {
         move(fresh, file);
         OwnerOnly.sync(folder);
       } else {
-        // Only the file's owner could create a replacement with the same ownership and permissions, so the file is overwritten in place instead.
+        // Only the file's owner could create a replacement with the same ownership and permissions,
+        // so the file is overwritten in place instead.
         fill(file, text);
       }
     } finally {

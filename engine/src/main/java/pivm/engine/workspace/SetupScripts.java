@@ -5,7 +5,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * The scripts that guests run at their first start. A script must be in the same manifest folder as the guest's manifest, and is only read if no other user can write to it.
+ * The scripts that guests run at their first start. A script must be in the same manifest folder as
+ * the guest's manifest, and is only read if no other user can write to it.
  */
 public final class SetupScripts {
   /** A larger file is probably not a script. */
@@ -25,7 +26,8 @@ public final class SetupScripts {
   }
 
   /**
-   * Returns the scripts that a manifest can refer to: those in the enclosing manifest folder or, if there is no such folder, those in the folder that contains the file.
+   * Returns the scripts that a manifest can refer to: those in the enclosing manifest folder or, if
+   * there is no such folder, those in the folder that contains the file.
    */
   static SetupScripts beside(Workspace site, Path manifest) {
     Path parent = manifest.toAbsolutePath().getParent();
@@ -45,7 +47,8 @@ public final class SetupScripts {
     if (!Files.isRegularFile(file)) {
       throw new IOException("there is no file " + site.relative(file));
     }
-    // Rejects links to other folders. Otherwise, any file that root can read could be run as a script in a guest and end up in a log.
+    // Rejects links to other folders. Otherwise, any file that root can read could be run as a
+    // script in a guest and end up in a log.
     if (!file.toRealPath().startsWith(folder.toRealPath())) {
       throw new IOException(site.relative(file) + " is outside the manifest folder");
     }

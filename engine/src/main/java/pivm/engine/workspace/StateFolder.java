@@ -13,7 +13,9 @@ import pivm.engine.workspace.secret.ThisUser;
 public final class StateFolder {
 
   /**
-   * Returns this machine's state folder, which contains the clusters' folders. Unless a state folder is configured, root uses the system-wide folder, and every other user has a personal folder.
+   * Returns this machine's state folder, which contains the clusters' folders. Unless a state
+   * folder is configured, root uses the system-wide folder, and every other user has a personal
+   * folder.
    *
    * @throws PivmException if another user could write approvals into it
    */

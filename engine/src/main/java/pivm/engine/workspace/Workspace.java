@@ -141,7 +141,9 @@ public final class Workspace {
   }
 
   /**
-   * Returns the default manifest folder. This is the manifest folder that contains the current folder, if there is one. Otherwise it is the installed manifest folder or, failing that, PIVM's own folder.
+   * Returns the default manifest folder. This is the manifest folder that contains the current
+   * folder, if there is one. Otherwise it is the installed manifest folder or, failing that, PIVM's
+   * own folder.
    */
   public Path manifests() {
     Path tree = tree();

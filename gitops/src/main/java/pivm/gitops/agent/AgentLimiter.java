@@ -4,9 +4,9 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Limits how many agents work at the same time, because the machine may have only a few processors. An agent only
- * waits briefly for a slot, so that an unreachable or busy cluster doesn't delay the other
- * clusters.
+ * Limits how many agents work at the same time, because the machine may have only a few processors.
+ * An agent only waits briefly for a slot, so that an unreachable or busy cluster doesn't delay the
+ * other clusters.
  */
 final class AgentLimiter {
   private static final long PATIENCE_SECONDS = 10;

@@ -10,7 +10,8 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.store.OwnerOnly;
 
 /**
- * Ensures that only one agent at a time works on a machine: either the one in the service or the one in the web server. When the process that holds the lock ends, the other agent takes over.
+ * Ensures that only one agent at a time works on a machine: either the one in the service or the
+ * one in the web server. When the process that holds the lock ends, the other agent takes over.
  */
 final class AgentLock implements AutoCloseable {
   private final Path file;

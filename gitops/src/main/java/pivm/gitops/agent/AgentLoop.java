@@ -97,7 +97,8 @@ public final class AgentLoop {
       boolean away = mine(turn) && isAway(look(ending, false));
       failures = away ? Math.min(failures + 1, MOST_DOUBLINGS) : 0;
       Duration pause = interval.multipliedBy(1L << failures);
-      // Staggers the checks, so that many PIVM instances don't send their requests at the same time.
+      // Staggers the checks, so that many PIVM instances don't send their requests at the same
+      // time.
       long spread = ThreadLocalRandom.current().nextLong(interval.toMillis() / 10 + 1);
       Duration whole = (pause.compareTo(LONGEST) > 0 ? LONGEST : pause).plusMillis(spread);
       pause(ending, whole, () -> !hint.given().equals(before));
@@ -185,7 +186,9 @@ public final class AgentLoop {
     if (failed != null && !failed.equals(trouble)) {
       tell(
           SyncStatus.of(
-              SyncStatus.State.WAITS, "Open pull requests can't be planned: " + failed, time.now()));
+              SyncStatus.State.WAITS,
+              "Open pull requests can't be planned: " + failed,
+              time.now()));
     }
     trouble = failed;
   }
@@ -201,7 +204,8 @@ public final class AgentLoop {
   }
 
   /**
-   * If the status can't be reported, for example because the disk is full, the agent tries again after the next check.
+   * If the status can't be reported, for example because the disk is full, the agent tries again
+   * after the next check.
    */
   private boolean tell(SyncStatus status) {
     try {

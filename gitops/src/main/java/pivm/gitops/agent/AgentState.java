@@ -176,7 +176,9 @@ public record AgentState(
   }
 
   /**
-   * Returns the state after a commit was applied, at least in part. Applying a commit doesn't check the rest of the cluster, so if drift was reported earlier, a full comparison is scheduled to run soon.
+   * Returns the state after a commit was applied, at least in part. Applying a commit doesn't check
+   * the rest of the cluster, so if drift was reported earlier, a full comparison is scheduled to
+   * run soon.
    */
   AgentState applied(String commit, Left rest, SyncStatus result, Instant now) {
     int more = rest.isEmpty() ? 0 : commit.equals(applied) ? tries + 1 : 1;
@@ -226,7 +228,10 @@ public record AgentState(
             || result.state() == SyncStatus.State.DIFFERS);
   }
 
-  /** Returns the guests whose changes from the applied commit are waiting for the next maintenance window. */
+  /**
+   * Returns the guests whose changes from the applied commit are waiting for the next maintenance
+   * window.
+   */
   public SortedSet<Integer> scheduled() {
     return outcome.state() == SyncStatus.State.SCHEDULED ? left.guests() : Left.NOTHING.guests();
   }
@@ -262,7 +267,10 @@ public record AgentState(
     return new AgentState(applied, accepted, seen, left, tries, tried, now, same, same, reached);
   }
 
-  /** Returns true if the cluster has differences that the unapplied part of the commit doesn't explain. */
+  /**
+   * Returns true if the cluster has differences that the unapplied part of the commit doesn't
+   * explain.
+   */
   private boolean isBeside(SyncStatus result) {
     return !left.isEmpty()
         && result.state() == SyncStatus.State.DIFFERS

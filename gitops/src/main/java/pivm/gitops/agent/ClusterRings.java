@@ -27,7 +27,9 @@ import pivm.gitops.git.RepositoryMirror;
 import pivm.proxmox.ProxmoxException;
 
 /**
- * The clusters that receive a change before this cluster does. Before this cluster applies a change, each of those clusters must have applied it, the affected guests there must be healthy, and a waiting period must have passed.
+ * The clusters that receive a change before this cluster does. Before this cluster applies a
+ * change, each of those clusters must have applied it, the affected guests there must be healthy,
+ * and a waiting period must have passed.
  *
  * @param before those clusters
  * @param rest the waiting time after a commit
@@ -183,14 +185,16 @@ record ClusterRings(List<ManagedCluster> before, Duration rest, String version) 
   }
 
   /**
-   * Returns the reason why the change must not be rolled out to further clusters. It may take a while before a broken guest is detected.
+   * Returns the reason why the change must not be rolled out to further clusters. It may take a
+   * while before a broken guest is detected.
    */
   private String ill(Instant now) throws InterruptedException {
     for (ManagedCluster ring : before) {
       var caller = new ManagerCaller(new Actor.Timer("rings"), version, NetworkConfirmation.NOBODY);
       try (ClusterManager manager =
           ClusterManager.open(FollowedManifests.site(ring.settings(), ring.store()), caller)) {
-        // Check this before the holds: a rolled-back guest is put on hold before it stops counting as unsettled.
+        // Check this before the holds: a rolled-back guest is put on hold before it stops counting
+        // as unsettled.
         if (ClusterManager.isUnsettled(manager.around().store())) {
           return ring.name() + ", where some guests still need their health check after the change";
         }

@@ -69,7 +69,8 @@ final class CommitChecks {
                       + applied.substring(0, 7)
                       + ". Nothing was changed.")
               .typed(
-                  " To continue from the new commit: " + settings.command("gitops resume " + head.shortId())),
+                  " To continue from the new commit: "
+                      + settings.command("gitops resume " + head.shortId())),
           List.of());
     }
     if (!repository.signers().anybody()) {

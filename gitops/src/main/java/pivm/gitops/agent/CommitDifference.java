@@ -20,7 +20,10 @@ import pivm.engine.model.manifest.DesiredState;
 record CommitDifference(
     SortedSet<Integer> guests, SortedSet<ResourceKind<?>> resources, int dropped) {
 
-  /** Returns the difference for the first commit, which consists of everything that the commit declares. */
+  /**
+   * Returns the difference for the first commit, which consists of everything that the commit
+   * declares.
+   */
   static CommitDifference all(DesiredState declared) {
     var guests = new TreeSet<Integer>();
     declared.guests().forEach(guest -> guests.add(guest.vmid()));

@@ -30,7 +30,8 @@ import pivm.engine.run.progress.StepResult;
 import pivm.gitops.git.Commit;
 
 /**
- * The result of applying a commit, or of applying the changes that were left over from an earlier attempt.
+ * The result of applying a commit, or of applying the changes that were left over from an earlier
+ * attempt.
  *
  * @param declines the changes that people have declined
  */
@@ -73,7 +74,8 @@ record CommitResult(
         resources.add(change.kind().word());
       }
     }
-    // All other guests matched their entries, so any later change to them counts as drift, not as part of the commit.
+    // All other guests matched their entries, so any later change to them counts as drift, not as
+    // part of the commit.
     for (UnreadPart unseen : now.plan().coverage().unseen()) {
       Matcher guest = GUEST.matcher(unseen.subject());
       if (guest.matches()) {
@@ -191,7 +193,10 @@ record CommitResult(
             .toList();
   }
 
-  /** Returns a sentence for each held guest, such as a guest that stopped working after it was changed. */
+  /**
+   * Returns a sentence for each held guest, such as a guest that stopped working after it was
+   * changed.
+   */
   private List<String> held() {
     return now.reviewed().verdicts().stream()
         .filter(Verdict::isBlocked)

@@ -60,7 +60,8 @@ record CommitRun(
    * the cluster.
    *
    * @param before the manifests of the applied commit; null for none
-   * @return null if the check passed; if the cluster couldn't be read, a state in which the commit is waiting
+   * @return null if the check passed; if the cluster couldn't be read, a state in which the commit
+   *     is waiting
    * @throws CommitRefusal if there is an error
    */
   @Nullable AgentState check(
@@ -148,7 +149,8 @@ record CommitRun(
   private SyncStatus scheduled(
       Commit commit, CommitResult foreseen, String plan, WindowState window) {
     List<String> asked = foreseen.questions().stream().map(Question::question).toList();
-    // Use an absolute date: a relative one would change the text from day to day, and every new text is reported again.
+    // Use an absolute date: a relative one would change the text from day to day, and every new
+    // text is reported again.
     var dates = new DateText(ZoneId.systemDefault(), time.now(), false);
     StatusSentence told =
         StatusSentence.of(
@@ -208,7 +210,9 @@ record CommitRun(
   }
 
   /**
-   * Applies approved changes in a separate run. Changes that were added later may require a new approval for the plan as a whole, and waiting for that approval must not delay the changes that are already approved.
+   * Applies approved changes in a separate run. Changes that were added later may require a new
+   * approval for the plan as a whole, and waiting for that approval must not delay the changes that
+   * are already approved.
    */
   private void approvedFirst(ClusterManager manager, CommitDifference delta, ShutdownSignal ending)
       throws InterruptedException {

@@ -29,7 +29,8 @@ import pivm.engine.store.Store;
 import pivm.engine.workspace.Workspace;
 
 /**
- * Compares the cluster with the applied commit at intervals. Any difference counts as a manual change. It is always reported, but it is only reverted if the settings say so.
+ * Compares the cluster with the applied commit at intervals. Any difference counts as a manual
+ * change. It is always reported, but it is only reverted if the settings say so.
  */
 record DriftWatch(CommitRun runs, Store store) {
   private static final Duration PAUSE = Duration.ofMinutes(10);
@@ -77,7 +78,8 @@ record DriftWatch(CommitRun runs, Store store) {
     }
     SortedSet<Field> back = new TreeSet<>(differ);
     back.removeIf(field -> !corrected.contains(field.vmid()));
-    // Don't revert the same field again: a person or program keeps changing it, so someone has to resolve the conflict.
+    // Don't revert the same field again: a person or program keeps changing it, so someone has to
+    // resolve the conflict.
     back.stream()
         .filter(field -> log.wasCorrected(field, now))
         .map(Field::vmid)

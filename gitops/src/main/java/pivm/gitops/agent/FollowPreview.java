@@ -31,7 +31,8 @@ public record FollowPreview(Commit commit, Workspace site, Request request, Desi
    */
   public static FollowPreview of(Workspace settings) throws GitException, InterruptedException {
     TokenOnly.check(settings);
-    // This cluster would be blocked forever if it waited for an unmanaged cluster, or for a cluster that in turn waits for this one.
+    // This cluster would be blocked forever if it waited for an unmanaged cluster, or for a cluster
+    // that in turn waits for this one.
     ClusterRings.of(settings, "");
     RepositorySettings repository = RepositorySettings.of(settings);
     RepositoryMirror mirror = repository.mirror();

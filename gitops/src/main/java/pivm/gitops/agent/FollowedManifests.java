@@ -84,8 +84,8 @@ public final class FollowedManifests {
   public record Manifested(Commit commit, Path folder, Workspace site) {}
 
   /**
-   * This variant is for callers that only display the cluster. The workspace it returns is empty until the first
-   * commit is applied.
+   * This variant is for callers that only display the cluster. The workspace it returns is empty
+   * until the first commit is applied.
    */
   public static Workspace shown(Workspace settings, Store store) throws InterruptedException {
     if (AgentState.of(store).applied() != null) {

@@ -25,7 +25,8 @@ import pivm.gitops.git.RepositoryMirror;
 import pivm.proxmox.TimeSource;
 
 /**
- * Applies a repository to a cluster: checks the newest commit, applies what changed since the previous commit, and retries any changes that had to wait.
+ * Applies a repository to a cluster: checks the newest commit, applies what changed since the
+ * previous commit, and retries any changes that had to wait.
  */
 public final class GitAgent {
   private static final Duration KEPT = Duration.ofDays(8);
@@ -149,7 +150,8 @@ public final class GitAgent {
   }
 
   /**
-   * Handles the newest commit. If this cluster waits for other clusters, it handles the newest commit that works on those clusters instead.
+   * Handles the newest commit. If this cluster waits for other clusters, it handles the newest
+   * commit that works on those clusters instead.
    */
   private AgentState through(
       Commit head, AgentState state, CommitChecks checks, ShutdownSignal ending)
@@ -243,7 +245,8 @@ public final class GitAgent {
   }
 
   /**
-   * Continues work on the applied commit: applies the remaining changes if a retry is due or they have been approved, and checks for manual changes.
+   * Continues work on the applied commit: applies the remaining changes if a retry is due or they
+   * have been approved, and checks for manual changes.
    */
   private AgentState rest(AgentState state, CommitChecks checks, ShutdownSignal ending)
       throws GitException, InterruptedException {
@@ -271,7 +274,8 @@ public final class GitAgent {
     try {
       return drift.look(applied, state, ending);
     } catch (CommitRefusal unreadable) {
-      // The commit was valid when it was applied, but a newer version of PIVM may find errors in it.
+      // The commit was valid when it was applied, but a newer version of PIVM may find errors in
+      // it.
       return state.with(unreadable.status(time.now()));
     }
   }

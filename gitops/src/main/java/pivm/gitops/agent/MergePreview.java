@@ -63,7 +63,9 @@ public record MergePreview(
     return new MergePreview(other, RepositorySettings.of(other), mirror, version);
   }
 
-  /** Returns true if a commit changes any of the files that this cluster takes its manifests from. */
+  /**
+   * Returns true if a commit changes any of the files that this cluster takes its manifests from.
+   */
   public boolean isTouched(List<String> files) {
     String below = repository.below();
     return below.isEmpty() || files.stream().anyMatch(file -> file.startsWith(below + "/"));
@@ -127,7 +129,9 @@ public record MergePreview(
   }
 
   /**
-   * Plans the guest changes in a commit whose author has no write access. The commit is untrusted, so its content never determines which API requests are sent. It is only compared with data about guests that were already declared.
+   * Plans the guest changes in a commit whose author has no write access. The commit is untrusted,
+   * so its content never determines which API requests are sent. It is only compared with data
+   * about guests that were already declared.
    */
   public @Nullable PlanningResult planOfStranger(Commit before, Commit after)
       throws GitException, InterruptedException {

@@ -42,7 +42,8 @@ public record SyncStatus(
   }
 
   /** In a stored status, the start time and the plain version of the sentence may be missing. */
-  @SuppressWarnings("NullAway") // A record component that is missing from the stored JSON is read as null.
+  @SuppressWarnings(
+      "NullAway") // A record component that is missing from the stored JSON is read as null.
   public SyncStatus {
     plain = Objects.requireNonNullElse(plain, sentence);
     details = List.copyOf(details);

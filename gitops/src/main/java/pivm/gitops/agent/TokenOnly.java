@@ -8,7 +8,9 @@ import pivm.engine.model.settings.Settings;
 import pivm.engine.workspace.Workspace;
 
 /**
- * Ensures that a repository's changes are applied through the API, using a token. If PIVM ran commands on a node instead, the changes would be applied as root, which would give root access to everyone who can merge.
+ * Ensures that a repository's changes are applied through the API, using a token. If PIVM ran
+ * commands on a node instead, the changes would be applied as root, which would give root access to
+ * everyone who can merge.
  */
 final class TokenOnly {
 

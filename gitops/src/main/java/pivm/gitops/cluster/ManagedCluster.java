@@ -27,7 +27,10 @@ public record ManagedCluster(String name, boolean alone, Workspace settings) {
     return ManagedClusters.file(settings.directory());
   }
 
-  /** Returns the time at which the cluster's settings were last changed. They can be edited at any time. */
+  /**
+   * Returns the time at which the cluster's settings were last changed. They can be edited at any
+   * time.
+   */
   public FileTime written() {
     try {
       return Files.getLastModifiedTime(file());
@@ -42,8 +45,8 @@ public record ManagedCluster(String name, boolean alone, Workspace settings) {
   }
 
   /**
-   * Opens the cluster's store. This works without a connection as long as the cluster has been reached
-   * before.
+   * Opens the cluster's store. This works without a connection as long as the cluster has been
+   * reached before.
    */
   public Store store() {
     String identity = identity();
@@ -67,7 +70,8 @@ public record ManagedCluster(String name, boolean alone, Workspace settings) {
   String identity() {
     try {
       List<String> lines = Files.isRegularFile(note()) ? Files.readAllLines(note()) : List.of();
-      // Ignore the stored id if the endpoint has changed, since the settings may now point to another cluster.
+      // Ignore the stored id if the endpoint has changed, since the settings may now point to
+      // another cluster.
       return lines.size() == 2 && lines.getFirst().equals(endpoint()) ? lines.getLast() : "";
     } catch (IOException unreadable) {
       return "";

@@ -22,7 +22,8 @@ import pivm.engine.workspace.Workspace;
 
 /**
  * The git-following clusters that this machine manages. Their settings are in PIVM's state folder,
- * outside every repository: {@code gitops/variables.json}, or {@code gitops/clusters/NAME/} if the cluster has a name.
+ * outside every repository: {@code gitops/variables.json}, or {@code gitops/clusters/NAME/} if the
+ * cluster has a name.
  */
 public final class ManagedClusters {
   /** The placeholder name for the cluster that wasn't given a name. */
@@ -161,7 +162,8 @@ public final class ManagedClusters {
   /**
    * Returns the selected cluster.
    *
-   * @throws PivmException if there is no cluster, or if there are several and the options don't name one
+   * @throws PivmException if there is no cluster, or if there are several and the options don't
+   *     name one
    */
   public ManagedCluster one() {
     List<ManagedCluster> meant = some();
@@ -247,7 +249,8 @@ public final class ManagedClusters {
   }
 
   /**
-   * Returns a workspace with the settings of the cluster that the given workspace's options name. If they don't name a cluster, returns the given workspace.
+   * Returns a workspace with the settings of the cluster that the given workspace's options name.
+   * If they don't name a cluster, returns the given workspace.
    *
    * @throws PivmException if there is no cluster with that name
    */

@@ -35,7 +35,8 @@ public interface Forge {
   /**
    * A comment on a pull request.
    *
-   * @param author the author's login on the forge; other users with write access may have edited the text
+   * @param author the author's login on the forge; other users with write access may have edited
+   *     the text
    */
   record Comment(long id, String author, String text) {}
 

@@ -36,7 +36,8 @@ final class ForgeApi {
   private static final DateTimeFormatter CLOCK = DateTimeFormatter.ofPattern("HH:mm");
 
   /**
-   * The time at which each server's rate limit ends, keyed by address. Forges ban clients that ignore the limit.
+   * The time at which each server's rate limit ends, keyed by address. Forges ban clients that
+   * ignore the limit.
    */
   private static final Map<String, Instant> PAUSES = new ConcurrentHashMap<>();
 

@@ -56,7 +56,8 @@ final class GitHub extends PullForge {
           + " is an administrator of the repository and could change the rules of "
           + branch;
     }
-    // A required approval is enough: GitHub then refuses direct pushes, and it doesn't let authors approve their own pull requests.
+    // A required approval is enough: GitHub then refuses direct pushes, and it doesn't let authors
+    // approve their own pull requests.
     return ruled(branch) || protects(branch)
         ? null
         : login() + " can change " + branch + " without approval";

@@ -28,7 +28,10 @@ final class GitLab implements Forge {
     return URI.create(web + "/api/v4");
   }
 
-  /** Returns true if the server runs GitLab. The check needs a token, because GitLab doesn't answer without one. */
+  /**
+   * Returns true if the server runs GitLab. The check needs a token, because GitLab doesn't answer
+   * without one.
+   */
   static boolean answersAt(String web, String token) throws GitException, InterruptedException {
     ForgeApi.Answer version =
         new ForgeApi(api(web), Map.of("PRIVATE-TOKEN", token)).get("/version");

@@ -57,9 +57,12 @@ final class Gitea extends PullForge {
           && List.of("owner", "admin", "write")
               .contains(answer.body().asObject().text("permission", "none"));
     }
-    // Most versions only tell administrators who has write access. PIVM uses the list of possible assignees instead, because they usually have write access.
+    // Most versions only tell administrators who has write access. PIVM uses the list of possible
+    // assignees instead, because they usually have write access.
     return api
-        .list(repository + "/assignees", "the forge didn't return the list of users with write access")
+        .list(
+            repository + "/assignees",
+            "the forge didn't return the list of users with write access")
         .stream()
         .anyMatch(one -> one.text("login", "").equals(login));
   }

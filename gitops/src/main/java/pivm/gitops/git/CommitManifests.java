@@ -53,7 +53,8 @@ public final class CommitManifests {
   }
 
   /**
-   * Returns the folder with the manifests of a commit. The manifests are written only once, and the folder is never left incomplete, even if the process is killed.
+   * Returns the folder with the manifests of a commit. The manifests are written only once, and the
+   * folder is never left incomplete, even if the process is killed.
    *
    * @param below the folder in the repository that contains them; empty for the top
    * @throws GitException if there are no manifests, or some can't be used

@@ -61,7 +61,8 @@ public final class FileHistory {
   /**
    * Reads the history of a file in a repository's working tree.
    *
-   * @throws GitException of kind {@link GitException.Kind#MISSING} if the file isn't in a repository; of another kind if git refuses to read the repository
+   * @throws GitException of kind {@link GitException.Kind#MISSING} if the file isn't in a
+   *     repository; of another kind if git refuses to read the repository
    */
   public static FileHistory of(Path file) throws GitException, InterruptedException {
     Path folder = Objects.requireNonNull(file.toAbsolutePath().getParent());
@@ -146,7 +147,8 @@ public final class FileHistory {
   }
 
   /**
-   * Returns the lines of a commit's diff of the file or folder, with enough context to show a whole manifest entry.
+   * Returns the lines of a commit's diff of the file or folder, with enough context to show a whole
+   * manifest entry.
    */
   public List<String> diff(Commit one) throws GitException, InterruptedException {
     return read(
@@ -196,7 +198,8 @@ public final class FileHistory {
   }
 
   /**
-   * Returns the last change to the given lines, as the git blame fields {@code commit}, {@code filename} and {@code previous}.
+   * Returns the last change to the given lines, as the git blame fields {@code commit}, {@code
+   * filename} and {@code previous}.
    */
   private Map<String, String> blame(Version version, FieldSource lines)
       throws GitException, InterruptedException {

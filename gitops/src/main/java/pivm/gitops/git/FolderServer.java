@@ -6,8 +6,8 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * Builds the server-side git commands for a repository in a local folder. Git refuses to serve another user's
- * repository, because that user's hooks and settings could run as the caller.
+ * Builds the server-side git commands for a repository in a local folder. Git refuses to serve
+ * another user's repository, because that user's hooks and settings could run as the caller.
  */
 final class FolderServer {
   private static final int ROOT = 0;

@@ -146,7 +146,8 @@ final class GitCommand {
 
   /** Also kills ssh's child processes, which would otherwise keep the pipes open. */
   private static void end(Process process) {
-    // Skip the search for child processes if the process has exited: it has none, and the search reads all of /proc.
+    // Skip the search for child processes if the process has exited: it has none, and the search
+    // reads all of /proc.
     if (process.isAlive()) {
       process.descendants().forEach(ProcessHandle::destroyForcibly);
     }

@@ -11,7 +11,9 @@ public final class GitException extends Exception {
     REFUSED,
     /** The branch or commit doesn't exist. */
     MISSING,
-    /** The repository's content can't be used, for example because a path leads out of its folder. */
+    /**
+     * The repository's content can't be used, for example because a path leads out of its folder.
+     */
     UNUSABLE,
     /** Another cause, such as a full disk. */
     FAILED

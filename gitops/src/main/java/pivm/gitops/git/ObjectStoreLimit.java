@@ -10,7 +10,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
- * Limits how much git's object folder can grow while a command runs, because git itself accepts any amount of data.
+ * Limits how much git's object folder can grow while a command runs, because git itself accepts any
+ * amount of data.
  *
  * @param most the limit in bytes, including the existing files
  */

@@ -126,14 +126,15 @@ public record OutgoingCommits(
 
   /**
    * Returns true if this login has write access to a branch. It tries an atomic push that no server
-   * can accept, since two of the branches in the push have conflicting names (one is a path prefix of the other). Servers check access
-   * before they reject such a push.
+   * can accept, since two of the branches in the push have conflicting names (one is a path prefix
+   * of the other). Servers check access before they reject such a push.
    *
    * @param head the newest commit of the branch
    * @throws GitException also if the server rejects the login
    */
   public boolean mayWrite(String branch, Commit head) throws GitException, InterruptedException {
-    // The test commit has the same files as its parent, so it would change nothing even if a server accepted it.
+    // The test commit has the same files as its parent, so it would change nothing even if a server
+    // accepted it.
     Commit same = commit(mirror, head, new TreeMap<>(), "Does PIVM have write access?", head.at());
     String trial = BRANCHES + "trial-" + same.shortId();
     GitCommand.Result result =

@@ -34,7 +34,8 @@ public record ProposedCommits(Path file) {
 
   /** Records who requested a commit, before it is pushed. */
   public void note(RepositoryMirror mirror, Commit commit, String by) throws InterruptedException {
-    // An assistant chooses its own name, so make sure that the name can't inject an extra line into the file.
+    // An assistant chooses its own name, so make sure that the name can't inject an extra line into
+    // the file.
     String who = PrintableText.line(by);
     try {
       Set<String> patches = patches(mirror, List.of("-1", commit.id()));
@@ -75,7 +76,8 @@ public record ProposedCommits(Path file) {
   }
 
   /**
-   * Looks up who requested a commit's changes, and adds those users to the commit. A forge either merges the proposed commit or creates a new commit with the same patch.
+   * Looks up who requested a commit's changes, and adds those users to the commit. A forge either
+   * merges the proposed commit or creates a new commit with the same patch.
    *
    * @param earlier the previous commit of the branch; null for the first parent
    */

@@ -91,7 +91,8 @@ public final class RepositoryMirror {
    * @return true if it was damaged
    */
   boolean mend() throws GitException, InterruptedException {
-    // Only check connectivity: a malformed object was pushed that way, so fetching it again wouldn't help.
+    // Only check connectivity: a malformed object was pushed that way, so fetching it again
+    // wouldn't help.
     if (git.run(HERE, NOTHING, List.of("fsck", "--connectivity-only", "--no-dangling")).done()) {
       return false;
     }
@@ -101,7 +102,8 @@ public final class RepositoryMirror {
       }
     } catch (IOException | UncheckedIOException held) {
       throw new GitException(
-          GitException.Kind.FAILED, "the damaged local copy can't be removed: " + held.getMessage());
+          GitException.Kind.FAILED,
+          "the damaged local copy can't be removed: " + held.getMessage());
     }
     begin();
     return true;
@@ -158,7 +160,10 @@ public final class RepositoryMirror {
     }
   }
 
-  /** Lists the existing branches for the error message, since the user may have meant another one, such as master. */
+  /**
+   * Lists the existing branches for the error message, since the user may have meant another one,
+   * such as master.
+   */
   private GitException missing(String reason) throws GitException, InterruptedException {
     var words = new ArrayList<>(List.of("ls-remote", "--heads"));
     words.addAll(FolderServer.toRead(address));
@@ -221,8 +226,8 @@ public final class RepositoryMirror {
   }
 
   /**
-   * Returns the commits between two commits, excluding the older one and including the newer one. The list is limited in
-   * length and sorted newest first.
+   * Returns the commits between two commits, excluding the older one and including the newer one.
+   * The list is limited in length and sorted newest first.
    */
   public List<Commit> between(String earlier, Commit later, int most)
       throws GitException, InterruptedException {
@@ -301,7 +306,8 @@ public final class RepositoryMirror {
     }
     // Without a separate keyring, git would use root's keyring.
     Path keyring = signers.keyring() == null ? folder.resolve("no-keys") : signers.keyring();
-    // With gpgsm, a signature made with a self-signed certificate would count as a good signature of unknown trust.
+    // With gpgsm, a signature made with a self-signed certificate would count as a good signature
+    // of unknown trust.
     List<String> words = new ArrayList<>(List.of("-c", "gpg.x509.program=false"));
     if (ssh) {
       words.addAll(List.of("-c", "gpg.ssh.allowedSignersFile=" + signers.file()));

@@ -3,16 +3,17 @@ package pivm.gitops.git;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A branch on the server whose name starts with PIVM's prefix. Anyone with push access could have created it. */
+/**
+ * A branch on the server whose name starts with PIVM's prefix. Anyone with push access could have
+ * created it.
+ */
 public record SentBranch(String name, Commit commit) {
   /** The ref prefix for proposal branches in the local copy of the repository. */
   static final String KEPT = "refs/sent/";
 
   private static final int PARTS = 5;
 
-  /**
-   * Returns the branches that haven't been merged or deleted, newest first, up to a limit.
-   */
+  /** Returns the branches that haven't been merged or deleted, newest first, up to a limit. */
   public static List<SentBranch> open(RepositoryMirror mirror, Commit into, int most)
       throws GitException, InterruptedException {
     mirror.fetchSent();

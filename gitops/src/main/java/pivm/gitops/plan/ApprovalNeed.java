@@ -29,7 +29,8 @@ public record ApprovalNeed(Needs needs, String why) {
   private static final String FEATURES = "options.features";
 
   /**
-   * The fields of a new guest that an assistant may set without approval. The remaining fields grant permanent permissions, run commands, or give access to the guest.
+   * The fields of a new guest that an assistant may set without approval. The remaining fields
+   * grant permanent permissions, run commands, or give access to the guest.
    */
   private static final Set<String> OF_NEW =
       Set.of(
@@ -52,7 +53,9 @@ public record ApprovalNeed(Needs needs, String why) {
           "options.description");
 
   /**
-   * The fields of an existing guest that an assistant may set without approval. Fields that could make the guest unreachable are excluded, as are changes that can't be undone, such as a larger disk.
+   * The fields of an existing guest that an assistant may set without approval. Fields that could
+   * make the guest unreachable are excluded, as are changes that can't be undone, such as a larger
+   * disk.
    */
   private static final Set<String> OF_EXISTING =
       Set.of(
@@ -111,7 +114,8 @@ public record ApprovalNeed(Needs needs, String why) {
     }
     if (policy.stopped()) {
       return new ApprovalNeed(
-          Needs.PERSON, "A person has stopped all assistants. They stay stopped until a person allows them to continue.");
+          Needs.PERSON,
+          "A person has stopped all assistants. They stay stopped until a person allows them to continue.");
     }
     boolean asks = asks(draft);
     if (kept.approved()) {
@@ -140,7 +144,10 @@ public record ApprovalNeed(Needs needs, String why) {
     return kept.approved() && asks(draft);
   }
 
-  /** Returns the reason why an assistant may not apply the plan even with approval; null if an approval would be enough. */
+  /**
+   * Returns the reason why an assistant may not apply the plan even with approval; null if an
+   * approval would be enough.
+   */
   public static @Nullable String outside(AssistantPolicy policy, PlanDraft draft) {
     Proposal proposal = draft.proposal();
     return outside(policy, draft.resolved(), proposal == null ? null : proposal.planned());
@@ -158,7 +165,10 @@ public record ApprovalNeed(Needs needs, String why) {
     return proposal.planned().reviewed();
   }
 
-  /** Returns the reason why the whole plan is blocked even with approval; null if at least part of it can run. */
+  /**
+   * Returns the reason why the whole plan is blocked even with approval; null if at least part of
+   * it can run.
+   */
   private static @Nullable ApprovalNeed blocked(Proposal proposal) {
     ReviewedPlan reviewed = reviewed(proposal);
     boolean nothing =

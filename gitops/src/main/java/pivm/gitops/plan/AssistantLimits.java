@@ -94,7 +94,8 @@ public record AssistantLimits(
   }
 
   /**
-   * Describes the part of a plan that exceeds the limits, worded as the start of a sentence; returns null if the plan is within the limits.
+   * Describes the part of a plan that exceeds the limits, worded as the start of a sentence;
+   * returns null if the plan is within the limits.
    *
    * @param planned null if only manifests change
    */
@@ -122,7 +123,8 @@ public record AssistantLimits(
   }
 
   /**
-   * Names what a declaration affects (a node, all containers, all nodes or the whole cluster) if that is outside the limits; otherwise returns null.
+   * Names what a declaration affects (a node, all containers, all nodes or the whole cluster) if
+   * that is outside the limits; otherwise returns null.
    */
   private @Nullable String wide(String kind, String id) {
     String node = id.replaceFirst("/.*", "");

@@ -23,8 +23,8 @@ import pivm.proxmox.json.Json;
 import pivm.proxmox.json.JsonText;
 
 /**
- * Turns assistants' requests into proposals when the cluster follows a git repository. People then merge the
- * proposals in git.
+ * Turns assistants' requests into proposals when the cluster follows a git repository. People then
+ * merge the proposals in git.
  *
  * @param settings of the git agent
  */
@@ -45,7 +45,8 @@ public record GitPlanRecords(
    *
    * @param asked the request as the assistant sent it
    * @param resolved the complete request
-   * @throws pivm.engine.PivmException if the request can't be expressed in manifests, if the manifests already declare it, or if PIVM has no login for sending proposals
+   * @throws pivm.engine.PivmException if the request can't be expressed in manifests, if the
+   *     manifests already declare it, or if PIVM has no login for sending proposals
    */
   public Proposed propose(Json.Obj asked, Json.Obj resolved) throws InterruptedException {
     GitProposals proposals = proposals();

@@ -21,7 +21,8 @@ import pivm.proxmox.command.NodeCommand;
 import pivm.proxmox.json.Json;
 
 /**
- * A later start time for an update. No assistant will be there to apply the plan at that time, so a person sets up a one-off systemd timer that runs the same update.
+ * A later start time for an update. No assistant will be there to apply the plan at that time, so a
+ * person sets up a one-off systemd timer that runs the same update.
  */
 public record LaterStart(Instant at) {
   private static final String MEMBER = "start";
@@ -30,7 +31,10 @@ public record LaterStart(Instant at) {
   private static final DateTimeFormatter UNIT =
       DateTimeFormatter.ofPattern("uuuuMMdd-HHmm", Locale.ROOT);
 
-  /** Returns the start time of a resolved request; null if the request starts as soon as it is applied. */
+  /**
+   * Returns the start time of a resolved request; null if the request starts as soon as it is
+   * applied.
+   */
   public static @Nullable LaterStart of(Json.Obj resolved) {
     String start = resolved.text(MEMBER);
     return start == null ? null : new LaterStart(Instant.parse(start));
@@ -69,12 +73,18 @@ public record LaterStart(Instant at) {
     }
   }
 
-  /** Returns the start time as a calendar expression that matches exactly once, regardless of the machine's time zone. */
+  /**
+   * Returns the start time as a calendar expression that matches exactly once, regardless of the
+   * machine's time zone.
+   */
   public String calendar() {
     return DAY.format(at.atZone(zone()));
   }
 
-  /** Returns the local time zone if it has a name, and otherwise UTC, because systemd only accepts named zones. */
+  /**
+   * Returns the local time zone if it has a name, and otherwise UTC, because systemd only accepts
+   * named zones.
+   */
   private static ZoneId zone() {
     ZoneId local = ZoneId.systemDefault();
     return local.getId().contains("/") && !local.getId().equals("Etc/UTC")
@@ -82,7 +92,10 @@ public record LaterStart(Instant at) {
         : ZoneId.of("UTC");
   }
 
-  /** Returns instructions that explain how to set the timer, what the timer does, and how to cancel it. */
+  /**
+   * Returns instructions that explain how to set the timer, what the timer does, and how to cancel
+   * it.
+   */
   public List<String> instructions(PlanDraft draft) {
     List<String> update = update(draft.request());
     String unit = "pivm-" + update.get(1) + "-" + UNIT.format(at.atZone(zone()));
@@ -120,7 +133,8 @@ public record LaterStart(Instant at) {
       case Request.UpdateHosts hosts -> update("hosts", hosts.nodes());
       case Request.UpdateContainers containers -> update("containers", containers.vmids());
       case Request.UpdateVms vms -> update("vms", vms.vmids());
-      case null, default -> throw new IllegalArgumentException("only updates can be scheduled for later");
+      case null, default ->
+          throw new IllegalArgumentException("only updates can be scheduled for later");
     };
   }
 

@@ -4,8 +4,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Compares two texts line by line. A moved line is shown at both its old and its new position, so that an approval covers
- * every change.
+ * Compares two texts line by line. A moved line is shown at both its old and its new position, so
+ * that an approval covers every change.
  */
 final class LineDiff {
 

@@ -42,7 +42,8 @@ record ManifestFolder(Workspace site, Path root) {
     String named = site.settings().text(SettingKeys.MANIFEST);
     Path root = named == null ? site.manifests() : site.directory().resolve(named);
     if (site.borrowsSources()) {
-      // PIVM's own source folder only counts as a manifest folder if it declares guests; the same rule applies to human users.
+      // PIVM's own source folder only counts as a manifest folder if it declares guests; the same
+      // rule applies to human users.
       GuestManifests.of(site).main();
     }
     if (!Files.isDirectory(root)) {

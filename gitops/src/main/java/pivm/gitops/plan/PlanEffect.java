@@ -19,7 +19,10 @@ import pivm.engine.run.history.Run;
 import pivm.engine.run.history.RunChanges;
 import pivm.proxmox.json.Json;
 
-/** Identifies the effect of an assistant's plan, and explains why that effect has changed since the plan was made. */
+/**
+ * Identifies the effect of an assistant's plan, and explains why that effect has changed since the
+ * plan was made.
+ */
 final class PlanEffect {
   private static final int MOST_NAMED = 4;
 
@@ -28,7 +31,9 @@ final class PlanEffect {
       Set.of("update", "start", "shut_down", "restart", "snapshot");
 
   /**
-   * Returns a string that stays the same as long as the plan makes the same changes to the same guests. Unlike the plan's id, the string isn't affected by guest changes that are irrelevant to the task.
+   * Returns a string that stays the same as long as the plan makes the same changes to the same
+   * guests. Unlike the plan's id, the string isn't affected by guest changes that are irrelevant to
+   * the task.
    */
   static String of(Json.Obj resolved, PlanningResult planned) {
     Plan plan = planned.plan();

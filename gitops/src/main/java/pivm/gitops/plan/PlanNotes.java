@@ -42,7 +42,10 @@ public final class PlanNotes {
         : "The update only starts if you also run the systemd-run command that is shown with the plan.";
   }
 
-  /** Lists which of the upgraded nodes will reboot; returns an empty list if the plan upgrades no nodes. */
+  /**
+   * Lists which of the upgraded nodes will reboot; returns an empty list if the plan upgrades no
+   * nodes.
+   */
   private static List<String> reboots(List<Step> steps) {
     var kept = new TreeSet<String>();
     var rebooted = new TreeSet<String>();

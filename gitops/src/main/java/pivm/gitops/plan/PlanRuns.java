@@ -116,7 +116,10 @@ public final class PlanRuns implements AutoCloseable {
     }
   }
 
-  /** Updates the manifest entries after guests were started, stopped or moved, so that the next apply doesn't undo that action. */
+  /**
+   * Updates the manifest entries after guests were started, stopped or moved, so that the next
+   * apply doesn't undo that action.
+   */
   private static void declare(Request.Act act, ApplyOutcome outcome, ClusterManager manager)
       throws IOException {
     SortedSet<Integer> done = outcome.wellDone(act.vmids());

@@ -73,7 +73,10 @@ public final class PlanTopic {
     return records.keep(plan, older -> isReplaced(older, plan), now);
   }
 
-  /** Returns true if a newer plan from the same client includes everything in an older plan that is still open. */
+  /**
+   * Returns true if a newer plan from the same client includes everything in an older plan that is
+   * still open.
+   */
   static boolean isReplaced(PlanRecord older, PlanRecord newer) {
     SortedSet<String> topics = of(older.asked());
     return older.state() == State.OPEN

@@ -13,8 +13,9 @@ import pivm.engine.model.plan.NetworkOperation;
 import pivm.proxmox.json.Json;
 
 /**
- * Compares a request with its plan. The plan can do more than was requested, because it makes the whole guest match its manifest entry. Conversely, the manifests can contain changes that the plan doesn't
- * make yet.
+ * Compares a request with its plan. The plan can do more than was requested, because it makes the
+ * whole guest match its manifest entry. Conversely, the manifests can contain changes that the plan
+ * doesn't make yet.
  */
 public final class RequestedChanges {
   private static final String GUEST = "guest";
@@ -121,7 +122,8 @@ public final class RequestedChanges {
   }
 
   /**
-   * Returns true if a manifest field corresponds to the changed field; for example, {@code options.tags} corresponds to {@code tags}.
+   * Returns true if a manifest field corresponds to the changed field; for example, {@code
+   * options.tags} corresponds to {@code tags}.
    */
   private static boolean is(String name, FieldChange field) {
     String key = first(field.path());

@@ -63,8 +63,8 @@ record RunWords(State state, String run, String told, boolean untouched) {
   }
 
   /**
-   * Adds the results of a rehearsal. The reason for a failure may contain output from the guest, so it is
-   * omitted.
+   * Adds the results of a rehearsal. The reason for a failure may contain output from the guest, so
+   * it is omitted.
    */
   RunWords withRehearsals(Request.Rehearse request, Store store, Instant since) {
     String results =

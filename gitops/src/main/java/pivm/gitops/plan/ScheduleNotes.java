@@ -69,7 +69,10 @@ public record ScheduleNotes(Workspace site) {
             : " runs on the same schedule and updates only the VMs selected in the vms field.");
   }
 
-  /** Explains which of the timers for the given kinds are disabled, and how to enable them. Returns an empty list if none of the kinds has a timer. */
+  /**
+   * Explains which of the timers for the given kinds are disabled, and how to enable them. Returns
+   * an empty list if none of the kinds has a timer.
+   */
   public List<String> timers(List<String> kinds) {
     List<String> all = new ArrayList<>();
     if (kinds.contains(HOSTS)) {

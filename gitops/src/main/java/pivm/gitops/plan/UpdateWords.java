@@ -15,8 +15,8 @@ import pivm.proxmox.GuestType;
 import pivm.proxmox.json.Json;
 
 /**
- * Summarizes an update using only counts. Package names and reasons come from guests, so they are left
- * out.
+ * Summarizes an update using only counts. Package names and reasons come from guests, so they are
+ * left out.
  */
 final class UpdateWords {
   private static final int MOST_NAMED = 12;

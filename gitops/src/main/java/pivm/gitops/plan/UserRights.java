@@ -45,7 +45,9 @@ public record UserRights(String user, AccessRights rights) {
     return against.isEmpty() ? null : against;
   }
 
-  /** Returns the reason why the user isn't allowed to apply a plan; empty if the user is allowed to. */
+  /**
+   * Returns the reason why the user isn't allowed to apply a plan; empty if the user is allowed to.
+   */
   public String against(PlanDraft draft) {
     String declared = declaring(draft.resolved());
     Proposal proposal = draft.proposal();
@@ -57,7 +59,9 @@ public record UserRights(String user, AccessRights rights) {
   }
 
   /**
-   * Returns the reason why the user isn't allowed to change the declared values; empty if the user is allowed to. This check is needed because PIVM later applies those values with its own rights. The web page performs the same check for proposals.
+   * Returns the reason why the user isn't allowed to change the declared values; empty if the user
+   * is allowed to. This check is needed because PIVM later applies those values with its own
+   * rights. The web page performs the same check for proposals.
    *
    * @param resolved with guests by their VMIDs
    */

@@ -36,7 +36,10 @@ final class WatchedRun implements ApplyClient {
     this.time = time;
   }
 
-  /** Returns the number of steps. This is 0 until the plan has been recomputed at the start of the run. */
+  /**
+   * Returns the number of steps. This is 0 until the plan has been recomputed at the start of the
+   * run.
+   */
   int total() {
     return total;
   }

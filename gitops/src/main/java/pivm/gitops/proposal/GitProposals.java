@@ -217,7 +217,8 @@ public final class GitProposals implements Proposals {
   }
 
   /**
-   * Returns true if the watched branch contains a proposal's change, regardless of the merge method.
+   * Returns true if the watched branch contains a proposal's change, regardless of the merge
+   * method.
    *
    * @param id of the proposal's commit
    */

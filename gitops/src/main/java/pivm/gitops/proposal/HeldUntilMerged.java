@@ -25,7 +25,8 @@ public record HeldUntilMerged(List<DesiredGuest> entries, String done) {
         guests.isEmpty() ? List.of() : manager.declared().guests().only(guests).guests();
     Instant now = manager.around().time().now();
     for (DesiredGuest entry : entries) {
-      // Keep the hold for an earlier, unmerged change, so that merging this change doesn't revert the earlier one.
+      // Keep the hold for an earlier, unmerged change, so that merging this change doesn't revert
+      // the earlier one.
       Hold before = manager.answers().holds().get(entry.vmid());
       boolean holdsMore =
           before != null && before.isByHand() && !before.keepsPower() && before.stands(entry, now);

@@ -68,7 +68,9 @@ record MergeEffects(
       }
       Commit merged = OutgoingCommits.merged(first.mirror(), base, head);
       if (merged == null) {
-        return failed("This pull request conflicts with changes that have been merged in the meantime.", List.of());
+        return failed(
+            "This pull request conflicts with changes that have been merged in the meantime.",
+            List.of());
       }
       Answer answer = clusters.size() == 1 ? one(first, pull, merged) : all(pull, merged);
       return answer == null || (clusters.size() == 1 && !answer.good())
@@ -107,7 +109,9 @@ record MergeEffects(
         // An internal error doesn't belong in a comment.
         throw wrong;
       }
-      return failed("The manifests in this pull request have errors, so nothing would be applied.", wrong.lines());
+      return failed(
+          "The manifests in this pull request have errors, so nothing would be applied.",
+          wrong.lines());
     } catch (ProxmoxException away) {
       return null;
     } catch (GitException unusable) {

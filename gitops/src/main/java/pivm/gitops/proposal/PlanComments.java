@@ -70,7 +70,8 @@ public final class PlanComments {
   private final Map<String, Integer> said = new HashMap<>();
 
   /**
-   * The retry times for pull requests that couldn't be fully planned because a cluster was unreachable.
+   * The retry times for pull requests that couldn't be fully planned because a cluster was
+   * unreachable.
    */
   private final Map<String, Instant> again = new HashMap<>();
 
@@ -100,8 +101,8 @@ public final class PlanComments {
   }
 
   /**
-   * Checks all open pull requests once. Does nothing if PIVM has no login on a forge. If several agents
-   * call it at the same time, only one of them does the work.
+   * Checks all open pull requests once. Does nothing if PIVM has no login on a forge. If several
+   * agents call it at the same time, only one of them does the work.
    *
    * @throws GitException if the forge can't be reached
    */
@@ -171,7 +172,9 @@ public final class PlanComments {
   }
 
   /**
-   * Returns true if the last check found nothing to comment on, and neither the pull request nor its target branch has changed since. The cached result expires, because some forges don't count an edited comment as a change.
+   * Returns true if the last check found nothing to comment on, and neither the pull request nor
+   * its target branch has changed since. The cached result expires, because some forges don't count
+   * an edited comment as a change.
    */
   private boolean isSettled(String place, Pull pull, Commit base) {
     Settled known = settled.get(place + pull.number());
@@ -294,7 +297,8 @@ public final class PlanComments {
     }
 
     /**
-     * Anyone with write access can edit a comment in PIVM's name, but only PIVM has the token that is needed to sign the comment.
+     * Anyone with write access can edit a comment in PIVM's name, but only PIVM has the token that
+     * is needed to sign the comment.
      */
     private String seal(String about, String text) {
       try {
@@ -308,8 +312,8 @@ public final class PlanComments {
     }
 
     /**
-     * A comment that asks for a plan has to name the commit, since the pull request's author can replace
-     * the commit at any time.
+     * A comment that asks for a plan has to name the commit, since the pull request's author can
+     * replace the commit at any time.
      */
     private boolean asked(List<Comment> comments, Pull pull, String verb)
         throws GitException, InterruptedException {

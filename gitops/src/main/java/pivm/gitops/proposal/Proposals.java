@@ -12,7 +12,8 @@ import pivm.gitops.git.Commit;
 import pivm.gitops.reason.GuestReasons;
 
 /**
- * Proposed changes to the manifests of a followed repository. Any user may propose a change, but it only takes effect after a person has merged it.
+ * Proposed changes to the manifests of a followed repository. Any user may propose a change, but it
+ * only takes effect after a person has merged it.
  */
 public interface Proposals {
 
@@ -23,7 +24,8 @@ public interface Proposals {
    * @param commit with the change
    * @param by the user who requested it
    * @param lines the removed and added lines: {@code -…}, {@code +…}
-   * @param planned the plan after a merge; null if the cluster wouldn't change, for example because only a comment was edited
+   * @param planned the plan after a merge; null if the cluster wouldn't change, for example because
+   *     only a comment was edited
    */
   record Draft(
       Commit base, Commit commit, String by, List<String> lines, @Nullable PlanningResult planned) {
@@ -93,7 +95,8 @@ public interface Proposals {
   /**
    * Sends a draft as a branch or pull request.
    *
-   * @throws PivmException if PIVM has no login for sending proposals, or if that login has too many rights
+   * @throws PivmException if PIVM has no login for sending proposals, or if that login has too many
+   *     rights
    */
   Sent send(Draft draft) throws InterruptedException;
 }

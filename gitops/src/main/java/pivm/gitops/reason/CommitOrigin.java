@@ -14,7 +14,8 @@ public final class CommitOrigin {
   private static final int MOST_MERGED = 20;
 
   /**
-   * Describes a commit. For a merge commit, the description names the authors of the merged commits. If only one commit was merged, the description also uses that commit's title.
+   * Describes a commit. For a merge commit, the description names the authors of the merged
+   * commits. If only one commit was merged, the description also uses that commit's title.
    *
    * @return null if this machine's copy of the repository doesn't have it
    */

@@ -30,7 +30,8 @@ final class DeclaredReason {
   private final GuestType type;
   private final Set<String> unknown;
 
-  // Cached because all of a guest's fields are in one file, and most of them come from the same commit.
+  // Cached because all of a guest's fields are in one file, and most of them come from the same
+  // commit.
   private final Map<String, Origin> origins = new HashMap<>();
   private @Nullable Path file;
   private @Nullable FileHistory versions;

@@ -19,7 +19,8 @@ import pivm.gitops.git.FileHistory;
 import pivm.gitops.git.GitException;
 
 /**
- * Reads the commits that changed the manifests. They come from the followed repository or, if the cluster doesn't follow one, from the manifest folder's own repository.
+ * Reads the commits that changed the manifests. They come from the followed repository or, if the
+ * cluster doesn't follow one, from the manifest folder's own repository.
  */
 public final class ManifestCommits {
   private static final Pattern VMID = Pattern.compile("\"vmid\"\\s*:\\s*\"?(\\d{3,9})");

@@ -193,7 +193,10 @@ public final class ReasonFinder {
     return fields.isEmpty() ? List.of("") : fields;
   }
 
-  /** Returns the value that will apply after a restart if a change is pending, and otherwise the current value. */
+  /**
+   * Returns the value that will apply after a restart if a change is pending, and otherwise the
+   * current value.
+   */
   private @Nullable String value(String field) {
     GuestConfig config = guest.config();
     HaResource ha = guest.ha();

@@ -11,7 +11,9 @@ import pivm.proxmox.json.Json;
 import pivm.proxmox.json.JsonText;
 
 /**
- * Runs commands directly on this node, and over ssh on the other nodes. It uses the same ssh options as Proxmox (pve-cluster, src/PVE/SSHInfo.pm), so host keys are looked up by node name in the cluster's known hosts.
+ * Runs commands directly on this node, and over ssh on the other nodes. It uses the same ssh
+ * options as Proxmox (pve-cluster, src/PVE/SSHInfo.pm), so host keys are looked up by node name in
+ * the cluster's known hosts.
  */
 record ClusterShell(String local, Path pmxcfs, @Nullable Path folder) implements NodeShell {
   /**

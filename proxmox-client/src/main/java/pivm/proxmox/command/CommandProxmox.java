@@ -22,10 +22,10 @@ import pivm.proxmox.json.JsonText;
 /**
  * Accesses Proxmox by running its command-line tools on a node, as root@pam.
  *
- * <p>Commands wait for the task that they start. The direct commands, such as {@code qm} and {@code pct}, don't print the task's ID, so the
- * answer contains {@link Json.Null} and the task's log. {@code pvesh} prints the ID, but exits with
- * 0 even if the task failed, so the task's status must be read. Exit codes other than 0 have no
- * specific meaning; errors are classified by message.
+ * <p>Commands wait for the task that they start. The direct commands, such as {@code qm} and {@code
+ * pct}, don't print the task's ID, so the answer contains {@link Json.Null} and the task's log.
+ * {@code pvesh} prints the ID, but exits with 0 even if the task failed, so the task's status must
+ * be read. Exit codes other than 0 have no specific meaning; errors are classified by message.
  */
 public final class CommandProxmox implements Proxmox {
   private static final Pattern STATUS = Pattern.compile("(\\d{3}) (.*)");
@@ -89,7 +89,8 @@ public final class CommandProxmox implements Proxmox {
   }
 
   /**
-   * A command prints its task's log while the task is running (pve-common, src/PVE/RESTEnvironment.pm).
+   * A command prints its task's log while the task is running (pve-common,
+   * src/PVE/RESTEnvironment.pm).
    */
   @Override
   public Answer answer(ApiCall call, Consumer<String> lines) {
@@ -193,7 +194,8 @@ public final class CommandProxmox implements Proxmox {
   }
 
   /**
-   * Converts a command's error output to the exception that would have been thrown if the call had been made over the API.
+   * Converts a command's error output to the exception that would have been thrown if the call had
+   * been made over the API.
    */
   static ProxmoxException failure(ApiCall call, String standardError) {
     List<String> lines = new ArrayList<>();

@@ -8,7 +8,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 record LocalRunner(@Nullable Path folder) implements CommandRunner {
-  /** The output limit, which is large enough for a Proxmox response that lists ten thousand guests. */
+  /**
+   * The output limit, which is large enough for a Proxmox response that lists ten thousand guests.
+   */
   private static final int MAX_OUTPUT = 64 << 20;
 
   @Override

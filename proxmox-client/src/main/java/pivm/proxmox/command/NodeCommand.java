@@ -27,10 +27,10 @@ public final class NodeCommand {
   private static final Pattern PLAIN = Pattern.compile("[A-Za-z0-9_@%+=:,./-]+");
 
   /**
-   * Secret parameters. They must not be passed as arguments, because any process can read a command's arguments. If no value
-   * is given, the direct commands prompt for the secret and read two lines of standard input, the
-   * value and its confirmation (pve-common, src/PVE/CLIHandler.pm pve-password and src/PVE/PTY.pm);
-   * {@code pvesh} does not prompt.
+   * Secret parameters. They must not be passed as arguments, because any process can read a
+   * command's arguments. If no value is given, the direct commands prompt for the secret and read
+   * two lines of standard input, the value and its confirmation (pve-common, src/PVE/CLIHandler.pm
+   * pve-password and src/PVE/PTY.pm); {@code pvesh} does not prompt.
    */
   private static final Set<String> SECRETS = Set.of("password", "cipassword");
 
@@ -293,7 +293,10 @@ public final class NodeCommand {
     }
   }
 
-  /** The API expects a VM's SSH keys to be percent-encoded, but the command takes plain keys and encodes them itself. */
+  /**
+   * The API expects a VM's SSH keys to be percent-encoded, but the command takes plain keys and
+   * encodes them itself.
+   */
   private void file(String name, String value) {
     String text =
         name.equals("sshkeys")

@@ -48,7 +48,10 @@ public interface NodeShell {
       this(command, input, null, limit);
     }
 
-    /** Creates a command that reads its standard input from a local file. This also works if the command runs on another node. */
+    /**
+     * Creates a command that reads its standard input from a local file. This also works if the
+     * command runs on another node.
+     */
     public static Task reading(Path file, List<String> command) {
       return new Task(command, null, file, null);
     }
@@ -102,8 +105,8 @@ public interface NodeShell {
   }
 
   /**
-   * Returns a shell that can reach all nodes of a cluster. The calling process must run as root on one of the nodes. Like Proxmox,
-   * it uses ssh to reach the other nodes.
+   * Returns a shell that can reach all nodes of a cluster. The calling process must run as root on
+   * one of the nodes. Like Proxmox, it uses ssh to reach the other nodes.
    *
    * @param local the name of this node
    * @param pmxcfs the mount point of the cluster file system

@@ -149,7 +149,8 @@ final class RunningCommand {
   }
 
   /**
-   * Skips the search for child processes if the process has exited: an exited process has no children, and the search reads all of {@code /proc}.
+   * Skips the search for child processes if the process has exited: an exited process has no
+   * children, and the search reads all of {@code /proc}.
    */
   private Stream<ProcessHandle> children() {
     return process.isAlive() ? process.descendants() : Stream.of();

@@ -6,7 +6,9 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A disk size as Proxmox writes it: {@code 8G}, {@code 2252M}, {@code 512K}, or a plain number of bytes. The units are binary (pve-common, src/PVE/JSONSchema.pm, {@code parse_size} and {@code format_size}).
+ * A disk size as Proxmox writes it: {@code 8G}, {@code 2252M}, {@code 512K}, or a plain number of
+ * bytes. The units are binary (pve-common, src/PVE/JSONSchema.pm, {@code parse_size} and {@code
+ * format_size}).
  */
 public record ByteSize(long bytes) implements Comparable<ByteSize> {
   private static final Pattern FORM = Pattern.compile("(\\d+(?:\\.\\d+)?)(?:([KMGT])(?:iB)?)?");

@@ -45,7 +45,10 @@ final class ConfigFileReader {
     }
   }
 
-  /** Returns the section that a header starts; null if the header is unknown, since Proxmox skips such sections. */
+  /**
+   * Returns the section that a header starts; null if the header is unknown, since Proxmox skips
+   * such sections.
+   */
   private @Nullable Building section(String name) {
     if (name.equalsIgnoreCase(type == GuestType.QEMU ? "PENDING" : "pve:pending")) {
       var waiting = new Building();

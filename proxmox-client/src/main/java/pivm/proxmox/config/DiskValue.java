@@ -44,7 +44,10 @@ public record DiskValue(String volumePart, VolumeRef volume, PropertyString stri
     return volume instanceof VolumeRef.CloudInit || CLOUD_INIT.matcher(volume.toString()).matches();
   }
 
-  /** Returns the size given in the config, or the requested size if the volume is new; null if no size is set. */
+  /**
+   * Returns the size given in the config, or the requested size if the volume is new; null if no
+   * size is set.
+   */
   public @Nullable ByteSize size() {
     if (volume instanceof VolumeRef.Allocation allocation) {
       return ByteSize.parse(allocation.gib().toPlainString() + "G");

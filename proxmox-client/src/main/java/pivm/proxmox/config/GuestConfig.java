@@ -69,7 +69,8 @@ public record GuestConfig(
   }
 
   /**
-   * Reads the answer of {@code GET …/pending}: it contains the current and pending values, but no raw LXC settings.
+   * Reads the answer of {@code GET …/pending}: it contains the current and pending values, but no
+   * raw LXC settings.
    */
   public static GuestConfig ofPending(GuestType type, Json answer) {
     var values = new TreeMap<String, String>();
@@ -135,7 +136,10 @@ public record GuestConfig(
     return BooleanText.isOn(values.get("template"));
   }
 
-  /** Returns true if the guest is protected, so that Proxmox refuses to destroy it or remove its disks. */
+  /**
+   * Returns true if the guest is protected, so that Proxmox refuses to destroy it or remove its
+   * disks.
+   */
   public boolean isProtected() {
     return BooleanText.isOn(values.get("protection"));
   }

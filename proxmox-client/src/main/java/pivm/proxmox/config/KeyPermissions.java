@@ -100,7 +100,9 @@ public final class KeyPermissions {
         : Requirement.root("only root may set " + key.pattern() + " for a physical device");
   }
 
-  /** When a value is replaced, Proxmox checks the permissions for both the old and the new value. */
+  /**
+   * When a value is replaced, Proxmox checks the permissions for both the old and the new value.
+   */
   private Requirement mapped(
       GuestKey key, @Nullable String from, @Nullable String to, String mappings) {
     List<Need> needs = new ArrayList<>();
@@ -211,7 +213,8 @@ public final class KeyPermissions {
     if (key.parts().containsKey("bridge")) {
       for (String value : present(from, to)) {
         String bridge = PropertyString.parseLeniently(key, value).get("bridge");
-        // For a VM, Proxmox only checks access to the old bridge when the network card is removed; for a container, it checks on every change.
+        // For a VM, Proxmox only checks access to the old bridge when the network card is removed;
+        // for a container, it checks on every change.
         if (bridge != null && (type == GuestType.LXC || to == null || value.equals(to))) {
           needs.add(Need.of("/sdn/zones/localnetwork/" + bridge, "SDN.Use"));
         }

@@ -4,7 +4,9 @@ import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 
-/** Percent-encodes the values of URL-encoded config keys, and the description lines in config files. */
+/**
+ * Percent-encodes the values of URL-encoded config keys, and the description lines in config files.
+ */
 public final class PercentEscapes {
   private static final HexFormat HEX = HexFormat.of().withUpperCase();
 
@@ -44,7 +46,10 @@ public final class PercentEscapes {
     }
   }
 
-  /** Decodes a URL-encoded value or a description line. A percent sign that doesn't start a valid escape is left as it is. */
+  /**
+   * Decodes a URL-encoded value or a description line. A percent sign that doesn't start a valid
+   * escape is left as it is.
+   */
   public static String decode(String text) {
     if (text.indexOf('%') < 0) {
       return text;

@@ -14,8 +14,9 @@ import pivm.proxmox.schema.SubKey;
 import pivm.proxmox.schema.ValueKind;
 
 /**
- * A string that holds several values, such as {@code virtio=BC:24:11:00:00:01,bridge=vmbr0} (pve-common,
- * src/PVE/JSONSchema.pm, {@code parse_property_string} and {@code print_property_string}).
+ * A string that holds several values, such as {@code virtio=BC:24:11:00:00:01,bridge=vmbr0}
+ * (pve-common, src/PVE/JSONSchema.pm, {@code parse_property_string} and {@code
+ * print_property_string}).
  *
  * @param values by part name, with aliases resolved, in the original order; booleans are 0 and 1
  */
@@ -116,7 +117,8 @@ public record PropertyString(
   }
 
   /**
-   * Returns the part whose value is written directly after this part's value. For example, a network card's MAC address is written after its model.
+   * Returns the part whose value is written directly after this part's value. For example, a
+   * network card's MAC address is written after its model.
    */
   private @Nullable String combinedWith(String name) {
     for (SubKey part : parts.values()) {
@@ -171,10 +173,7 @@ public record PropertyString(
           return;
         }
       }
-      refuse(
-          "'"
-              + value
-              + "' has no name; every part of this key must be written as name=value");
+      refuse("'" + value + "' has no name; every part of this key must be written as name=value");
     }
 
     private void named(String name, String value) {

@@ -7,7 +7,8 @@ import pivm.proxmox.GuestType;
 import pivm.proxmox.schema.GuestKey;
 
 /**
- * The parts of a property string that Proxmox sets automatically, and the parts that describe a volume's content and can't be removed. Leaving them out of a manifest doesn't count as a change.
+ * The parts of a property string that Proxmox sets automatically, and the parts that describe a
+ * volume's content and can't be removed. Leaving them out of a manifest doesn't count as a change.
  */
 public final class ProxmoxWrittenParts {
 
@@ -45,7 +46,10 @@ public final class ProxmoxWrittenParts {
 
   private ProxmoxWrittenParts() {}
 
-  /** Returns the parts of a key's value that Proxmox sets automatically; empty if there are no such parts. */
+  /**
+   * Returns the parts of a key's value that Proxmox sets automatically; empty if there are no such
+   * parts.
+   */
   public static Set<String> of(GuestKey key) {
     Map<String, Set<String>> table = key.guestType() == GuestType.QEMU ? VM : CONTAINER;
     return table.getOrDefault(key.base(), Set.of());

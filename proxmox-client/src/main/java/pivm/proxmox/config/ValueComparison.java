@@ -43,8 +43,8 @@ public final class ValueComparison {
   }
 
   /**
-   * Returns a normalised form of the value, which is the same for all equivalent values. Use the result only for comparisons, not in
-   * API calls.
+   * Returns a normalised form of the value, which is the same for all equivalent values. Use the
+   * result only for comparisons, not in API calls.
    */
   public static String normal(GuestKey key, String value) {
     return key.kind() == ValueKind.PROPERTY_STRING

@@ -5,7 +5,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** The source of a disk, CD-ROM or mount point, as given in the {@code file} or {@code volume} part of its value. */
+/**
+ * The source of a disk, CD-ROM or mount point, as given in the {@code file} or {@code volume} part
+ * of its value.
+ */
 public sealed interface VolumeRef {
 
   /** An existing volume: {@code STORAGE:NAME}. */
@@ -94,7 +97,10 @@ public sealed interface VolumeRef {
     };
   }
 
-  /** The storage of an existing or new volume; null if the volume isn't on a storage, or if the reference doesn't name the storage. */
+  /**
+   * The storage of an existing or new volume; null if the volume isn't on a storage, or if the
+   * reference doesn't name the storage.
+   */
   default @Nullable String storage() {
     return switch (this) {
       case Volume volume -> volume.storage;

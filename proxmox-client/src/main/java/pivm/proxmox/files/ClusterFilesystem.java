@@ -148,7 +148,8 @@ public record ClusterFilesystem(Path root) {
   }
 
   /**
-   * The latest entries in the cluster log ({@code .clusterlog}); null if there is no log. Each entry has a {@code msg}, and a {@code time} in seconds since 1970.
+   * The latest entries in the cluster log ({@code .clusterlog}); null if there is no log. Each
+   * entry has a {@code msg}, and a {@code time} in seconds since 1970.
    */
   public Json.@Nullable Obj log() {
     return text(".clusterlog") == null ? null : object(".clusterlog");
@@ -164,7 +165,10 @@ public record ClusterFilesystem(Path root) {
     return object(".vmlist").get("ids").asObject();
   }
 
-  /** The version counter of each config file, which increases whenever that file changes ({@code .version}). */
+  /**
+   * The version counter of each config file, which increases whenever that file changes ({@code
+   * .version}).
+   */
   public Json.Obj versions() {
     return object(".version");
   }

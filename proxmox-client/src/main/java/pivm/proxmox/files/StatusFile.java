@@ -5,9 +5,10 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The {@code .rrd} file, which contains the status of nodes, guests and storages. Each node updates the file every ten seconds. Each object has one line of the form {@code KIND-VERSION/NAME:FIELD:FIELD:…},
- * with {@code U} for an unknown field (pve-cluster src/pmxcfs/status.c; the fields as in
- * pve-manager PVE/API2Tools.pm and PVE/Service/pvestatd.pm).
+ * The {@code .rrd} file, which contains the status of nodes, guests and storages. Each node updates
+ * the file every ten seconds. Each object has one line of the form {@code
+ * KIND-VERSION/NAME:FIELD:FIELD:…}, with {@code U} for an unknown field (pve-cluster
+ * src/pmxcfs/status.c; the fields as in pve-manager PVE/API2Tools.pm and PVE/Service/pvestatd.pm).
  */
 public final class StatusFile {
 

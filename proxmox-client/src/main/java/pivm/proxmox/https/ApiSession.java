@@ -45,7 +45,8 @@ sealed interface ApiSession {
   }
 
   /**
-   * A login ticket. It is valid for two hours. After one hour, the client renews it by logging in with the ticket as the password (pve-access-control, src/PVE/API2/AccessControl.pm).
+   * A login ticket. It is valid for two hours. After one hour, the client renews it by logging in
+   * with the ticket as the password (pve-access-control, src/PVE/API2/AccessControl.pm).
    */
   final class Ticket implements ApiSession {
     private static final Duration RENEW_AFTER = Duration.ofHours(1);

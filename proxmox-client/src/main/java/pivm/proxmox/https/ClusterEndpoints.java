@@ -19,8 +19,8 @@ public final class ClusterEndpoints {
   private static final List<String> CERTIFICATES = List.of("pveproxy-ssl.pem", "pve-ssl.pem");
 
   /**
-   * Returns the nodes that are online, along with their certificates. Any authenticated user may read this
-   * information.
+   * Returns the nodes that are online, along with their certificates. Any authenticated user may
+   * read this information.
    *
    * @throws ProxmoxException if the cluster doesn't answer; an unreachable node may be omitted
    */

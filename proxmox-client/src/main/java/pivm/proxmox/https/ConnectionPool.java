@@ -25,7 +25,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The server closes a connection after 5 s without a request, after 100 requests, or when its
  * worker ends (pve-http-server, src/PVE/APIServer/AnyEvent.pm). A request sent at that moment is
- * lost silently. A connection is therefore only reused for reads, which are safe to repeat, and only if it hasn't been idle for long.
+ * lost silently. A connection is therefore only reused for reads, which are safe to repeat, and
+ * only if it hasn't been idle for long.
  */
 final class ConnectionPool implements AutoCloseable {
   private static final long KEEP_NANOS = Duration.ofSeconds(4).toNanos();
@@ -49,7 +50,10 @@ final class ConnectionPool implements AutoCloseable {
       this.socket = socket;
     }
 
-    /** Sets the time by which the response to the next request must have arrived in full; null means no limit. */
+    /**
+     * Sets the time by which the response to the next request must have arrived in full; null means
+     * no limit.
+     */
     void until(@Nullable Deadline deadline) {
       socket.until(deadline);
     }
@@ -236,7 +240,9 @@ final class ConnectionPool implements AutoCloseable {
     }
   }
 
-  /** Closes the connection in the background, because it may still be in the process of connecting. */
+  /**
+   * Closes the connection in the background, because it may still be in the process of connecting.
+   */
   private static void discard(FutureTask<Connection> begun) {
     Thread.startVirtualThread(() -> {
       try {

@@ -55,7 +55,8 @@ final class HttpExchange {
   }
 
   /**
-   * Sends the request and reads the whole answer. The connection is returned to the pool if it can be reused. After an I/O or HTTP exception, the caller must close the connection.
+   * Sends the request and reads the whole answer. The connection is returned to the pool if it can
+   * be reused. After an I/O or HTTP exception, the caller must close the connection.
    *
    * @throws ProxmoxException if the answer is an error
    */

@@ -242,7 +242,10 @@ public final class HttpsProxmox implements Proxmox {
     }
   }
 
-  /** Proxmox only acts on an upload once the file is complete, so an interrupted upload has no effect. */
+  /**
+   * Proxmox only acts on an upload once the file is complete, so an interrupted upload has no
+   * effect.
+   */
   private Answer upload(ConnectionPool node, ApiCall call, MultipartEntity body)
       throws CallFailure {
     ClassicHttpRequest request = HttpExchange.request(node.endpoint(), call, body);

@@ -39,8 +39,9 @@ public record HttpsSettings(
 
   /**
    * Uses the default limits: 5 s to connect, 40 s without data, 50 s for a call, 8 concurrent
-   * calls. A node waits at most 30 s for its own worker process or for another node (pve-http-server,
-   * src/PVE/APIServer/AnyEvent.pm, proxy_request), so a node that takes longer to respond is considered down.
+   * calls. A node waits at most 30 s for its own worker process or for another node
+   * (pve-http-server, src/PVE/APIServer/AnyEvent.pm, proxy_request), so a node that takes longer to
+   * respond is considered down.
    */
   public static HttpsSettings of(List<Endpoint> endpoints, Credentials credentials) {
     return new HttpsSettings(

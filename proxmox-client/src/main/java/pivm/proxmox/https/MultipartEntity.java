@@ -104,7 +104,8 @@ final class MultipartEntity extends AbstractHttpEntity {
 
   @Override
   public InputStream getContent() {
-    throw new UnsupportedOperationException("this entity can only be written to a stream; it can't be read");
+    throw new UnsupportedOperationException(
+        "this entity can only be written to a stream; it can't be read");
   }
 
   @Override

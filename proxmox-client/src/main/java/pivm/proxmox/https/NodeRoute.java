@@ -28,7 +28,10 @@ final class NodeRoute implements AutoCloseable {
     nodes.add(new ConnectionPool(endpoint, tls, settings));
   }
 
-  /** Adds nodes that were discovered at run time. They are only used if all of the configured nodes fail. */
+  /**
+   * Adds nodes that were discovered at run time. They are only used if all of the configured nodes
+   * fail.
+   */
   void fallBackTo(List<Endpoint> learnt) {
     for (Endpoint endpoint : learnt) {
       if (nodes.stream()

@@ -37,9 +37,9 @@ public final class TlsConnector {
   }
 
   /**
-   * The key exchange to offer; every OpenSSL version since 1.1.0 supports it. By default, Java also generates a key
-   * for a NIST curve, and generating the first such key takes longer than the rest of the
-   * handshake.
+   * The key exchange to offer; every OpenSSL version since 1.1.0 supports it. By default, Java also
+   * generates a key for a NIST curve, and generating the first such key takes longer than the rest
+   * of the handshake.
    */
   private static final String[] QUICK_GROUPS = {"x25519"};
 
@@ -47,7 +47,10 @@ public final class TlsConnector {
   private final ReentrantLock lock = new ReentrantLock();
   private @Nullable SSLSocketFactory made;
 
-  /** The constructor is cheap: Java's TLS classes aren't loaded until the first connection is opened. */
+  /**
+   * The constructor is cheap: Java's TLS classes aren't loaded until the first connection is
+   * opened.
+   */
   TlsConnector(Set<CertificateFingerprint> pinned) {
     this.pinned = pinned;
   }
@@ -192,8 +195,8 @@ public final class TlsConnector {
   }
 
   /**
-   * Uses this machine's trusted authorities. If a certificate isn't trusted, the error message contains its fingerprint, so that the user
-   * can pin it.
+   * Uses this machine's trusted authorities. If a certificate isn't trusted, the error message
+   * contains its fingerprint, so that the user can pin it.
    */
   private static final class Trusted extends ServerTrust {
     private final X509ExtendedTrustManager system;

@@ -2,7 +2,10 @@ package pivm.proxmox.https;
 
 import java.time.Duration;
 
-/** Aborts an upload if the server stops reading. This timer is needed because socket writes have no timeout. */
+/**
+ * Aborts an upload if the server stops reading. This timer is needed because socket writes have no
+ * timeout.
+ */
 final class UploadStallTimer implements AutoCloseable {
   private static final Duration PATIENCE = Duration.ofSeconds(50);
   private static final Duration LOOK = Duration.ofSeconds(5);

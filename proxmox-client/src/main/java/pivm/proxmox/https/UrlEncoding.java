@@ -12,7 +12,10 @@ final class UrlEncoding {
 
   private UrlEncoding() {}
 
-  /** Encodes a path. Slashes aren't escaped, whether they separate segments or belong to a volume ID at the end of the path. */
+  /**
+   * Encodes a path. Slashes aren't escaped, whether they separate segments or belong to a volume ID
+   * at the end of the path.
+   */
   static String path(String path) {
     return encode(path, IN_PATHS);
   }

@@ -46,7 +46,8 @@ public sealed interface Json {
     }
 
     /**
-     * Returns a member as text; numbers and booleans are spelled as in JSON. Returns null if the member is missing or null.
+     * Returns a member as text; numbers and booleans are spelled as in JSON. Returns null if the
+     * member is missing or null.
      */
     public @Nullable String text(String name) {
       return get(name).asText();
@@ -194,7 +195,10 @@ public sealed interface Json {
       return put(name, Json.of(value));
     }
 
-    /** Adds the member unless the value is null, because Proxmox omits members instead of sending null. */
+    /**
+     * Adds the member unless the value is null, because Proxmox omits members instead of sending
+     * null.
+     */
     public Builder putIfPresent(String name, @Nullable String value) {
       return value == null ? this : put(name, value);
     }

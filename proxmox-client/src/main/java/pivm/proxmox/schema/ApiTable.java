@@ -38,7 +38,10 @@ public final class ApiTable {
       @Nullable GuestType guestKeys,
       List<String> excludedKeys) {
 
-    /** Looks up a parameter by name. The name may also be that of a numbered parameter or a guest config key. */
+    /**
+     * Looks up a parameter by name. The name may also be that of a numbered parameter or a guest
+     * config key.
+     */
     public @Nullable Parameter find(String name) {
       Parameter exact = parameters.get(name);
       if (exact != null) {

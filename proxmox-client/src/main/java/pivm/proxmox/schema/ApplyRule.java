@@ -22,7 +22,10 @@ public enum ApplyRule {
   AGENT,
   /** Takes effect immediately, unless the balloon device is added or removed. */
   BALLOON,
-  /** Takes effect immediately, unless the old or new list of hotplug features contains {@code memory} or {@code cpu}. */
+  /**
+   * Takes effect immediately, unless the old or new list of hotplug features contains {@code
+   * memory} or {@code cpu}.
+   */
   HOTPLUG,
   /** Takes effect immediately if hotplug is enabled for usb. */
   TABLET,

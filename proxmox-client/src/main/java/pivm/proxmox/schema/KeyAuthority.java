@@ -1,7 +1,8 @@
 package pivm.proxmox.schema;
 
 /**
- * The permission needed to set a key. It is either a fixed privilege on {@code /vms/VMID}, or a rule that depends on the value.
+ * The permission needed to set a key. It is either a fixed privilege on {@code /vms/VMID}, or a
+ * rule that depends on the value.
  *
  * <p>The rules are taken from {@code check_vm_modify_config_perm} of qemu-server
  * (src/PVE/API2/Qemu.pm) and {@code check_ct_modify_config_perm} of pve-container (src/PVE/LXC.pm).

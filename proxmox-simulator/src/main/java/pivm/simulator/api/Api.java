@@ -31,7 +31,8 @@ import pivm.simulator.state.ApiError;
 import pivm.simulator.state.Cluster;
 
 /**
- * Processes API requests in the same stages as Proxmox: it authenticates the user, resolves the path, checks permissions, forwards the call to its node, and validates the parameters.
+ * Processes API requests in the same stages as Proxmox: it authenticates the user, resolves the
+ * path, checks permissions, forwards the call to its node, and validates the parameters.
  */
 public final class Api {
   private static final Set<String> METHODS = Set.of("GET", "POST", "PUT", "DELETE");

@@ -10,7 +10,8 @@ import pivm.simulator.schema.Method;
 
 /**
  * Generates the script for the API viewer: the constant {@code apiSchema} with all calls, followed
- * by the viewer's own code (pve-docs, {@code Makefile} and {@code scripts/extractapi.pl}). The generated schema lists only the name of each parameter.
+ * by the viewer's own code (pve-docs, {@code Makefile} and {@code scripts/extractapi.pl}). The
+ * generated schema lists only the name of each parameter.
  */
 public final class PublishedSchema {
   public static final String PATH = "/pve-docs/api-viewer/apidoc.js";

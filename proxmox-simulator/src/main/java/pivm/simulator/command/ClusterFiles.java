@@ -46,7 +46,8 @@ public final class ClusterFiles {
       for (var guest : cluster.guests()) {
         Path path = path(guest);
         wanted.add(path);
-        // The configuration caches its digest, so the file's text only has to be regenerated after a change.
+        // The configuration caches its digest, so the file's text only has to be regenerated after
+        // a change.
         put(path, guest.config().digest(), guest.config()::text);
       }
       FileTexts.all(cluster)

@@ -19,7 +19,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs simulated node commands. Each command is a script that sends its arguments to the simulation over a local socket and prints the answer.
+ * Runs simulated node commands. Each command is a script that sends its arguments to the simulation
+ * over a local socket and prints the answer.
  */
 public final class CommandServer implements AutoCloseable {
   private static final int OUT = 1;

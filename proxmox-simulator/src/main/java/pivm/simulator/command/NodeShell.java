@@ -96,7 +96,8 @@ public final class NodeShell {
   }
 
   /**
-   * If this is the disk import command, returns the number of words in the command's name; otherwise returns 0.
+   * If this is the disk import command, returns the number of words in the command's name;
+   * otherwise returns 0.
    */
   private static int importWords(List<String> words) {
     return words.getFirst().equals("importdisk")
@@ -141,8 +142,8 @@ public final class NodeShell {
   }
 
   /**
-   * Prompts for a password if its option was given without a value, and reads keys from files (qemu-server,
-   * src/PVE/CLI/qm.pm and pve-container, src/PVE/CLI/pct.pm param_mapping).
+   * Prompts for a password if its option was given without a value, and reads keys from files
+   * (qemu-server, src/PVE/CLI/qm.pm and pve-container, src/PVE/CLI/pct.pm param_mapping).
    *
    * @return the error message; empty if there is no error
    */

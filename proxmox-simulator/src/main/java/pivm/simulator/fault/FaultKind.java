@@ -102,7 +102,8 @@ public enum FaultKind {
   };
 
   /**
-   * When an overload fault is injected, the guest's statistics show the load as having started this long ago.
+   * When an overload fault is injected, the guest's statistics show the load as having started this
+   * long ago.
    */
   private static final Duration STRAINED = Duration.ofMinutes(40);
 

@@ -14,7 +14,8 @@ import pivm.simulator.json.Doc;
 import pivm.simulator.state.ApiError;
 
 /**
- * Manages faults that an external client injects into a running cluster. Each fault lasts until it is explicitly ended. These faults show how scripts, safety rails and alerts react to an outage.
+ * Manages faults that an external client injects into a running cluster. Each fault lasts until it
+ * is explicitly ended. These faults show how scripts, safety rails and alerts react to an outage.
  */
 public final class Rehearsal {
   /** The path of the fault API, separate from the Proxmox API. */

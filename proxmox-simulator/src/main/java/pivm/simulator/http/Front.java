@@ -132,7 +132,9 @@ final class Front implements HttpRequestHandler {
     return header == null ? "" : header.getValue();
   }
 
-  /** Parses the body into parameters. If that fails, it sends an error response and returns false. */
+  /**
+   * Parses the body into parameters. If that fails, it sends an error response and returns false.
+   */
   private static boolean read(
       ClassicHttpRequest request,
       String body,

@@ -49,7 +49,10 @@ public final class SimulatorServer implements AutoCloseable {
    */
   public record Options(String host, int port, boolean tls, Duration refusalDelay) {
 
-    /** Returns the options for an HTTPS server that listens on a free local port and doesn't delay any responses. */
+    /**
+     * Returns the options for an HTTPS server that listens on a free local port and doesn't delay
+     * any responses.
+     */
     public static Options local() {
       return new Options("127.0.0.1", 0, true, Duration.ZERO);
     }
@@ -102,7 +105,8 @@ public final class SimulatorServer implements AutoCloseable {
     }
   }
 
-  // Retries binding the port, because a closed server only releases its port once its listening thread has returned from the system call.
+  // Retries binding the port, because a closed server only releases its port once its listening
+  // thread has returned from the system call.
   private static HttpServer listening(Options options, Site site, @Nullable SSLContext context)
       throws IOException {
     long began = System.nanoTime();

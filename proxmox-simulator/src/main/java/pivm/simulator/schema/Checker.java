@@ -8,8 +8,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Validates values against the API table, and reports errors with the same messages as Proxmox (pve-common, {@code
- * PVE/JSONSchema.pm}).
+ * Validates values against the API table, and reports errors with the same messages as Proxmox
+ * (pve-common, {@code PVE/JSONSchema.pm}).
  *
  * <p>Values are text, numbers and booleans (both from JSON bodies) or lists (repeated form fields).
  */

@@ -5,7 +5,10 @@ import java.util.Set;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 
-/** The value formats that Proxmox validates in its own code: names, IDs, addresses, and lists of these. */
+/**
+ * The value formats that Proxmox validates in its own code: names, IDs, addresses, and lists of
+ * these.
+ */
 final class Formats {
   private static final String IPV4 =
       "(?:(?:25[0-5]|2[0-4]\\d|1\\d\\d|[1-9]?\\d)\\.){3}(?:25[0-5]|2[0-4]\\d|1\\d\\d|[1-9]?\\d)";

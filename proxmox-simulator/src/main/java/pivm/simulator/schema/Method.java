@@ -79,7 +79,10 @@ public final class Method {
     return parameters.keySet();
   }
 
-  /** Returns true if the call accepts this parameter, which may be a numbered one such as {@code net3}. */
+  /**
+   * Returns true if the call accepts this parameter, which may be a numbered one such as {@code
+   * net3}.
+   */
   public boolean knows(String name) {
     return find(name) != null;
   }

@@ -16,7 +16,8 @@ final class Patterns {
 
   private static Pattern compile(String perl) {
     String java = perl.replaceAll("\\(\\?\\^([a-z]*):", "(?:").replace("(?:^(", "(?:(");
-    // Perl 5.34 and later accept a quantifier without a lower bound, and treat the missing bound as zero.
+    // Perl 5.34 and later accept a quantifier without a lower bound, and treat the missing bound as
+    // zero.
     return Pattern.compile(
         "(?:" + java.replace("{,", "{0,").replace("\\0\\w", "\\x00\\w") + ")\\n?", Pattern.DOTALL);
   }

@@ -20,7 +20,10 @@ public final class ApiError extends RuntimeException {
     return new ApiError(500, message, Map.of());
   }
 
-  /** Returns a 500 error that gives a reason for each parameter, as Proxmox does for an uncaught format error. */
+  /**
+   * Returns a 500 error that gives a reason for each parameter, as Proxmox does for an uncaught
+   * format error.
+   */
   public static ApiError format(Map<String, String> errors) {
     return new ApiError(500, "format error", new LinkedHashMap<>(errors));
   }

@@ -9,7 +9,8 @@ import org.jspecify.annotations.Nullable;
 import pivm.simulator.json.Doc;
 
 /**
- * A simulated Ceph installation in which every node has a monitor, an OSD and a full copy of the data. Copies are degraded while a node is offline, and recover steadily afterwards. The answers
+ * A simulated Ceph installation in which every node has a monitor, an OSD and a full copy of the
+ * data. Copies are degraded while a node is offline, and recover steadily afterwards. The answers
  * contain the same fields and messages as those of a real Ceph cluster.
  */
 public final class Ceph {

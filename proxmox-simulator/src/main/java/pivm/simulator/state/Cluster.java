@@ -76,7 +76,10 @@ public final class Cluster {
     return name;
   }
 
-  /** Guest config keys that aren't in the API table because they come from a newer Proxmox VE version. They accept any value. */
+  /**
+   * Guest config keys that aren't in the API table because they come from a newer Proxmox VE
+   * version. They accept any value.
+   */
   public Set<String> newerKeys() {
     return newerKeys;
   }
@@ -304,7 +307,8 @@ public final class Cluster {
 
   /**
    * Controls whether guests have a complete operating system. Such a system configures the guest's
-   * network. In a VM, the system also responds to shutdown requests and to the removal of devices. Containers always respond to shutdown requests.
+   * network. In a VM, the system also responds to shutdown requests and to the removal of devices.
+   * Containers always respond to shutdown requests.
    */
   public void guestsCooperate(boolean on) {
     guestsCooperate = on;

@@ -15,7 +15,8 @@ public final class ContainerSystem {
   private static final List<String> ALWAYS = List.of("cron", "dbus", "ssh");
 
   /**
-   * The services that have open ports in Debian's default configuration. Databases only accept local connections.
+   * The services that have open ports in Debian's default configuration. Databases only accept
+   * local connections.
    */
   private static final Map<String, Integer> PORTS =
       Map.of("apache2", 80, "caddy", 80, "lighttpd", 80, "nginx", 80, "ssh", 22);

@@ -76,7 +76,8 @@ public final class Factors {
   }
 
   /**
-   * Returns the accepted factors as JSON. Recovery keys are listed even after they have been used up, so that the account stays protected.
+   * Returns the accepted factors as JSON. Recovery keys are listed even after they have been used
+   * up, so that the account stays protected.
    */
   String challenge() {
     List<String> asked = new ArrayList<>();

@@ -142,7 +142,10 @@ public final class Guest {
     return isRunning() ? (nowMillis - startedMillis) / 1000 : 0;
   }
 
-  /** Returns true if the operating system responds to shutdown requests and to the removal of devices. */
+  /**
+   * Returns true if the operating system responds to shutdown requests and to the removal of
+   * devices.
+   */
   public boolean isCooperative() {
     return cooperative;
   }
@@ -160,9 +163,7 @@ public final class Guest {
     full = on;
   }
 
-  /**
-   * Returns the number of bytes on a VM's boot disk that aren't part of the file system yet.
-   */
+  /** Returns the number of bytes on a VM's boot disk that aren't part of the file system yet. */
   public long unusedDisk() {
     return unusedDisk;
   }

@@ -116,7 +116,10 @@ public record InterfacesFile(Map<String, Doc> interfaces, List<Line> lines) {
       return new InterfacesFile(found, kept.stream().flatMap(this::notOfBridge).toList());
     }
 
-    /** Lines of the form {@code allow-BRIDGE PORT …} are dropped, because the bridge's own entry lists its ports. */
+    /**
+     * Lines of the form {@code allow-BRIDGE PORT …} are dropped, because the bridge's own entry
+     * lists its ports.
+     */
     private Stream<Line> notOfBridge(Line line) {
       Matcher allow = ALLOW.matcher(line.text());
       Doc bridge = allow.matches() ? found.get(allow.group(1)) : null;

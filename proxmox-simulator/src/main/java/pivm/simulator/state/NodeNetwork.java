@@ -107,7 +107,10 @@ public final class NodeNetwork {
     hosts = text;
   }
 
-  /** Returns the configured interfaces, including pending changes, and marks the interfaces that are active. */
+  /**
+   * Returns the configured interfaces, including pending changes, and marks the interfaces that are
+   * active.
+   */
   public InterfacesFile configured() {
     return marked(InterfacesFile.read(pending == null ? file : pending, cards));
   }

@@ -19,7 +19,10 @@ final class OpenVSwitch {
 
   private OpenVSwitch() {}
 
-  /** Assigns ports to the bridge that lists them; a port that no bridge lists becomes an ordinary network card. */
+  /**
+   * Assigns ports to the bridge that lists them; a port that no bridge lists becomes an ordinary
+   * network card.
+   */
   static void assign(Map<String, Doc> all) {
     Map<String, String> bridges = new HashMap<>();
     all.forEach((name, iface) -> {

@@ -7,7 +7,8 @@ import java.util.Map;
 import pivm.simulator.json.Doc;
 
 /**
- * Settings that don't affect the rest of the simulation: they are stored as rows in tables, and each table is named after its API path.
+ * Settings that don't affect the rest of the simulation: they are stored as rows in tables, and
+ * each table is named after its API path.
  */
 public final class Settings {
   private final Map<String, Map<String, Doc>> tables = new HashMap<>();

@@ -91,7 +91,10 @@ public final class SimulatedTime {
     runUntil(now + duration.toMillis());
   }
 
-  /** Advances the clock to the system time. If the clock is manual, this method only runs the events that are due. */
+  /**
+   * Advances the clock to the system time. If the clock is manual, this method only runs the events
+   * that are due.
+   */
   public void catchUp() {
     long target = now;
     if (speed > 0) {

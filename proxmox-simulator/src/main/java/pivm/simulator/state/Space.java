@@ -10,8 +10,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks the capacity and usage of a storage. A shared storage has a single instance for all nodes; any other storage
- * has one instance per node.
+ * Tracks the capacity and usage of a storage. A shared storage has a single instance for all nodes;
+ * any other storage has one instance per node.
  */
 public final class Space {
   private final TreeMap<String, Volume> volumes = new TreeMap<>();
@@ -30,7 +30,10 @@ public final class Space {
     return total;
   }
 
-  /** Returns the used space in bytes. While a "full" fault is active, all of the space counts as used. */
+  /**
+   * Returns the used space in bytes. While a "full" fault is active, all of the space counts as
+   * used.
+   */
   public long used() {
     return full ? total : Math.min(total, used);
   }

@@ -86,7 +86,9 @@ public final class Storages {
     return put(storage, node, kind, vmid, stem + "-" + vmid + "-disk-" + number, form, size);
   }
 
-  /** Creates a volume with the given name, for example to hold a cloud-init drive or saved memory. */
+  /**
+   * Creates a volume with the given name, for example to hold a cloud-init drive or saved memory.
+   */
   public Volume put(
       Storage storage, String node, Kind kind, int vmid, String file, String format, long size) {
     String name = storage.hasFiles() ? vmid + "/" + file + "." + format : file;

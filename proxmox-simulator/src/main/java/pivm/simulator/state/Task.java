@@ -7,7 +7,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A task, equivalent to {@code fork_worker} in Proxmox. Its work consists of parts, each of which can schedule the next. The task succeeds once the last part has run, and fails as soon as a part throws an {@link ApiError}.
+ * A task, equivalent to {@code fork_worker} in Proxmox. Its work consists of parts, each of which
+ * can schedule the next. The task succeeds once the last part has run, and fails as soon as a part
+ * throws an {@link ApiError}.
  */
 public final class Task {
 

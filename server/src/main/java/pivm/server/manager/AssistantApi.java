@@ -14,7 +14,9 @@ import pivm.server.service.AccessRefused;
 import pivm.server.service.AssistantService;
 
 /**
- * Handles the requests of AI assistants for all clusters of a manager. It is only available if the MCP libraries are installed. Each cluster has its own tokens; if a client doesn't name a cluster, its token determines the cluster.
+ * Handles the requests of AI assistants for all clusters of a manager. It is only available if the
+ * MCP libraries are installed. Each cluster has its own tokens; if a client doesn't name a cluster,
+ * its token determines the cluster.
  */
 public final class AssistantApi implements AutoCloseable {
   private final @Nullable AssistantProvider face =
@@ -61,7 +63,8 @@ public final class AssistantApi implements AutoCloseable {
     clusters = now;
     List<Tools> left = new ArrayList<>(before.values());
     left.removeAll(now.values());
-    // The old tools are closed in the background, because their running plans may take hours to finish.
+    // The old tools are closed in the background, because their running plans may take hours to
+    // finish.
     ending.removeIf(one -> !one.isAlive());
     left.forEach(one -> ending.add(Thread.startVirtualThread(one.open()::close)));
   }

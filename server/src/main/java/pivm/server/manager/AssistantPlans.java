@@ -198,7 +198,8 @@ record AssistantPlans(ManagerFactory managers, String version) {
   }
 
   /**
-   * Returns an identifier for the displayed plan that only changes if the plan's changes or the data that it destroys are different.
+   * Returns an identifier for the displayed plan that only changes if the plan's changes or the
+   * data that it destroys are different.
    */
   private static String seen(PlanDraft draft, PlanRecord kept) {
     Proposal proposal = draft.proposal();
@@ -301,7 +302,9 @@ record AssistantPlans(ManagerFactory managers, String version) {
             if (missing != null) {
               return new RequestResult(
                   false,
-                  "Type the name " + missing.name() + " to approve the loss of its data. Nothing was approved.");
+                  "Type the name "
+                      + missing.name()
+                      + " to approve the loss of its data. Nothing was approved.");
             }
             draft.approve(records, kept, person.actor(), answers);
             return new RequestResult(true, PlanNotes.onceApproved(kept.resolved()));

@@ -35,9 +35,7 @@ final class CachedReading<T> {
     this.time = time;
   }
 
-  /**
-   * Returns a copy with the same value, marked as outdated so that the value is read again.
-   */
+  /** Returns a copy with the same value, marked as outdated so that the value is read again. */
   CachedReading<T> outdated() {
     var next = new CachedReading<T>(time);
     synchronized (this) {

@@ -113,8 +113,8 @@ public final class ClusterApi implements ClusterService, AutoCloseable {
   }
 
   /**
-   * The cluster's name is read separately, so that a login doesn't wait for an observation of the whole
-   * cluster.
+   * The cluster's name is read separately, so that a login doesn't wait for an observation of the
+   * whole cluster.
    */
   private String name() {
     if (!neighbours.name().isEmpty()) {
@@ -229,7 +229,8 @@ public final class ClusterApi implements ClusterService, AutoCloseable {
   @Override
   public Overview overview(LoggedInUser visitor) {
     AccessRights rights = visitors.rights(visitor);
-    // This is read in the background, so that the page never waits for it, even if the cluster is unreachable.
+    // This is read in the background, so that the page never waits for it, even if the cluster is
+    // unreachable.
     List<String> untold =
         latest.meanwhile(
             "untold", ClusterCache.SLOWLY, manager -> NoticeSender.refused(manager.site()));

@@ -58,14 +58,16 @@ final class ClusterCache {
   private static final Duration SOON = Duration.ofMillis(400);
 
   /**
-   * If the cluster has more guests than this, PIVM only rereads the guests that seem to have changed, because reading all of them takes seconds.
+   * If the cluster has more guests than this, PIVM only rereads the guests that seem to have
+   * changed, because reading all of them takes seconds.
    */
   static final int MANY = 1000;
 
   private static final int MOST = 300;
 
   /**
-   * Each plan holds a whole observation of the cluster, and clients can request any number of different plans.
+   * Each plan holds a whole observation of the cluster, and clients can request any number of
+   * different plans.
    */
   private static final int MOST_PLANS = 20;
 
@@ -122,7 +124,8 @@ final class ClusterCache {
   }
 
   /**
-   * Compares all declarations with the cluster. In a large cluster this takes seconds, so the comparison runs less often: it takes up at most 5% of the time during which pages are open.
+   * Compares all declarations with the cluster. In a large cluster this takes seconds, so the
+   * comparison runs less often: it takes up at most 5% of the time during which pages are open.
    */
   View view() {
     pulse.feel();
@@ -273,7 +276,8 @@ final class ClusterCache {
   }
 
   /**
-   * Returns the last observation if only the changes since then have to be read, or null if all guests must be read again.
+   * Returns the last observation if only the changes since then have to be read, or null if all
+   * guests must be read again.
    */
   private @Nullable EarlierObservation earlier(CachedReading<View> look, View before) {
     Inventory inventory = before.planned().inventory();
@@ -333,7 +337,8 @@ final class ClusterCache {
   }
 
   /**
-   * Returns the last observation regardless of its age, or null if there is none yet. The observation is refreshed in the background.
+   * Returns the last observation regardless of its age, or null if there is none yet. The
+   * observation is refreshed in the background.
    */
   @Nullable View last() {
     pulse.feel();

@@ -11,7 +11,8 @@ import pivm.server.service.Overview.Fact;
 import pivm.server.service.Overview.NodeView;
 
 /**
- * Lists the risks from {@code pivm status} that a user may see, except those that the page's headline already mentions.
+ * Lists the risks from {@code pivm status} that a user may see, except those that the page's
+ * headline already mentions.
  */
 record ClusterRisks(GuestOverview fleet, AccessRights rights) {
   List<Fact> all() {

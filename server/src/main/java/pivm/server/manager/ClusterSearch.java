@@ -86,7 +86,10 @@ final class ClusterSearch {
         words.isEmpty() || search.state() != null ? List.of() : others(rights, words));
   }
 
-  /** Shows the nodes of the matching guests; the map is omitted if all of these guests are on one node. */
+  /**
+   * Shows the nodes of the matching guests; the map is omitted if all of these guests are on one
+   * node.
+   */
   private static List<NodeView> map(
       GuestOverview fleet, AccessRights rights, List<GuestLine> found) {
     if (found.stream().map(GuestLine::node).distinct().count() < 2) {

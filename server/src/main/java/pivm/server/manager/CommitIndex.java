@@ -69,7 +69,8 @@ final class CommitIndex {
 
   /**
    * Returns the commits that cause the upcoming changes, by VMID. Guests with an open question are
-   * looked up first; a guest is omitted if it hasn't been looked up yet or if the limit has been reached.
+   * looked up first; a guest is omitted if it hasn't been looked up yet or if the limit has been
+   * reached.
    */
   Map<Integer, List<Origin>> requesting(ClusterCache.View view) {
     PlanningResult planned = view.next().planned();

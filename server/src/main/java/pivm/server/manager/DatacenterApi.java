@@ -33,7 +33,10 @@ import pivm.server.service.DatacenterView.ObjectList;
 import pivm.server.service.DatacenterView.ObjectState;
 import pivm.server.service.EntryEditRequest;
 
-/** Lists storages, pools and other datacenter objects for the web page, and checks who may edit their manifest entries. */
+/**
+ * Lists storages, pools and other datacenter objects for the web page, and checks who may edit
+ * their manifest entries.
+ */
 record DatacenterApi(ClusterCache latest) {
   private static final Duration FRESH = Duration.ofSeconds(10);
 
@@ -52,7 +55,8 @@ record DatacenterApi(ClusterCache latest) {
       Listing listing = latest.look("objects " + row.word(), FRESH, manager -> read(row, manager));
       var ids = new TreeSet<>(listing.objects().keySet());
       ids.addAll(listing.declared().objects().keySet());
-      // If the collection couldn't be read, omit its declared objects, since they would wrongly appear to be missing.
+      // If the collection couldn't be read, omit its declared objects, since they would wrongly
+      // appear to be missing.
       ids.removeIf(id ->
           !listing.problem().isEmpty()
               || row.rules().isOwn(id)

@@ -21,7 +21,8 @@ final class DeclaredFields {
   private static final String OPTIONS = "options.";
 
   /**
-   * The most frequently changed fields. Any other fields that the entry sets are listed after these.
+   * The most frequently changed fields. Any other fields that the entry sets are listed after
+   * these.
    */
   private static final List<String> CONTAINER =
       List.of("hostname", "state", "memory", "swap", "cores", "storage", "net0");
@@ -43,7 +44,10 @@ final class DeclaredFields {
           "cloud_init.ipconfig0",
           "cloud_init.sshkeys");
 
-  /** The fields that can't be edited on the web page, because they run commands on the node or only root may set them. */
+  /**
+   * The fields that can't be edited on the web page, because they run commands on the node or only
+   * root may set them.
+   */
   private static final Pattern NEVER =
       Pattern.compile("options\\.(hookscript|args|lxc.*|lock|unprivileged)");
 

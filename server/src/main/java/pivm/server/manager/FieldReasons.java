@@ -17,8 +17,8 @@ import pivm.server.service.GuestView.Field;
 import pivm.server.service.ReasonsView;
 
 /**
- * Looks up why each of a guest's fields has its current value. The guest's page isn't delayed if searching the
- * history takes a long time.
+ * Looks up why each of a guest's fields has its current value. The guest's page isn't delayed if
+ * searching the history takes a long time.
  */
 final class FieldReasons {
 

@@ -355,7 +355,9 @@ final class GuestApi implements GuestService {
         followed.get(),
         !followed.get()
             ? "This cluster doesn't follow a repository, so changes are only made when you apply them."
-            : ends ? "Commits are applied again." : "No commits will be applied until the hold ends.");
+            : ends
+                ? "Commits are applied again."
+                : "No commits will be applied until the hold ends.");
   }
 
   /** Users who may power off a guest may also hold it. */

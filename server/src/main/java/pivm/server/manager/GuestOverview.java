@@ -77,7 +77,8 @@ record GuestOverview(
         .forEach((vmid, state) -> states.putIfAbsent(vmid, state));
     Map<Integer, String> why = why(view);
     var next = ScheduledChanges.of(view).guests();
-    // A commit's changes may be waiting for the maintenance window; these differences don't count as manual changes.
+    // A commit's changes may be waiting for the maintenance window; these differences don't count
+    // as manual changes.
     states.replaceAll((vmid, state) ->
         state == GuestState.DIFFERS && next.contains(vmid)
             ? GuestState.SCHEDULED

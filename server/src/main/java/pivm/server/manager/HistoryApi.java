@@ -98,7 +98,8 @@ final class HistoryApi {
     @Nullable String own = view.planned().request().identity();
     List<Manual> manual = new ArrayList<>();
     for (ActivityEntry deed : activity.deeds()) {
-      // If PIVM uses an API token, all changes made with that token count as PIVM's. This doesn't apply to root, since anyone may have used that account.
+      // If PIVM uses an API token, all changes made with that token count as PIVM's. This doesn't
+      // apply to root, since anyone may have used that account.
       boolean ours =
           past.had(deed.task()) || (own != null && own.contains("!") && own.equals(deed.by()));
       Matcher guest = GUEST.matcher(deed.about());

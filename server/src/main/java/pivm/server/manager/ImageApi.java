@@ -22,7 +22,10 @@ import pivm.server.service.SearchResult.Other;
 
 /** Builds the images page, which lists each image with its locations. */
 final class ImageApi implements ManagedKinds.Source {
-  /** Images are downloaded from external servers, so those servers aren't queried on every page view. */
+  /**
+   * Images are downloaded from external servers, so those servers aren't queried on every page
+   * view.
+   */
   private static final Duration FRESH = Duration.ofMinutes(15);
 
   private final ClusterCache latest;
@@ -52,7 +55,8 @@ final class ImageApi implements ManagedKinds.Source {
   }
 
   /**
-   * Returns the declared images. The guests that use them are omitted, because finding those would require reading every guest's configuration.
+   * Returns the declared images. The guests that use them are omitted, because finding those would
+   * require reading every guest's configuration.
    */
   static List<Image> declared(ClusterManager manager, Inventory inventory, AccessRights rights)
       throws InterruptedException {

@@ -62,7 +62,8 @@ record MaintenanceApi(
           false, "You don't have permission to see all guests of " + node + ".");
     }
     Instant opens = opens();
-    // Only a container's move can be restricted to the maintenance window, and only by a setting in its manifest entry.
+    // Only a container's move can be restricted to the maintenance window, and only by a setting in
+    // its manifest entry.
     List<Integer> inWindow =
         opens != null
                 && fates.stream()
@@ -116,7 +117,9 @@ record MaintenanceApi(
     return window.open() ? null : window.opens();
   }
 
-  /** Returns the guest's target node; empty if the guest doesn't move, or if HA chooses the node. */
+  /**
+   * Returns the guest's target node; empty if the guest doesn't move, or if HA chooses the node.
+   */
   private static String target(Fate fate, MaintenanceForecast seen) {
     return fate.way() == Way.BY_HA && !seen.returns() ? "" : fate.target();
   }
@@ -141,7 +144,9 @@ record MaintenanceApi(
     return guest == null || line.unseen() != null ? line : line.on(guest.node(), guest.running());
   }
 
-  /** Returns null if the node's memory doesn't change, or if the user may not see the node's memory. */
+  /**
+   * Returns null if the node's memory doesn't change, or if the user may not see the node's memory.
+   */
   private static PlanView.@Nullable Room room(NodeView node, MaintenanceForecast seen) {
     long added = 0;
     for (Fate fate : seen.guests().fates()) {
@@ -191,7 +196,8 @@ record MaintenanceApi(
     }
     if (answers.isEmpty()) {
       return new RequestResult(
-          false, "No guest has to restart, so there is no need to wait for the maintenance window. Nothing was done.");
+          false,
+          "No guest has to restart, so there is no need to wait for the maintenance window. Nothing was done.");
     }
     RequestResult approved = plans.approve(visitor, request, shown.id(), answers);
     if (approved.begun()) {

@@ -25,7 +25,10 @@ import pivm.server.service.ServiceUnavailable;
 
 /** Starts scheduled node maintenance once the maintenance window has opened. */
 final class MaintenanceTimer implements AutoCloseable {
-  /** The timer waits this long, so that a command that is waiting to run the same maintenance can start first. */
+  /**
+   * The timer waits this long, so that a command that is waiting to run the same maintenance can
+   * start first.
+   */
   private static final Duration TICK = Duration.ofSeconds(30);
 
   private final ClusterCache latest;
@@ -97,7 +100,8 @@ final class MaintenanceTimer implements AutoCloseable {
       implements ApplyClient {
     @Override
     public void settled(List<RunResumer.Report> reports) {
-      // There is nothing to report: the outcome of an interrupted run's steps is shown in that run's history.
+      // There is nothing to report: the outcome of an interrupted run's steps is shown in that
+      // run's history.
     }
 
     @Override

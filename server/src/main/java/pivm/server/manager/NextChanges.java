@@ -20,7 +20,9 @@ import pivm.engine.store.Store;
 import pivm.gitops.agent.AgentState;
 
 /**
- * Selects the differences to apply next. If the cluster follows git, these are the changes requested by the current commit. Manual changes are kept until someone decides what to do with them.
+ * Selects the differences to apply next. If the cluster follows git, these are the changes
+ * requested by the current commit. Manual changes are kept until someone decides what to do with
+ * them.
  *
  * @param manual guests that were changed manually, by VMID
  * @param declines declined questions
@@ -80,7 +82,8 @@ record NextChanges(
   /**
    * Returns the steps that no commit requests.
    *
-   * @param kinds the kinds of resource, other than guests, that a commit changes. For any other kind, PIVM only downloads the objects that guests need
+   * @param kinds the kinds of resource, other than guests, that a commit changes. For any other
+   *     kind, PIVM only downloads the objects that guests need
    */
   private static SortedSet<String> others(Plan plan, SortedSet<Integer> manual, Set<String> kinds) {
     var others = new TreeSet<String>();

@@ -5,8 +5,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Relates a cluster to the manager's other clusters. Users of shared realms don't have to log in twice: their home cluster
- * verifies their identity, and this cluster determines their permissions.
+ * Relates a cluster to the manager's other clusters. Users of shared realms don't have to log in
+ * twice: their home cluster verifies their identity, and this cluster determines their permissions.
  *
  * @param name the cluster's name; empty if there is only one cluster
  * @param realms the realms whose users have the same identity on all clusters that share the realm

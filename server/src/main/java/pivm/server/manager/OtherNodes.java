@@ -19,7 +19,10 @@ import pivm.engine.report.BlockCause;
 import pivm.engine.report.PlanReport;
 import pivm.server.service.PlanView.Move;
 
-/** Suggests alternative nodes for new guests that can't be created because their node doesn't have enough memory. */
+/**
+ * Suggests alternative nodes for new guests that can't be created because their node doesn't have
+ * enough memory.
+ */
 record OtherNodes(PlanSheet sheet, AccessRights rights) {
   private static final int MOST = 20;
 

@@ -80,7 +80,8 @@ record OutageApi(ClusterCache latest) {
   static List<Fact> facts(
       ClusterCache.View view, AccessRights rights, @Nullable RunLine run, SideReadings side) {
     Collection<ObservedGuest> guests = view.planned().inventory().guests().values();
-    // A forecast would have to read every guest configuration that isn't loaded yet, and this summary isn't worth thousands of API calls.
+    // A forecast would have to read every guest configuration that isn't loaded yet, and this
+    // summary isn't worth thousands of API calls.
     if (!may(rights)
         || guests.stream().filter(guest -> guest.config() == null).count() > MOST_READ) {
       return List.of();

@@ -55,7 +55,8 @@ record OverviewBuilder(
   private static final int MOST_DRIFTS = 10;
 
   /**
-   * The states of the git agent that need no message, because the title, the commit and the list of waiting changes already show them.
+   * The states of the git agent that need no message, because the title, the commit and the list of
+   * waiting changes already show them.
    */
   private static final Set<SyncStatus.State> SHOWN =
       EnumSet.of(
@@ -260,7 +261,8 @@ record OverviewBuilder(
   }
 
   /**
-   * Lists the parts of the cluster that couldn't be read. Offline nodes and their guests are omitted, because the title already mentions them.
+   * Lists the parts of the cluster that couldn't be read. Offline nodes and their guests are
+   * omitted, because the title already mentions them.
    */
   private static List<String> unseen(Inventory seen) {
     Set<String> told = new HashSet<>();

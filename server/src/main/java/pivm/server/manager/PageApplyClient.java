@@ -31,7 +31,8 @@ record PageApplyClient(
 
   @Override
   public void settled(List<RunResumer.Report> reports) {
-    // There is nothing to report: the outcome of an interrupted run's steps is shown in that run's history.
+    // There is nothing to report: the outcome of an interrupted run's steps is shown in that run's
+    // history.
   }
 
   /** The user only approved what was shown. */

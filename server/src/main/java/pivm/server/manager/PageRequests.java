@@ -105,7 +105,8 @@ final class PageRequests {
   }
 
   /**
-   * Planning reads guests and nodes, so users may only see a plan if they could perform the same action in Proxmox. The error message doesn't reveal whether a guest exists.
+   * Planning reads guests and nodes, so users may only see a plan if they could perform the same
+   * action in Proxmox. The error message doesn't reveal whether a guest exists.
    *
    * @throws AccessRefused for everyone else
    */
@@ -209,7 +210,8 @@ final class PageRequests {
   }
 
   /**
-   * True if git declares a different power state. In that case, the guest must be held, or it won't stay in the requested state.
+   * True if git declares a different power state. In that case, the guest must be held, or it won't
+   * stay in the requested state.
    */
   static boolean against(PageRequest request, @Nullable DesiredGuest entry) {
     DesiredGuest.Power power =

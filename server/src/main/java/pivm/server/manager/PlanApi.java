@@ -107,7 +107,8 @@ final class PlanApi implements PlanService {
     check(request, rights);
     ClusterCache.View view = latest.plan(PageRequests.request(request));
     var sheet = new PlanSheet(request, view, rights);
-    // If the request is about a single object, the user only selects questions; all other changes are always included.
+    // If the request is about a single object, the user only selects questions; all other changes
+    // are always included.
     boolean all = rest || !request.isAll();
     PlanSelection choice = sheet.choice(answers, all).orElse(null);
     String wrong = wrong(sheet, choice, plan, answers, all);
@@ -159,7 +160,8 @@ final class PlanApi implements PlanService {
     PlanSelection choice = sheet.choice(answers, false).orElse(null);
     String wrong = wrong(sheet, choice, plan, answers, false);
     if (choice != null && wrong.isEmpty()) {
-      // While the maintenance window is closed, no step counts as runnable, so the permissions are checked for all steps instead.
+      // While the maintenance window is closed, no step counts as runnable, so the permissions are
+      // checked for all steps instead.
       PlanningResult chosen = answered(sheet, choice);
       wrong = against(sheet.judge(chosen), chosen.plan().steps());
     }
@@ -260,7 +262,9 @@ final class PlanApi implements PlanService {
         return "You no longer have permission to see or change these guests. Nothing was done.";
       }
       String against = rest ? against(sheet.judge(), seen) : "";
-      return against.isEmpty() ? "You didn't select any changes to approve. Nothing was done." : against;
+      return against.isEmpty()
+          ? "You didn't select any changes to approve. Nothing was done."
+          : against;
     }
     return "";
   }
@@ -279,7 +283,10 @@ final class PlanApi implements PlanService {
     return chosen.answering(choice.given(chosen));
   }
 
-  /** Explains why none of the selected changes can be made now. Returns an empty string if at least one can be made. */
+  /**
+   * Explains why none of the selected changes can be made now. Returns an empty string if at least
+   * one can be made.
+   */
   private static String hindered(PlanSheet sheet, PlanSelection choice) {
     PlanningResult answered = answered(sheet, choice);
     List<Step> steps = answered.reviewed().runnable();
@@ -297,7 +304,8 @@ final class PlanApi implements PlanService {
   }
 
   /**
-   * Checks the user's permissions for all steps. This includes backups, which require their own privileges.
+   * Checks the user's permissions for all steps. This includes backups, which require their own
+   * privileges.
    */
   private static String against(PermissionCheck judge, List<Step> steps) {
     String against = judge.against(steps.stream().map(Step::id).toList());

@@ -17,7 +17,8 @@ import pivm.engine.rails.review.Rails;
 import pivm.engine.report.PlanGroup;
 
 /**
- * Filters a plan according to the user's permissions. Every view of a plan passes through this filter, so neither the changes nor the messages mention guests that the user may not see.
+ * Filters a plan according to the user's permissions. Every view of a plan passes through this
+ * filter, so neither the changes nor the messages mention guests that the user may not see.
  */
 final class PlanFilter {
   private static final String OTHER = "another guest";
@@ -86,7 +87,9 @@ final class PlanFilter {
     return guests.judged(rest, Rails.review(rest));
   }
 
-  /** True if the object is a storage, pool or other datacenter object and the user may not see it. */
+  /**
+   * True if the object is a storage, pool or other datacenter object and the user may not see it.
+   */
   private boolean hides(String subject) {
     return ClusterCollections.ALL.stream()
         .anyMatch(row ->

@@ -55,7 +55,8 @@ record PlanSelection(
   }
 
   /**
-   * Identifies the changes to a guest. A new guest's node is ignored, because each plan may choose a different node.
+   * Identifies the changes to a guest. A new guest's node is ignored, because each plan may choose
+   * a different node.
    */
   private static String done(PlanningResult planned, int vmid) {
     if (planned.inventory().guest(vmid) == null) {
@@ -74,7 +75,10 @@ record PlanSelection(
     return done.isEmpty() && steps.isEmpty();
   }
 
-  /** True if a later plan makes the same changes to the selected objects, and asks the same questions. */
+  /**
+   * True if a later plan makes the same changes to the selected objects, and asks the same
+   * questions.
+   */
   boolean fits(PlanningResult now) {
     return done.entrySet().stream().allMatch(one -> done(now, one.getKey()).equals(one.getValue()))
         && now.request().plan().steps().stream().map(Step::id).toList().containsAll(steps)
@@ -88,7 +92,8 @@ record PlanSelection(
   }
 
   /**
-   * Returns the steps to leave out: those that wait for the maintenance window, and unselected steps that no selected step depends on.
+   * Returns the steps to leave out: those that wait for the maintenance window, and unselected
+   * steps that no selected step depends on.
    */
   SortedSet<String> leftOut(PlanningResult planned) {
     var later = new HashSet<String>();
@@ -121,7 +126,9 @@ record PlanSelection(
   }
 
   /**
-   * Returns the answers for a plan that has been reduced to the user's selection. Since the user selected each guest, the selection also counts as approval for changing that many guests at once.
+   * Returns the answers for a plan that has been reduced to the user's selection. Since the user
+   * selected each guest, the selection also counts as approval for changing that many guests at
+   * once.
    */
   List<Answer> given(PlanningResult chosen) {
     var given = new ArrayList<Answer>();

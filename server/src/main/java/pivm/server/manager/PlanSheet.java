@@ -53,7 +53,9 @@ final class PlanSheet {
   private final PlanFilter sight;
   private final PermissionCheck judge;
 
-  /** The questions, keyed by their ids on the page. Each question belongs to one line of the plan. */
+  /**
+   * The questions, keyed by their ids on the page. Each question belongs to one line of the plan.
+   */
   private final SortedMap<String, List<Question>> asked = new TreeMap<>();
 
   private final List<Part> parts = new ArrayList<>();
@@ -177,7 +179,8 @@ final class PlanSheet {
   }
 
   /**
-   * Returns the category under which a part of the plan is listed. Approved or declined changes are listed together, regardless of their group.
+   * Returns the category under which a part of the plan is listed. Approved or declined changes are
+   * listed together, regardless of their group.
    */
   private static Category category(Kind kind, PlanGroup group) {
     return switch (kind) {
@@ -292,7 +295,8 @@ final class PlanSheet {
   }
 
   /**
-   * Returns how much memory the steps take up or release on each node. Differences that are too small to display are omitted.
+   * Returns how much memory the steps take up or release on each node. Differences that are too
+   * small to display are omitted.
    */
   private List<Room> rooms(Set<String> steps) {
     SortedMap<String, Long> more = new TreeMap<>();

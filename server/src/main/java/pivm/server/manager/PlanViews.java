@@ -22,7 +22,9 @@ import pivm.server.service.PageRequest;
 import pivm.server.service.PlanView;
 import pivm.server.service.PlanView.Kind;
 
-/** Builds all the content of a plan's page, including its title and the results of the safety rails. */
+/**
+ * Builds all the content of a plan's page, including its title and the results of the safety rails.
+ */
 record PlanViews(
     PageRequest request, ClusterCache.View seen, PlanSheet sheet, AccessRights rights) {
   /** If there are more changes than this, the title only gives their number. */

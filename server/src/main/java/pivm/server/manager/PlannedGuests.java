@@ -11,7 +11,10 @@ import pivm.engine.model.plan.Step;
 import pivm.engine.report.GuestState;
 import pivm.server.service.GuestLine;
 
-/** Lists the guests that are declared but don't exist, so that the guest counts on the pages match the plan. */
+/**
+ * Lists the guests that are declared but don't exist, so that the guest counts on the pages match
+ * the plan.
+ */
 final class PlannedGuests {
 
   /**
@@ -49,7 +52,10 @@ final class PlannedGuests {
     return List.copyOf(guests);
   }
 
-  /** Returns 0 if the entry doesn't set the memory; in that case, the size comes from Proxmox's default or from a template. */
+  /**
+   * Returns 0 if the entry doesn't set the memory; in that case, the size comes from Proxmox's
+   * default or from a template.
+   */
   private static long memory(DesiredGuest entry) {
     String mib = DeclaredField.says(entry, List.of("memory"));
     return mib != null && mib.matches("\\d{1,9}") ? Long.parseLong(mib) << 20 : 0;

@@ -53,7 +53,8 @@ final class ProposalApi implements ProposalService {
   private volatile @Nullable Proposals proposals;
 
   /**
-   * The effect of merging each branch. It is cached here, because it can only be stored with the proposal if there is a forge.
+   * The effect of merging each branch. It is cached here, because it can only be stored with the
+   * proposal if there is a forge.
    */
   private final Map<String, String> plans = new ConcurrentHashMap<>();
 
@@ -303,7 +304,8 @@ final class ProposalApi implements ProposalService {
       }
     }
     if (fields.isEmpty()) {
-      throw new AccessRefused(false, "You didn't change any values, so there is nothing to propose.");
+      throw new AccessRefused(
+          false, "You didn't change any values, so there is nothing to propose.");
     }
     return List.copyOf(fields);
   }
@@ -357,7 +359,10 @@ final class ProposalApi implements ProposalService {
     return plans.getOrDefault(merging.replaceFirst("^.* (?:origin/)?", ""), "");
   }
 
-  /** A proposal's title may name any guest, so users who can't see all guests are only shown their own proposals. */
+  /**
+   * A proposal's title may name any guest, so users who can't see all guests are only shown their
+   * own proposals.
+   */
   @Override
   public ProposalsView all(LoggedInUser visitor) {
     AccessRights rights = visitors.rights(visitor);

@@ -57,7 +57,10 @@ record RunApi(
     return theirs;
   }
 
-  /** Returns the run in progress; null if no run is in progress, or if the user may not see any of its steps. */
+  /**
+   * Returns the run in progress; null if no run is in progress, or if the user may not see any of
+   * its steps.
+   */
   @Nullable RunView going(AccessRights rights) {
     RunView now = board.view(index::name);
     RunView theirs = now.only(vmid -> GuestOverview.sees(rights, vmid));

@@ -106,7 +106,8 @@ final class RunBoard implements RunEventListener {
   }
 
   /**
-   * Picks the most informative description. A description that includes values is preferred to a single word.
+   * Picks the most informative description. A description that includes values is preferred to a
+   * single word.
    */
   private static String aim(PlanGroup.Line line) {
     boolean lost = line.sign() == PlanSign.DESTROYS;
@@ -228,7 +229,8 @@ final class RunBoard implements RunEventListener {
   }
 
   /**
-   * Builds the run's state from its events. The result doesn't include details that are only stored in the run's record.
+   * Builds the run's state from its events. The result doesn't include details that are only stored
+   * in the run's record.
    *
    * @param names the guests' names by VMID
    */

@@ -122,7 +122,8 @@ record RunIndex(List<Entry> entries) {
   }
 
   /**
-   * A run counts as done for a guest if all of that guest's steps succeeded, even if other guests were skipped.
+   * A run counts as done for a guest if all of that guest's steps succeeded, even if other guests
+   * were skipped.
    */
   private static Result result(Run run, Set<Integer> vmids) {
     Result all = result(run.ended());

@@ -32,7 +32,9 @@ final class RunStarter {
   private final AtomicBoolean busy = new AtomicBoolean();
   private volatile @Nullable Thread running;
 
-  /** The user who started the run in progress; empty if the run wasn't started from the web page. */
+  /**
+   * The user who started the run in progress; empty if the run wasn't started from the web page.
+   */
   private volatile String by = "";
 
   /**

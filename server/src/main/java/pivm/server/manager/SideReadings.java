@@ -16,7 +16,8 @@ import pivm.server.service.ServiceUnavailable;
  */
 final class SideReadings {
   /**
-   * This is long enough to read a small cluster, so its pages are complete on first load, even without JavaScript.
+   * This is long enough to read a small cluster, so its pages are complete on first load, even
+   * without JavaScript.
    */
   private static final Duration FIRST = Duration.ofMillis(600);
 

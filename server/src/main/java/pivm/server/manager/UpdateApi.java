@@ -23,7 +23,10 @@ import pivm.server.service.UpdatesView;
 import pivm.server.service.UpdatesView.Node;
 import pivm.server.service.UpdatesView.Result;
 
-/** Provides the pending updates for nodes and containers, and the results of the most recent updates. */
+/**
+ * Provides the pending updates for nodes and containers, and the results of the most recent
+ * updates.
+ */
 final class UpdateApi implements ManagedKinds.Source {
   private static final Duration FRESH = Duration.ofMinutes(2);
 

@@ -37,7 +37,10 @@ final class UserLookup {
   /** The maximum delay before PIVM notices that a permission has been revoked in Proxmox. */
   private static final Duration FRESH = Duration.ofSeconds(30);
 
-  /** If reading the permissions takes longer than this, pages are displayed using the cached permissions. */
+  /**
+   * If reading the permissions takes longer than this, pages are displayed using the cached
+   * permissions.
+   */
   private static final Duration PATIENCE = Duration.ofSeconds(3);
 
   private static final int DIGITS = 32;
@@ -250,7 +253,10 @@ final class UserLookup {
     }
   }
 
-  /** Returns the paths to check permissions on. They are listed with PIVM's own account, because users can't list them. */
+  /**
+   * Returns the paths to check permissions on. They are listed with PIVM's own account, because
+   * users can't list them.
+   */
   private Collection<String> paths() {
     try (ClusterManager manager = managers.open(new Actor.Timer("page"))) {
       return UserPermissions.paths(manager.connection().proxmox());

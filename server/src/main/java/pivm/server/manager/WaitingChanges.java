@@ -19,7 +19,9 @@ import pivm.gitops.agent.AgentState;
 import pivm.gitops.proposal.Proposals;
 import pivm.server.service.Overview.Wait;
 
-/** Builds the start page's list of changes that are waiting for a person or are scheduled for later. */
+/**
+ * Builds the start page's list of changes that are waiting for a person or are scheduled for later.
+ */
 record WaitingChanges(GuestOverview fleet, AccessRights rights, List<PlanGroup> groups) {
   private static final int MOST_PROPOSALS = 3;
   private static final int MOST_WAITS = 8;

@@ -9,7 +9,10 @@ import pivm.engine.rails.SpelledNumbers;
 import pivm.server.service.BackupsView;
 import pivm.server.service.PageRequest;
 
-/** The backups page, which shows how long rehearsals took, the guests that need attention, and the backup jobs. */
+/**
+ * The backups page, which shows how long rehearsals took, the guests that need attention, and the
+ * backup jobs.
+ */
 public final class BackupsPage {
   private static final int SHOWN = 8;
   private static final int MOST_BARS = 100;

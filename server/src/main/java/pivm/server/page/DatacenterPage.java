@@ -17,7 +17,10 @@ import pivm.server.service.DatacenterView.ObjectState;
 import pivm.server.service.DraftView;
 import pivm.server.service.EntryEditRequest;
 
-/** The page that lists storages, pools, backup jobs and other datacenter objects, and the form for editing them. */
+/**
+ * The page that lists storages, pools, backup jobs and other datacenter objects, and the form for
+ * editing them.
+ */
 public final class DatacenterPage {
   public static final String PATH = "/datacenter";
   public static final String EDIT = PATH + "/edit";

@@ -13,7 +13,8 @@ import pivm.server.service.HistoryView.Span;
 import pivm.server.service.RunLine;
 
 /**
- * A chart of the changes made in the last ten days. Each day is drawn as a line from midnight to midnight.
+ * A chart of the changes made in the last ten days. Each day is drawn as a line from midnight to
+ * midnight.
  */
 final class DaysChart {
   private static final int DAYS = 10;

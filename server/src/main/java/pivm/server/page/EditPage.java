@@ -24,7 +24,10 @@ public final class EditPage {
           Map.entry("options.tags", "Tags"),
           Map.entry("backup_job", "Backup job"));
 
-  /** The name prefixes of the form fields that hold the new value and the originally displayed value. */
+  /**
+   * The name prefixes of the form fields that hold the new value and the originally displayed
+   * value.
+   */
   public static final String NEW = "f.";
 
   public static final String OLD = "was.";
@@ -55,7 +58,9 @@ public final class EditPage {
         <div>{}</div></form>
         """,
         name,
-        seen.followed() ? "This opens a proposal. The changes are applied when the proposal is merged." : "",
+        seen.followed()
+            ? "This opens a proposal. The changes are applied when the proposal is merged."
+            : "",
         seen.guest().vmid(),
         name,
         seen.guest().vmid(),

@@ -4,8 +4,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Arranges guests in rows, starting at the bottom. Each row represents the same amount of memory. The area of each guest
- * corresponds to its memory, and the remaining area corresponds to the node's free memory.
+ * Arranges guests in rows, starting at the bottom. Each row represents the same amount of memory.
+ * The area of each guest corresponds to its memory, and the remaining area corresponds to the
+ * node's free memory.
  */
 final class GuestPacking {
   private static final double HAIR = 1e-9;

@@ -106,7 +106,10 @@ public final class GuestPage {
             : SpelledNumbers.passed(uptime);
   }
 
-  /** If PIVM runs on a node, it connects to Proxmox at localhost, but the user's browser can't use that address. */
+  /**
+   * If PIVM runs on a node, it connects to Proxmox at localhost, but the user's browser can't use
+   * that address.
+   */
   private String console() {
     return LOCAL
         .matcher(seen.console())
@@ -196,7 +199,8 @@ public final class GuestPage {
             Verb.APPLY, "main", new Html(seen.since() == null ? "Apply now" : "Reset to git")),
         guest.why().isEmpty()
             ? "Applies what git declares."
-            : guest.why() + ". If data would be lost or the guest would restart, PIVM asks for approval first.");
+            : guest.why()
+                + ". If data would be lost or the guest would restart, PIVM asks for approval first.");
   }
 
   private Html held() {

@@ -4,7 +4,8 @@ import java.util.Collection;
 import pivm.engine.report.PrintableText;
 
 /**
- * An HTML fragment. Values inserted into a template are escaped, so that names, commit messages and user input are never interpreted as markup.
+ * An HTML fragment. Values inserted into a template are escaped, so that names, commit messages and
+ * user input are never interpreted as markup.
  */
 public record Html(String markup) {
   public static final Html NONE = new Html("");

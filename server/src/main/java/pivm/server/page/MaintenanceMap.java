@@ -9,7 +9,8 @@ import pivm.server.service.MaintenanceView;
 import pivm.server.service.MaintenanceView.GuestFate;
 
 /**
- * Draws the guests that leave a node or return to it. Each guest is shown on both its current node and its target node.
+ * Draws the guests that leave a node or return to it. Each guest is shown on both its current node
+ * and its target node.
  */
 final class MaintenanceMap {
   private static final Html LEGEND =

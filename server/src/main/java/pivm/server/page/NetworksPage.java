@@ -129,8 +129,8 @@ public final class NetworksPage {
   }
 
   /**
-   * The page on which the user must confirm a new network configuration before time runs out. The countdown works
-   * without JavaScript.
+   * The page on which the user must confirm a new network configuration before time runs out. The
+   * countdown works without JavaScript.
    */
   public static Html confirm(String node, @Nullable Unconfirmed open, PageFrame frame) {
     if (open == null) {

@@ -36,7 +36,9 @@ public final class NewGuestPage {
         <form class="halves" method="post" action="/new">{}<input type="hidden" name="what" value="add">
         <div class="form">{}</div><div>{}</div></form>
         """,
-        seen.followed() ? "This opens a proposal. The guest is created when the proposal is merged." : "",
+        seen.followed()
+            ? "This opens a proposal. The guest is created when the proposal is merged."
+            : "",
         frame.field(),
         new NewGuestPage(seen, sent).fields(),
         new DraftPart(request, draft).shown(seen.followed()));

@@ -15,7 +15,8 @@ import pivm.server.service.Overview.NodeView;
 import pivm.server.service.PlanView.Room;
 
 /**
- * A map of nodes and guests. A node's height corresponds to its memory, and a guest's area corresponds to the guest's memory.
+ * A map of nodes and guests. A node's height corresponds to its memory, and a guest's area
+ * corresponds to the guest's memory.
  */
 final class NodeMap {
   private static final double WIDTH = 290;
@@ -93,7 +94,8 @@ final class NodeMap {
   }
 
   /**
-   * The memory of the largest node in GiB. If the user may not see the nodes' memory, a typical size is assumed.
+   * The memory of the largest node in GiB. If the user may not see the nodes' memory, a typical
+   * size is assumed.
    */
   private static double largest(List<NodeView> nodes) {
     double known = nodes.stream().mapToDouble(node -> MemoryText.gib(node.total())).max().orElse(0);
@@ -156,7 +158,8 @@ final class NodeMap {
   }
 
   private static Html figure(NodeView node, List<GuestLine> guests, double row, Paint paint) {
-    // Guests that haven't been created yet are drawn on top of the others, unless they are too large for the node.
+    // Guests that haven't been created yet are drawn on top of the others, unless they are too
+    // large for the node.
     List<GuestLine> running =
         Stream.concat(
                 guests.stream().filter(GuestLine::running),

@@ -12,7 +12,10 @@ import pivm.server.page.GuestPacking.Place;
 import pivm.server.service.Overview.NodeView;
 import pivm.server.service.Overview.Pile;
 
-/** Draws a node that has hundreds of guests. The drawing is like the normal map, but omits the guests' names. */
+/**
+ * Draws a node that has hundreds of guests. The drawing is like the normal map, but omits the
+ * guests' names.
+ */
 final class NodeTexture {
   private static final double WIDTH = 384;
   private static final int LINE = 13;

@@ -83,7 +83,8 @@ public record PageFrame(
   }
 
   /**
-   * A network change that is about to be reverted is shown at the top of every page except the page for confirming the change.
+   * A network change that is about to be reverted is shown at the top of every page except the page
+   * for confirming the change.
    */
   private Html urgent(String path) {
     Unconfirmed open = banner.urgent();
@@ -98,7 +99,10 @@ public record PageFrame(
             open.node());
   }
 
-  /** Shows a notice if the data is out of date. The map page omits the notice for an unreachable cluster, because its headline already reports the outage. */
+  /**
+   * Shows a notice if the data is out of date. The map page omits the notice for an unreachable
+   * cluster, because its headline already reports the outage.
+   */
   private Html asOf(String path) {
     PastMoment past = banner.asOf();
     if (past == null || (past.away() != null && path.equals("/"))) {

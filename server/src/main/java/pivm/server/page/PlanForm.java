@@ -12,13 +12,15 @@ import pivm.server.service.PlanView.Question;
 import pivm.server.service.PlanView.Row;
 
 /**
- * The form for answering a plan's questions. Each question is shown next to the change that it refers to. Nothing is preselected, because
- * an approval must be a deliberate action.
+ * The form for answering a plan's questions. Each question is shown next to the change that it
+ * refers to. Nothing is preselected, because an approval must be a deliberate action.
  */
 final class PlanForm {
   private static final Html CHECKED = new Html(" checked");
 
-  /** The Decline button belongs to a separate form, so that pressing Enter never declines a change. */
+  /**
+   * The Decline button belongs to a separate form, so that pressing Enter never declines a change.
+   */
   static Html asks(
       PlanView plan, Part part, AtomicInteger numbers, PageFrame frame, FormValues filled) {
     List<Question> may =
@@ -158,7 +160,10 @@ final class PlanForm {
         backup(question, filled));
   }
 
-  /** Describes the data loss that the user approves by typing the guests' names. The wording matches the summary. */
+  /**
+   * Describes the data loss that the user approves by typing the guests' names. The wording matches
+   * the summary.
+   */
   private static String typed(List<Question> questions) {
     List<Lost> lost =
         questions.stream().map(Question::lost).filter(one -> one != Lost.NONE).distinct().toList();

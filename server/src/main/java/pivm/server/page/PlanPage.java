@@ -297,8 +297,8 @@ public final class PlanPage {
   }
 
   /**
-   * Draws the map, with markers numbered to match the list of changes. The map is omitted if there are
-   * thousands of guests.
+   * Draws the map, with markers numbered to match the list of changes. The map is omitted if there
+   * are thousands of guests.
    */
   private static Html map(PlanView plan, Overview seen) {
     Map<Integer, Pin> pins = new HashMap<>();

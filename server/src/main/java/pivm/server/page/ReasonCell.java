@@ -12,7 +12,8 @@ import pivm.server.service.ReasonsView.Setter;
 import pivm.server.service.ReasonsView.Why;
 
 /**
- * The table cell that explains one of a guest's values. It shows which commit and run set the value, or who changed it manually.
+ * The table cell that explains one of a guest's values. It shows which commit and run set the
+ * value, or who changed it manually.
  *
  * @param why null if it isn't known
  */
@@ -75,7 +76,8 @@ record ReasonCell(GuestView seen, Field field, @Nullable Why why) {
   }
 
   /**
-   * If the commit was fully applied and the value still differs, someone must have changed it manually, even if there is no record of that.
+   * If the commit was fully applied and the value still differs, someone must have changed it
+   * manually, even if there is no record of that.
    */
   private @Nullable Editor editor() {
     if (why != null && why.manual() != null) {

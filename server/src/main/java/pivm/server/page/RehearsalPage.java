@@ -14,7 +14,8 @@ import pivm.server.service.PageRequest;
 import pivm.server.service.RehearsalView;
 
 /**
- * The page of a guest's last rehearsal: the steps, the guest's output, and any data that is missing from the backup.
+ * The page of a guest's last rehearsal: the steps, the guest's output, and any data that is missing
+ * from the backup.
  */
 public final class RehearsalPage {
 

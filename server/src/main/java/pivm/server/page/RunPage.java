@@ -112,7 +112,8 @@ public final class RunPage {
   }
 
   /**
-   * Returns one line for each skipped guest. The line gives the root cause where possible, rather than saying that one step depended on another.
+   * Returns one line for each skipped guest. The line gives the root cause where possible, rather
+   * than saying that one step depended on another.
    */
   private static List<Html> left(List<StepView> steps) {
     Map<String, StepView> reasons = new LinkedHashMap<>();
@@ -138,7 +139,8 @@ public final class RunPage {
   }
 
   /**
-   * Lists the guests with their status. A guest is done when all of its steps are done; otherwise it is shown with the worst status of any of its steps.
+   * Lists the guests with their status. A guest is done when all of its steps are done; otherwise
+   * it is shown with the worst status of any of its steps.
    */
   private static Html guests(List<StepView> steps) {
     Map<String, List<StepView>> guests = new LinkedHashMap<>();

@@ -6,7 +6,8 @@ import pivm.server.service.Overview;
 import pivm.server.service.Overview.First;
 
 /**
- * The start page of a new installation. It shows the cluster and explains how to start managing it with git.
+ * The start page of a new installation. It shows the cluster and explains how to start managing it
+ * with git.
  */
 final class WelcomePage {
 

@@ -1,6 +1,8 @@
 package pivm.server.service;
 
-/** The tools for AI assistants. Each call requires the client's token, which a person has to create. */
+/**
+ * The tools for AI assistants. Each call requires the client's token, which a person has to create.
+ */
 public interface AssistantService {
 
   /**
@@ -29,7 +31,8 @@ public interface AssistantService {
   Said call(String token, String tool, String arguments, String server);
 
   /**
-   * Returns how many of a plan's steps have finished. This is used to report progress while a call waits for the plan.
+   * Returns how many of a plan's steps have finished. This is used to report progress while a call
+   * waits for the plan.
    *
    * @return -1 if the plan isn't being applied
    * @throws AccessRefused if the token is invalid or has expired

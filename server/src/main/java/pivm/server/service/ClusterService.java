@@ -67,7 +67,8 @@ public interface ClusterService {
   AssistantPlan assistantPlan(LoggedInUser visitor, String id);
 
   /**
-   * Approves or declines an AI assistant's plan. An approval only covers the plan as it was shown. Only a person can do this.
+   * Approves or declines an AI assistant's plan. An approval only covers the plan as it was shown.
+   * Only a person can do this.
    *
    * @param seen {@link AssistantPlan.Effect#seen}; empty to decline the plan
    * @param typed names of guests whose data is lost
@@ -107,7 +108,10 @@ public interface ClusterService {
 
   HistoryView history(LoggedInUser visitor, HistorySearch search);
 
-  /** Returns true if pages can be shown, which means that Proxmox is responding. No login is required. */
+  /**
+   * Returns true if pages can be shown, which means that Proxmox is responding. No login is
+   * required.
+   */
   boolean ready();
 
   /**

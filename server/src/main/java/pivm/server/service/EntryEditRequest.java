@@ -3,7 +3,8 @@ package pivm.server.service;
 import java.util.List;
 
 /**
- * A change to a manifest entry. The change is submitted as a proposal, and takes effect once the proposal is merged.
+ * A change to a manifest entry. The change is submitted as a proposal, and takes effect once the
+ * proposal is merged.
  *
  * @param fields as typed: {@code memory=2048}; {@code memory=} removes the field. Only for {@link
  *     Kind#SET}, {@link Kind#ADD} and {@link Kind#PLACE}

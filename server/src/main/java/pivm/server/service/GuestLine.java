@@ -13,7 +13,8 @@ import pivm.engine.report.GuestState;
  * @param unseen the time at which its node or the whole cluster became unreachable; null if it is
  *     reachable
  * @param why the reason for its state; may be empty
- * @param planned true if it is declared but doesn't exist; the node is then empty until one has been chosen
+ * @param planned true if it is declared but doesn't exist; the node is then empty until one has
+ *     been chosen
  */
 public record GuestLine(
     int vmid,

@@ -7,7 +7,8 @@ import pivm.engine.rails.move.Evacuation;
  * The data for the page that empties a node or brings it back into service.
  *
  * @param state {@code out of service since 09:41, by mara@pam}; empty if it is in service
- * @param acts true if there is work to do and it can start once the user has made the required choices
+ * @param acts true if there is work to do and it can start once the user has made the required
+ *     choices
  * @param time the estimate: {@code about 9 minutes}
  * @param window when the next maintenance window opens; empty if it is open, or there is none
  * @param scheduled a sentence about a maintenance that waits for its window; may be empty

@@ -17,7 +17,8 @@ import pivm.engine.report.GuestState;
  * @param commit the commit that the cluster follows; null if there is none
  * @param questions number of changes that need an approval
  * @param states number of guests in each state
- * @param guests empty if there are too many to show each one on the map; in that case, they are counted in {@link NodeView#piles}
+ * @param guests empty if there are too many to show each one on the map; in that case, they are
+ *     counted in {@link NodeView#piles}
  * @param waits changes that are waiting for an action or a later time, starting with those that
  *     need a person
  * @param drifts guests that differ from git, latest difference first
@@ -74,8 +75,8 @@ public record Overview(
       int reserve,
       List<Pile> piles) {
     /**
-     * Returns the memory that is still available to guests. The result is negative if the guests already use part of
-     * the reserve.
+     * Returns the memory that is still available to guests. The result is negative if the guests
+     * already use part of the reserve.
      */
     public long room() {
       return total * (100 - reserve) / 100 - allocated;

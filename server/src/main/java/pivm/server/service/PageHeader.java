@@ -7,7 +7,8 @@ import org.jspecify.annotations.Nullable;
  * The header of each page.
  *
  * @param questions number of changes that need an approval
- * @param urgent a network change that will soon be reverted unless it is confirmed; null if there is none
+ * @param urgent a network change that will soon be reverted unless it is confirmed; null if there
+ *     is none
  * @param asOf time and status of the displayed data; null if it is current
  * @param others true if there are other clusters to choose from
  */

@@ -25,12 +25,16 @@ public interface PlanService {
       List<Submission> answers,
       boolean rest);
 
-  /** Records approvals as {@link #apply} does, but the changes are made in the next maintenance window. */
+  /**
+   * Records approvals as {@link #apply} does, but the changes are made in the next maintenance
+   * window.
+   */
   RequestResult approve(
       LoggedInUser visitor, PageRequest request, String plan, List<Submission> answers);
 
   /**
-   * Declines changes in the full plan. PIVM only asks for approval again if a different change is planned.
+   * Declines changes in the full plan. PIVM only asks for approval again if a different change is
+   * planned.
    *
    * @param questions their ids; empty for all that the user may answer
    */
@@ -43,7 +47,8 @@ public interface PlanService {
    * An answer to a question, as submitted by the page. Questions without an answer are left out.
    *
    * @param question its id on the page
-   * @param when when to apply the change: normally now; a restart can also wait for the next maintenance window or be left for later
+   * @param when when to apply the change: normally now; a restart can also wait for the next
+   *     maintenance window or be left for later
    * @param typed the name that the user typed to approve a loss of data
    * @param backup true if a backup is made before anything is destroyed
    */

@@ -8,7 +8,8 @@ import org.jspecify.annotations.Nullable;
  * The open proposals.
  *
  * @param followed true if the cluster follows git
- * @param all true if the user may see all proposals; otherwise only the user's own proposals are listed
+ * @param all true if the user may see all proposals; otherwise only the user's own proposals are
+ *     listed
  * @param problem the reason why they can't be listed; may be empty
  */
 public record ProposalsView(

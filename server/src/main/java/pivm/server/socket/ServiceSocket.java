@@ -169,7 +169,8 @@ public final class ServiceSocket implements AutoCloseable {
       arguments[i] = WireFormat.CODEC.value(method.getGenericParameterTypes()[i], given.get(i));
     }
     try {
-      // Method.invoke may go through native code, which pins a virtual thread to its carrier. A few waiting calls would then block all other calls.
+      // Method.invoke may go through native code, which pins a virtual thread to its carrier. A few
+      // waiting calls would then block all other calls.
       return MethodHandles.publicLookup()
           .unreflect(method)
           .bindTo(service)

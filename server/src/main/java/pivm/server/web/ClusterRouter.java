@@ -23,8 +23,8 @@ import pivm.server.service.PageHeader;
 import pivm.server.web.LoginSessions.Session;
 
 /**
- * Routes requests to the pages of a cluster. If there are several clusters, each has its own pages below
- * {@code /clusters/NAME} and its own login, and users pick a cluster from a list.
+ * Routes requests to the pages of a cluster. If there are several clusters, each has its own pages
+ * below {@code /clusters/NAME} and its own login, and users pick a cluster from a list.
  */
 final class ClusterRouter extends Handler.Abstract implements OtherClusterLogins {
   private static final String ALL = "/clusters";
@@ -98,7 +98,8 @@ final class ClusterRouter extends Handler.Abstract implements OtherClusterLogins
   }
 
   /**
-   * The list is refreshed regularly, since clusters can be added and removed. If a refresh fails, the previous list is used.
+   * The list is refreshed regularly, since clusters can be added and removed. If a refresh fails,
+   * the previous list is used.
    */
   private List<String> names() {
     if (!asked.plus(FRESH).isAfter(time.now())) {

@@ -22,7 +22,10 @@ record FormActions(ClusterService service) {
   /** The prefix of the form fields for questions with several possible answers. */
   private static final String RESTART = "restart-";
 
-  /** The prefix of the form fields in which the user types a guest's name. If a field is left empty, the change isn't approved. */
+  /**
+   * The prefix of the form fields in which the user types a guest's name. If a field is left empty,
+   * the change isn't approved.
+   */
   private static final String TYPED = "type-";
 
   /** The prefix of the checkboxes that request a backup before the change. */

@@ -50,7 +50,8 @@ final class LiveUpdates {
   }
 
   /**
-   * Writes a line for each change, and occasionally writes an extra line to detect closed connections.
+   * Writes a line for each change, and occasionally writes an extra line to detect closed
+   * connections.
    *
    * @param known returns true while the user is logged in
    */

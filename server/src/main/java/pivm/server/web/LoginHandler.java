@@ -34,7 +34,10 @@ final class LoginHandler {
    */
   static final String SIGNED_ON = "/openid";
 
-  /** The cookie of Proxmox's own web interface, which browsers send with requests to any port on the node. */
+  /**
+   * The cookie of Proxmox's own web interface, which browsers send with requests to any port on the
+   * node.
+   */
   private static final String PROXMOX = "PVEAuthCookie";
 
   private final ClusterService service;
@@ -76,7 +79,8 @@ final class LoginHandler {
     if (session != null) {
       return session;
     }
-    // With several clusters, PIVM can't tell which cluster issued the cookie, and must not risk sending it to the wrong cluster.
+    // With several clusters, PIVM can't tell which cluster issued the cookie, and must not risk
+    // sending it to the wrong cluster.
     String ticket = base.isEmpty() ? cookie(request, PROXMOX) : null;
     String decoded = ticket == null ? "" : FormData.of("t=" + ticket).text("t");
     String[] parts = decoded.split(":", 3);
@@ -205,7 +209,10 @@ final class LoginHandler {
         HttpStatus.UNAUTHORIZED_401, "", page(typed, opening.needsCode(), why, form.text("to")));
   }
 
-  /** Returns the page that the user requested before logging in, provided that the page is on this server. */
+  /**
+   * Returns the page that the user requested before logging in, provided that the page is on this
+   * server.
+   */
   static String own(String path) {
     return path.matches("/(?!login\\b)[\\w.-]+(/[\\w.-]+)*(\\?[\\w.=&%+:-]*)?") ? path : "/";
   }
@@ -273,9 +280,11 @@ final class LoginHandler {
     if (!begun.begun() || !begun.sentence().matches("https?://\\S+")) {
       return new Reply(HttpStatus.BAD_GATEWAY_502, "", page("", false, begun.sentence(), ""));
     }
-    // Starting a login doesn't count as a failed attempt, because any site can make a browser start one.
+    // Starting a login doesn't count as a failed attempt, because any site can make a browser start
+    // one.
     limit.undecided("@" + realm, Request.getRemoteAddr(request));
-    // Only the browser that started a login can complete it. This stops an attacker from logging a user in to somebody else's account.
+    // Only the browser that started a login can complete it. This stops an attacker from logging a
+    // user in to somebody else's account.
     String state = FormData.of(begun.sentence().replaceFirst("^[^?]*\\?", "")).text("state");
     keep(name(request) + "-openid", encoded(state), request, response);
     return Reply.to(begun.sentence());
@@ -288,7 +297,11 @@ final class LoginHandler {
       return new Reply(
           HttpStatus.UNAUTHORIZED_401,
           "",
-          page("", false, "This login was not started in this browser. Log in again from this page.", ""));
+          page(
+              "",
+              false,
+              "This login was not started in this browser. Log in again from this page.",
+              ""));
     }
     if (query.text("code").isEmpty()) {
       String why = query.text("error_description");

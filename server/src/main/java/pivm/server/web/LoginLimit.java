@@ -11,7 +11,8 @@ import java.util.Map;
 import pivm.proxmox.TimeSource;
 
 /**
- * Slows down password guessing. Attempts are counted for each combination of user name and address, so that an attacker can't lock out a user who connects from a different address.
+ * Slows down password guessing. Attempts are counted for each combination of user name and address,
+ * so that an attacker can't lock out a user who connects from a different address.
  */
 final class LoginLimit {
   /** Allows for a few typos. */
@@ -100,8 +101,8 @@ final class LoginLimit {
   }
 
   /**
-   * Records that an attempt was inconclusive: the password may or may not be correct, because a second factor is
-   * required or Proxmox is unreachable.
+   * Records that an attempt was inconclusive: the password may or may not be correct, because a
+   * second factor is required or Proxmox is unreachable.
    */
   synchronized void undecided(String name, String address) {
     Key one = key(name, address);

@@ -14,7 +14,8 @@ import pivm.server.service.ClusterService;
 import pivm.server.service.LoggedInUser;
 
 /**
- * The sessions of logged-in users. Tickets are only kept in memory, and are renewed while they are in use.
+ * The sessions of logged-in users. Tickets are only kept in memory, and are renewed while they are
+ * in use.
  */
 final class LoginSessions {
   private static final Duration IDLE = Duration.ofHours(2);

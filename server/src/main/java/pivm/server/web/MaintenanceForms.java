@@ -23,7 +23,8 @@ record MaintenanceForms(ClusterService service) {
   }
 
   /**
-   * True if submitting the form starts a run immediately. Otherwise, the result is shown on the same page.
+   * True if submitting the form starts a run immediately. Otherwise, the result is shown on the
+   * same page.
    */
   static boolean runs(FormData form) {
     return form.text("do").isEmpty();

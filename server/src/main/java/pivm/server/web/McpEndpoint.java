@@ -6,7 +6,8 @@ import org.jspecify.annotations.Nullable;
 import pivm.server.service.AssistantService;
 
 /**
- * Implements the MCP protocol for AI assistants. It is loaded as a service, so that the web page still works if the MCP libraries aren't installed.
+ * Implements the MCP protocol for AI assistants. It is loaded as a service, so that the web page
+ * still works if the MCP libraries aren't installed.
  */
 public interface McpEndpoint {
 

@@ -8,8 +8,8 @@ import pivm.server.service.AccessRefused;
 import pivm.server.service.ClusterService;
 
 /**
- * Serves the monitoring endpoints. The health checks don't require a login. Metrics need a Proxmox token,
- * because behind a proxy all requests seem to come from this machine.
+ * Serves the monitoring endpoints. The health checks don't require a login. Metrics need a Proxmox
+ * token, because behind a proxy all requests seem to come from this machine.
  */
 record MonitoringRoutes(ClusterService service, LoginLimit limit) {
   private static final String LIVE = "/livez";
@@ -51,7 +51,8 @@ record MonitoringRoutes(ClusterService service, LoginLimit limit) {
           "This requires a Proxmox API token: Authorization: Bearer USER@REALM!NAME=SECRET\n");
     }
     String token = header.substring(BEARER.length()).strip();
-    // Behind a proxy all clients have the same address, so failed attempts with one token must not block clients that use other tokens.
+    // Behind a proxy all clients have the same address, so failed attempts with one token must not
+    // block clients that use other tokens.
     String name = METRICS + " " + token.replaceFirst("=.*", "");
     if (limit.begin(name, from).isPositive()) {
       return new Said(

@@ -53,7 +53,8 @@ public final class PageServer implements AutoCloseable {
   /**
    * Starts the server.
    *
-   * @param keys the certificate with its key; null for plain HTTP, which is only available to clients on this machine
+   * @param keys the certificate with its key; null for plain HTTP, which is only available to
+   *     clients on this machine
    * @param names host names in addition to those in the certificate
    */
   public static PageServer start(
@@ -134,7 +135,8 @@ public final class PageServer implements AutoCloseable {
 
   private static ServerConnector secure(Server server, SslContextFactory.Server ssl) {
     HttpConfiguration configuration = configuration();
-    // A node can be reached under several names and addresses; {@link CrossSiteGuard} checks the name in each request.
+    // A node can be reached under several names and addresses; {@link CrossSiteGuard} checks the
+    // name in each request.
     configuration.addCustomizer(new SecureRequestCustomizer(false));
     var alpn = new ALPNServerConnectionFactory();
     alpn.setDefaultProtocol("http/1.1");

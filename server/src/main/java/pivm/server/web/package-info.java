@@ -1,5 +1,6 @@
 /**
- * The web server process, which handles logins, forms and live updates over HTTPS. This process has no permissions on the cluster.
+ * The web server process, which handles logins, forms and live updates over HTTPS. This process has
+ * no permissions on the cluster.
  */
 @NullMarked
 package pivm.server.web;

@@ -74,8 +74,8 @@ public final class BackupJobMembers {
   }
 
   /**
-   * Returns the entries of all jobs that are declared in the manifest or named in a guest's entry, each with its complete selection of
-   * guests.
+   * Returns the entries of all jobs that are declared in the manifest or named in a guest's entry,
+   * each with its complete selection of guests.
    */
   static SortedMap<String, DesiredObject> complete(
       SortedMap<String, DesiredObject> declared, DesiredState guests, ObjectFacts facts) {
@@ -128,7 +128,10 @@ public final class BackupJobMembers {
     return job.settings().containsKey(field) ? job.value(field) : seen.get(field);
   }
 
-  /** Skips VMIDs that don't belong to any guest. Proxmox removes a destroyed guest from its jobs, and a VMID that is listed in a job isn't available for a new guest. */
+  /**
+   * Skips VMIDs that don't belong to any guest. Proxmox removes a destroyed guest from its jobs,
+   * and a VMID that is listed in a job isn't available for a new guest.
+   */
   private static DesiredObject with(
       DesiredObject job,
       String field,

@@ -7,7 +7,9 @@ import org.jspecify.annotations.Nullable;
 final class BackupRetention {
   private static final String FIELD = "prune-backups";
 
-  /** Requires approval if the next backup could delete older backups that the current setting keeps. */
+  /**
+   * Requires approval if the next backup could delete older backups that the current setting keeps.
+   */
   static void review(ObjectDifference change, ObjectReview review) {
     if (change.changes(FIELD)
         && !keepsAsMany(change.before().get(FIELD), change.after().get(FIELD))) {

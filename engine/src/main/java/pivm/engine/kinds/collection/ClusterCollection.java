@@ -20,15 +20,18 @@ import pivm.proxmox.schema.ApiTable;
 
 /**
  * A row of {@link ClusterCollections}: a collection of objects that Proxmox lists, creates, changes
- * and removes. The fields and their types come from the parameters in {@code api-calls.tsv}; the row adds
- * the facts that the API's schema lacks. The setters for these facts are only called by {@link
- * ClusterCollections}.
+ * and removes. The fields and their types come from the parameters in {@code api-calls.tsv}; the
+ * row adds the facts that the API's schema lacks. The setters for these facts are only called by
+ * {@link ClusterCollections}.
  */
 public final class ClusterCollection {
 
   /** The ways in which an API call can identify an object. */
   enum Addressing {
-    /** An object is created by a call to the collection's path, and changed or removed by a call to {@code COLLECTION/ID}. */
+    /**
+     * An object is created by a call to the collection's path, and changed or removed by a call to
+     * {@code COLLECTION/ID}.
+     */
     PATH,
     /** All calls go to {@code COLLECTION/ID}. */
     PATH_ALWAYS,
@@ -111,7 +114,8 @@ public final class ClusterCollection {
   }
 
   /**
-   * Sets the pattern for the ids of new objects. Existing ids may not match it, because they may predate Proxmox's naming rule.
+   * Sets the pattern for the ids of new objects. Existing ids may not match it, because they may
+   * predate Proxmox's naming rule.
    */
   ClusterCollection newIds(String pattern) {
     newIds = pattern;
@@ -143,7 +147,10 @@ public final class ClusterCollection {
     return this;
   }
 
-  /** Lists the fields that are required for objects of the given {@code type} and can't be changed after creation. */
+  /**
+   * Lists the fields that are required for objects of the given {@code type} and can't be changed
+   * after creation.
+   */
   ClusterCollection variant(String type, String... fixed) {
     variants.put(type, List.of(fixed));
     return this;
@@ -233,7 +240,8 @@ public final class ClusterCollection {
   }
 
   /**
-   * Returns the pattern that every id must match. The pattern ensures that an id can't change which API path is called.
+   * Returns the pattern that every id must match. The pattern ensures that an id can't change which
+   * API path is called.
    */
   String ids() {
     return addressing == Addressing.PARAMETER
@@ -255,7 +263,10 @@ public final class ClusterCollection {
     return on(toChange, "");
   }
 
-  /** True if the field can be edited in a form: it fits on one line, it isn't a secret, and PIVM is allowed to write it. */
+  /**
+   * True if the field can be edited in a form: it fits on one line, it isn't a secret, and PIVM is
+   * allowed to write it.
+   */
   public boolean isEditable(CollectionField field) {
     return field.form() != CollectionField.Form.SECRET
         && field.form() != CollectionField.Form.LINES
@@ -303,7 +314,8 @@ public final class ClusterCollection {
   }
 
   /**
-   * Returns the fields by name. They are loaded on first use, so that commands that don't need them start faster.
+   * Returns the fields by name. They are loaded on first use, so that commands that don't need them
+   * start faster.
    */
   public synchronized SequencedMap<String, CollectionField> fields() {
     SequencedMap<String, CollectionField> known = fields;

@@ -4,7 +4,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The table of collections that manifests declare. A collection's row determines how PIVM handles that collection; see {@code docs/adding-a-kind.md}. Each row comes after the rows it refers to.
+ * The table of collections that manifests declare. A collection's row determines how PIVM handles
+ * that collection; see {@code docs/adding-a-kind.md}. Each row comes after the rows it refers to.
  */
 public final class ClusterCollections {
 
@@ -60,7 +61,10 @@ public final class ClusterCollections {
           .variant("zfs", "portal", "target", "pool", "blocksize", "iscsiprovider")
           .rules(new StorageRules());
 
-  /** From pve-manager, {@code PVE/API2/Pool.pm}. Pool membership is declared in each guest's own entry. */
+  /**
+   * From pve-manager, {@code PVE/API2/Pool.pm}. Pool membership is declared in each guest's own
+   * entry.
+   */
   public static final ClusterCollection POOLS =
       new ClusterCollection("pool", "/pools", "poolid")
           .addressed(ClusterCollection.Addressing.PARAMETER)
@@ -121,7 +125,9 @@ public final class ClusterCollections {
   public static final List<ClusterCollection> ALL =
       List.of(STORAGES, POOLS, BACKUP_JOBS, METRIC_SERVERS);
 
-  /** Finds a collection by its command-line name, such as {@code backup-jobs}; null if not found. */
+  /**
+   * Finds a collection by its command-line name, such as {@code backup-jobs}; null if not found.
+   */
   public static @Nullable ClusterCollection find(String word) {
     return ALL.stream().filter(one -> one.word().equals(word)).findFirst().orElse(null);
   }

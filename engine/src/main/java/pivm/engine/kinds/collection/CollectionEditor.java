@@ -10,7 +10,9 @@ import pivm.engine.text.TextEdit;
 import pivm.proxmox.config.BooleanText;
 import pivm.proxmox.json.Json;
 
-/** Sets fields of an object in the text of its manifest, and leaves the rest of the text unchanged. */
+/**
+ * Sets fields of an object in the text of its manifest, and leaves the rest of the text unchanged.
+ */
 public final class CollectionEditor {
   private static final String STATE = "state";
 

@@ -176,7 +176,8 @@ public record CollectionField(
   }
 
   /**
-   * Returns the reason why a normalized value is invalid, or null if it is valid. The text is meant to be appended to the field's name.
+   * Returns the reason why a normalized value is invalid, or null if it is valid. The text is meant
+   * to be appended to the field's name.
    */
   @Nullable String problem(String value) {
     if (value

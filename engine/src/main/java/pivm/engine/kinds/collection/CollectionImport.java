@@ -12,7 +12,10 @@ import pivm.engine.text.JsonTreeReader;
 import pivm.engine.text.TextEdit;
 import pivm.proxmox.json.Json;
 
-/** Writes existing objects of a collection into its manifest, and leaves the rest of the text unchanged. */
+/**
+ * Writes existing objects of a collection into its manifest, and leaves the rest of the text
+ * unchanged.
+ */
 public final class CollectionImport {
 
   /** Returns the text of a manifest that declares nothing. */
@@ -66,7 +69,9 @@ public final class CollectionImport {
   }
 
   /**
-   * Adds the entries that a manifest lacks. If the manifest was empty, it declares every object afterwards, so this method also configures it to report any undeclared objects that appear later.
+   * Adds the entries that a manifest lacks. If the manifest was empty, it declares every object
+   * afterwards, so this method also configures it to report any undeclared objects that appear
+   * later.
    *
    * @param update true to also update the fields that differ in existing entries
    * @throws IllegalArgumentException if the manifest has an error

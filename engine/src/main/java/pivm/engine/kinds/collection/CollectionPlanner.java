@@ -188,7 +188,10 @@ public record CollectionPlanner(
                       ChangeAction.REPORT,
                       "undeclared",
                       List.of(),
-                      List.of("it is not in " + row.manifest() + "; to add it, run pivm import --all"))));
+                      List.of(
+                          "it is not in "
+                              + row.manifest()
+                              + "; to add it, run pivm import --all"))));
     }
     return new Fragment(
         changes, steps, obstacles, List.of(), unknown(now), new TreeMap<>(), List.of());

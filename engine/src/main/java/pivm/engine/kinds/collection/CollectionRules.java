@@ -27,7 +27,8 @@ public interface CollectionRules {
   }
 
   /**
-   * Prepares an import: removes values that Proxmox returns but doesn't accept, as well as values that are already declared in guest entries.
+   * Prepares an import: removes values that Proxmox returns but doesn't accept, as well as values
+   * that are already declared in guest entries.
    */
   default void dropDerived(String id, SortedMap<String, String> values, DesiredState guests) {}
 
@@ -59,7 +60,8 @@ public interface CollectionRules {
   }
 
   /**
-   * Returns the inventory as it will be after a change, so that PIVM can plan the guests that rely on the change.
+   * Returns the inventory as it will be after a change, so that PIVM can plan the guests that rely
+   * on the change.
    */
   default Inventory provide(ObjectDifference change, Inventory inventory) {
     return inventory;

@@ -11,7 +11,10 @@ import pivm.engine.text.ManifestFormatter;
 import pivm.proxmox.json.Json;
 import pivm.proxmox.schema.ValueConstraint;
 
-/** Describes the fields of a collection's manifest, both for the assistant tools and as a JSON Schema (2020-12). */
+/**
+ * Describes the fields of a collection's manifest, both for the assistant tools and as a JSON
+ * Schema (2020-12).
+ */
 public final class CollectionSchema {
   static final SchemaFields TOP =
       new SchemaFields()

@@ -28,7 +28,10 @@ public record ObjectFacts(
     Map<ApiCall, String> refusals,
     List<Step> steps) {
 
-  /** Returns the response to a call. If there is no response, this method blocks the change and returns an empty value. */
+  /**
+   * Returns the response to a call. If there is no response, this method blocks the change and
+   * returns an empty value.
+   */
   Json answer(ApiCall call, String about, ObjectReview review) {
     Json answer = answers.get(call);
     if (answer == null) {

@@ -88,7 +88,8 @@ public final class ContainerPatching {
   }
 
   /**
-   * Returns the planned guests that another run has patched since the plan was made. Each run replaces the snapshot that the previous run took.
+   * Returns the planned guests that another run has patched since the plan was made. Each run
+   * replaces the snapshot that the previous run took.
    *
    * @param seen the inventory that the plan is based on
    * @param now the inventory with current snapshots
@@ -233,7 +234,10 @@ public final class ContainerPatching {
     return form.put("age", Math.max(0, Duration.between(at(entry), now).toSeconds())).build();
   }
 
-  /** Formats results as a table that shows package counts before and after the upgrade, security fixes, restarts and failed services. */
+  /**
+   * Formats results as a table that shows package counts before and after the upgrade, security
+   * fixes, restarts and failed services.
+   */
   public static TextTable table(GuestType type, Json.Arr results) {
     var table =
         TextTable.of(

@@ -17,7 +17,9 @@ import pivm.proxmox.GuestType;
 import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.command.NodeShell;
 
-/** Queries running guests in parallel, with a limit on the number of simultaneous queries per node. */
+/**
+ * Queries running guests in parallel, with a limit on the number of simultaneous queries per node.
+ */
 final class ContainerProbe {
   private static final int PER_NODE = 4;
 
@@ -54,8 +56,8 @@ final class ContainerProbe {
   /**
    * Queries the containers.
    *
-   * @param unknown selects the containers whose package lists are also checked, in order to estimate the duration
-   *     of their first upgrade
+   * @param unknown selects the containers whose package lists are also checked, in order to
+   *     estimate the duration of their first upgrade
    * @return results by VMID, only for guests that PIVM may run commands in
    * @throws InterruptedException if the thread is interrupted
    */

@@ -263,8 +263,9 @@ final class PatchPlan {
   }
 
   /**
-   * A container restarts when it moves off its node, which makes a separate restart unnecessary. PIVM doesn't
-   * wait for the move if a rollback or the next guest of a group depends on the result of the restart.
+   * A container restarts when it moves off its node, which makes a separate restart unnecessary.
+   * PIVM doesn't wait for the move if a rollback or the next guest of a group depends on the result
+   * of the restart.
    */
   private boolean waitsForNodes(ObservedGuest guest) {
     return scope.stage() != PatchScope.Stage.ALONE

@@ -73,7 +73,8 @@ final class PatchRestart {
   }
 
   /**
-   * Returns an initial result if an earlier run has left the guest in need of a restart; otherwise null.
+   * Returns an initial result if an earlier run has left the guest in need of a restart; otherwise
+   * null.
    */
   private @Nullable PatchResult earlierUpgrade() throws GuestSession.Silent, InterruptedException {
     String reason = guest.ask("restart").strip();

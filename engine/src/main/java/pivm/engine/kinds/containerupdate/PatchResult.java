@@ -15,7 +15,8 @@ import pivm.proxmox.json.Json;
  * @param before number of packages before the upgrade; null if not known
  * @param after number of packages after the upgrade; null if not known
  * @param kept packages that were held back despite a newer version
- * @param dead package sources that could not be read, each with the reason; the remaining sources were used
+ * @param dead package sources that could not be read, each with the reason; the remaining sources
+ *     were used
  * @param security packages or patches with security fixes; null if the package manager doesn't
  *     report them
  * @param reboot why a restart is needed; null if it isn't

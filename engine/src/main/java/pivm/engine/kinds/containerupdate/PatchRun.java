@@ -49,7 +49,10 @@ final class PatchRun {
         node);
   }
 
-  /** Returns the result that this run has recorded for the guest; null if the guest hasn't been patched yet. */
+  /**
+   * Returns the result that this run has recorded for the guest; null if the guest hasn't been
+   * patched yet.
+   */
   @Nullable PatchResult result(int vmid) {
     return results.get(vmid);
   }

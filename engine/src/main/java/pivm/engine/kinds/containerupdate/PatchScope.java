@@ -64,7 +64,10 @@ public record PatchScope(
         : manifest.include().isEmpty() || GuestChoice.any(manifest.include(), guest);
   }
 
-  /** Returns the manifest's selectors that match no guest, except those returned by {@link #unknownExclusions}. */
+  /**
+   * Returns the manifest's selectors that match no guest, except those returned by {@link
+   * #unknownExclusions}.
+   */
   List<UnreadPart> unmatched(ContainerUpdates manifest, Inventory inventory) {
     var fields = new LinkedHashMap<String, List<GuestSelector>>();
     fields.put("include", types.contains(GuestType.LXC) ? manifest.include() : List.of());

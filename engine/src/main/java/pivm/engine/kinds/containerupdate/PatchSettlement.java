@@ -83,7 +83,9 @@ final class PatchSettlement {
     stopIfStarted();
   }
 
-  /** Handles a failed upgrade as an uninterrupted run would, which includes rolling the guest back. */
+  /**
+   * Handles a failed upgrade as an uninterrupted run would, which includes rolling the guest back.
+   */
   private CallSettlement failed(PatchResult result) {
     return told(upgrade.terms().rollback() && result.touched() ? afterRollback(result) : result);
   }

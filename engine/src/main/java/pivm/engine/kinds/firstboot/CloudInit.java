@@ -90,7 +90,10 @@ final class CloudInit {
     }
   }
 
-  /** Waits for the setup to finish in a newly started VM, then removes all temporary files that are stored outside the VM. */
+  /**
+   * Waits for the setup to finish in a newly started VM, then removes all temporary files that are
+   * stored outside the VM.
+   */
   End follow(int vmid, SetupSnippet given, String node, WorkContext context)
       throws InterruptedException {
     GuestConfig config = config(vmid, node, context);
@@ -147,13 +150,17 @@ final class CloudInit {
     }
   }
 
-  /** Regenerates the cloud-init drive, because it still contains the manifest's script and every user in the VM can read it. */
+  /**
+   * Regenerates the cloud-init drive, because it still contains the manifest's script and every
+   * user in the VM can read it.
+   */
   private static void renewDrive(int vmid, String node, WorkContext context) {
     try {
       context.proxmox().call(ApiCall.put("/nodes/" + node + "/qemu/" + vmid + "/cloudinit"));
     } catch (ProxmoxException refused) {
       context.remark(
-          "the setup script stays on its cloud-init drive until the next start: " + refused.getMessage());
+          "the setup script stays on its cloud-init drive until the next start: "
+              + refused.getMessage());
     }
   }
 

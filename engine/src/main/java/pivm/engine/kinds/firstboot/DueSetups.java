@@ -11,9 +11,9 @@ import pivm.engine.store.Store;
 import pivm.proxmox.json.Json;
 
 /**
- * Tracks the guests that PIVM has created or is creating, and whose setup has not started yet. A run may be
- * interrupted between creation and setup, and nothing in the guest itself would show that the setup
- * is still due.
+ * Tracks the guests that PIVM has created or is creating, and whose setup has not started yet. A
+ * run may be interrupted between creation and setup, and nothing in the guest itself would show
+ * that the setup is still due.
  */
 public final class DueSetups {
   private static final String DOCUMENT = "setups";

@@ -63,7 +63,8 @@ final class Snippets {
   }
 
   /**
-   * Removes the setting first and then the file, because the VM won't start if the setting refers to a missing file.
+   * Removes the setting first and then the file, because the VM won't start if the setting refers
+   * to a missing file.
    */
   void takeBack(SetupSnippet snippet, int vmid, String node, WorkContext context)
       throws InterruptedException {

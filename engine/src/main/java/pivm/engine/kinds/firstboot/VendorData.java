@@ -13,7 +13,10 @@ import pivm.proxmox.json.JsonText;
  * once at the first start, after everything in Proxmox's own user data (cc_scripts_vendor.py).
  */
 final class VendorData {
-  /** The maximum size of a snippet file that Proxmox will read (qemu-server, src/PVE/QemuServer/Cloudinit.pm). */
+  /**
+   * The maximum size of a snippet file that Proxmox will read (qemu-server,
+   * src/PVE/QemuServer/Cloudinit.pm).
+   */
   static final int LARGEST = 1 << 20;
 
   private VendorData() {}

@@ -82,9 +82,7 @@ public sealed interface GuestActionPlanner {
     return name.matches("[A-Za-z][A-Za-z0-9_-]{1,39}");
   }
 
-  /**
-   * Returns the privileges that allow this action on the guest; any one of them is sufficient.
-   */
+  /** Returns the privileges that allow this action on the guest; any one of them is sufficient. */
   default List<String> privileges() {
     return switch (this) {
       case Start _, Shutdown _, Stop _, Reboot _ -> List.of("VM.PowerMgmt");

@@ -21,7 +21,8 @@ final class GuestActionProblems {
       case GuestActionPlanner.Start _ when guest.template() ->
           "it is a template, which can't be started; clone it instead";
       case GuestActionPlanner.SetUp _ when !guest.running() ->
-          "the setup runs inside the guest, so start the guest first: pivm guest start " + guest.vmid();
+          "the setup runs inside the guest, so start the guest first: pivm guest start "
+              + guest.vmid();
       case GuestActionPlanner.SetUp _ when guest.type() == GuestType.QEMU && !agent(guest) ->
           "its setup runs through the guest agent, which is disabled; add \"options\": {\"agent\":"
               + " 1}, and install qemu-guest-agent in the VM";

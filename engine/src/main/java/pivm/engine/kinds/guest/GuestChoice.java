@@ -70,8 +70,8 @@ public final class GuestChoice {
    * Returns all guests that the arguments select.
    *
    * @param there the guests of the cluster
-   * @throws IllegalArgumentException if an argument matches no guest, or is a name that several guests
-   *     share
+   * @throws IllegalArgumentException if an argument matches no guest, or is a name that several
+   *     guests share
    */
   public static SortedSet<Integer> of(
       List<String> words, DesiredState desired, Collection<ObservedGuest> there) {

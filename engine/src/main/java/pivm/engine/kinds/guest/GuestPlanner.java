@@ -78,7 +78,10 @@ public final class GuestPlanner implements KindPlanner {
     GuestPlan with(CreationPlanner creation);
   }
 
-  /** Compares the guests in parallel. The comparison takes most of the planning time, and each guest can be compared independently. */
+  /**
+   * Compares the guests in parallel. The comparison takes most of the planning time, and each guest
+   * can be compared independently.
+   */
   private static List<GuestDraft> drafts(
       List<DesiredGuest> guests, Inventory inventory, PlanOptions options) {
     Stream<DesiredGuest> all =
@@ -88,7 +91,8 @@ public final class GuestPlanner implements KindPlanner {
 
   /**
    * Reports an unfinished re-creation if the guest's data disks are still attached to a keeper (a
-   * temporary guest). If the plan has steps for the guest, a safety rail blocks those steps instead.
+   * temporary guest). If the plan has steps for the guest, a safety rail blocks those steps
+   * instead.
    */
   private static GuestPlan checkKeeper(
       DesiredGuest guest, GuestPlan plan, @Nullable ObservedGuest keeper) {
@@ -263,9 +267,9 @@ public final class GuestPlanner implements KindPlanner {
 
   /**
    * Requests the current power state of every guest that the draft touches. The cluster's resource
-   * list can lag by up to two pvestatd update cycles, and a guest that was shut down from within its operating system
-   * leaves no task in the log. If the draft touches no guest, an outdated power state does no harm,
-   * and the next plan will see the current state.
+   * list can lag by up to two pvestatd update cycles, and a guest that was shut down from within
+   * its operating system leaves no task in the log. If the draft touches no guest, an outdated
+   * power state does no harm, and the next plan will see the current state.
    */
   @Override
   public PlanningNeeds needs(DesiredState desired, Inventory inventory, List<Step> draft) {
@@ -296,14 +300,18 @@ public final class GuestPlanner implements KindPlanner {
   }
 
   /**
-   * Proxmox applies pending changes when a guest stops. If a guest is listed as stopped but has pending changes, it must therefore have been started recently.
+   * Proxmox applies pending changes when a guest stops. If a guest is listed as stopped but has
+   * pending changes, it must therefore have been started recently.
    */
   private static boolean powerInDoubt(ObservedGuest guest) {
     return guest.power() == PowerState.UNKNOWN
         || (!guest.running() && guest.config() != null && !guest.config().pending().isEmpty());
   }
 
-  /** Lists the volumes on every storage of the nodes, since a leftover volume could be on any storage. */
+  /**
+   * Lists the volumes on every storage of the nodes, since a leftover volume could be on any
+   * storage.
+   */
   private static SortedMap<String, SortedSet<String>> volumes(
       Inventory inventory, Set<String> nodes) {
     var volumes = new TreeMap<String, SortedSet<String>>();

@@ -10,11 +10,12 @@ import pivm.engine.model.manifest.HighAvailability;
 import pivm.engine.model.plan.Obstacle;
 
 /**
- * Finds entries that conflict with High Availability, because they declare either a power state that HA would undo or a template that HA can't start. HA starts resources whose state is "started" and stops those that are
- * "stopped" or "disabled" (pve-ha-manager, src/PVE/HA/Manager.pm), so an entry with conflicting
- * power and HA states would show a difference in every plan. Proxmox refuses to start a template
- * (qemu-server, src/PVE/QemuServer.pm {@code vm_start_nolock}; pve-container,
- * src/PVE/API2/LXC/Status.pm), so HA would mark it as failed.
+ * Finds entries that conflict with High Availability, because they declare either a power state
+ * that HA would undo or a template that HA can't start. HA starts resources whose state is
+ * "started" and stops those that are "stopped" or "disabled" (pve-ha-manager,
+ * src/PVE/HA/Manager.pm), so an entry with conflicting power and HA states would show a difference
+ * in every plan. Proxmox refuses to start a template (qemu-server, src/PVE/QemuServer.pm {@code
+ * vm_start_nolock}; pve-container, src/PVE/API2/LXC/Status.pm), so HA would mark it as failed.
  */
 final class HaContradiction {
   private HaContradiction() {}

@@ -90,7 +90,8 @@ public record MannerSteps(RunManner manner, DesiredState declared, Inventory inv
   }
 
   /**
-   * Returns null if the guest won't be running after its steps, or if those steps already include a health check.
+   * Returns null if the guest won't be running after its steps, or if those steps already include a
+   * health check.
    */
   private @Nullable HealthOperation check(int vmid, List<Step> own) {
     ObservedGuest guest = inventory.guest(vmid);

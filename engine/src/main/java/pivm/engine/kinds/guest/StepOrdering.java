@@ -72,7 +72,10 @@ final class StepOrdering {
     return steps;
   }
 
-  /** If a node won't have enough memory to start guests until the plan has stopped other guests, the start steps wait for the stop steps. */
+  /**
+   * If a node won't have enough memory to start guests until the plan has stopped other guests, the
+   * start steps wait for the stop steps.
+   */
   private Map<String, SortedSet<String>> stopsThatFreeMemory(List<Step> steps) {
     Map<String, Long> claimed = new HashMap<>();
     Map<String, SortedSet<String>> freeing = new HashMap<>();

@@ -110,8 +110,8 @@ public final class GuestHealthChecks {
   }
 
   /**
-   * Uses the result of the last check. If PIVM was interrupted just as the time limit ran out, it can't conclude
-   * that the guest has failed.
+   * Uses the result of the last check. If PIVM was interrupted just as the time limit ran out, it
+   * can't conclude that the guest has failed.
    */
   private HealthDiagnosis after(int vmid, GuestHealth health, Instant since)
       throws InterruptedException {

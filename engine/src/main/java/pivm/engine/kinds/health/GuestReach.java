@@ -53,7 +53,8 @@ interface GuestReach {
   }
 
   /**
-   * Rejects addresses that belong to this machine. The address is reported by the guest itself, so it can't be trusted.
+   * Rejects addresses that belong to this machine. The address is reported by the guest itself, so
+   * it can't be trusted.
    */
   private static InetAddress guest(String address) throws IOException {
     InetAddress one = InetAddress.getByName(address);

@@ -14,7 +14,10 @@ record GuestReachFromNode(NodeShell nodes, String node) implements GuestReach {
   private static final Duration LONGEST = Duration.ofSeconds(20);
   private static final String ADDRESS = "[0-9A-Fa-f:.]{2,45}";
 
-  /** Rejects addresses that belong to the node. The address is reported by the guest itself, so it can't be trusted. */
+  /**
+   * Rejects addresses that belong to the node. The address is reported by the guest itself, so it
+   * can't be trusted.
+   */
   static final String SCRIPT =
       """
       case $(ip -o route get "$1" 2>/dev/null) in

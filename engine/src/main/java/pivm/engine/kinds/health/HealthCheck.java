@@ -27,8 +27,8 @@ public final class HealthCheck {
   private final Function<String, GuestReach> networks;
 
   /**
-   * @param nodes used to connect from the guest's node if PIVM has shell access to that node; otherwise
-   *     the connection is made from this machine
+   * @param nodes used to connect from the guest's node if PIVM has shell access to that node;
+   *     otherwise the connection is made from this machine
    */
   public HealthCheck(Proxmox proxmox, ContainerShell shell, TimeSource time, NodeShell nodes) {
     this(
@@ -101,7 +101,10 @@ public final class HealthCheck {
     }
   }
 
-  /** It is enough if one address responds, since the guest's other addresses may be on networks that this machine can't reach. */
+  /**
+   * It is enough if one address responds, since the guest's other addresses may be on networks that
+   * this machine can't reach.
+   */
   private void reach(ObservedGuest guest, GuestHealth health) throws IOException {
     SortedMap<Integer, List<String>> known = new AddressReader(proxmox).read(List.of(guest));
     IOException last = new IOException("it reports no address");

@@ -16,7 +16,8 @@ public final class ChecksumList {
   private static final Pattern GNU = Pattern.compile("\\\\?([0-9A-Fa-f]{32,128})[ \\t]+\\*?(.+)");
 
   /**
-   * {@code SHA256 (name) = HEX}, the format of BSD tools; OpenSSL omits the spaces. Only MD5, SHA-1 and SHA-2 are accepted, because other hash functions produce digests of the same lengths.
+   * {@code SHA256 (name) = HEX}, the format of BSD tools; OpenSSL omits the spaces. Only MD5, SHA-1
+   * and SHA-2 are accepted, because other hash functions produce digests of the same lengths.
    */
   private static final Pattern BSD =
       Pattern.compile(
@@ -44,7 +45,8 @@ public final class ChecksumList {
       Pattern.compile("(?i).*\\.(?:asc|sig|gpg|sign|pem|minisig|torrent|html?)");
 
   /**
-   * Maximum number of lists to download. A folder with images of many systems may have a separate list for each system.
+   * Maximum number of lists to download. A folder with images of many systems may have a separate
+   * list for each system.
    */
   private static final int LISTS = 8;
 
@@ -152,7 +154,10 @@ public final class ChecksumList {
     return name.replace(" ", "%20");
   }
 
-  /** Returns the length of the common prefix of two names. This is used to choose the checksum list that belongs to an image. */
+  /**
+   * Returns the length of the common prefix of two names. This is used to choose the checksum list
+   * that belongs to an image.
+   */
   private static int common(String one, String other) {
     int same = 0;
     while (same < Math.min(one.length(), other.length())

@@ -36,8 +36,8 @@ public enum Compression {
   }
 
   /**
-   * True if Proxmox can decompress the format during a download. Proxmox does this only for ISO images
-   * (pve-storage, src/PVE/Storage/Plugin.pm, src/PVE/API2/Storage/Status.pm).
+   * True if Proxmox can decompress the format during a download. Proxmox does this only for ISO
+   * images (pve-storage, src/PVE/Storage/Plugin.pm, src/PVE/API2/Storage/Status.pm).
    */
   public boolean byProxmox() {
     return this == GZ || this == ZST || this == BZ2;

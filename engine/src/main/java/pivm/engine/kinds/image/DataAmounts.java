@@ -6,7 +6,10 @@ import java.util.Locale;
 public final class DataAmounts {
   private static final String[] UNITS = {"bytes", "KiB", "MiB", "GiB", "TiB"};
 
-  /** Formats the amount with one decimal place, in the largest unit that gives a value of at least 1. */
+  /**
+   * Formats the amount with one decimal place, in the largest unit that gives a value of at least
+   * 1.
+   */
   public static String bytes(long bytes) {
     double amount = bytes;
     int unit = 0;

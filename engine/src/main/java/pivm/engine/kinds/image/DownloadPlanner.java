@@ -94,7 +94,8 @@ final class DownloadPlanner {
 
   /**
    * True if the Proxmox node can download the file itself. The URL must not contain secrets,
-   * because other users can read it in the task log. The size must be known, because a download of unknown length could fill up the node's disk.
+   * because other users can read it in the task log. The size must be known, because a download of
+   * unknown length could fill up the node's disk.
    */
   private boolean byNode() {
     boolean network =

@@ -156,7 +156,8 @@ final class ImageDraft {
   }
 
   /**
-   * Handles an entry whose source didn't respond. Stored files are kept, and missing files can't be downloaded.
+   * Handles an entry whose source didn't respond. Stored files are kept, and missing files can't be
+   * downloaded.
    */
   private void sourceUnavailable(ImagePlace place, ImageVersions entry, String reason) {
     DesiredImage image = entry.image();
@@ -323,7 +324,8 @@ final class ImageDraft {
   }
 
   /**
-   * Reports or deletes files that are no longer declared. If the manifest is empty, nothing is deleted.
+   * Reports or deletes files that are no longer declared. If the manifest is empty, nothing is
+   * deleted.
    */
   private void obsolete(ImagePlace place, PlaceFiles held) {
     for (PlaceFiles.Old old : held.old()) {

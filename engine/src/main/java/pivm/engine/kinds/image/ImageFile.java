@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param name as shown in the storage's listing
  * @param content {@code iso}, {@code vztmpl} or {@code import}
- * @param packed the compression format of the source file, which must be decompressed; container templates stay
- *     compressed
+ * @param packed the compression format of the source file, which must be decompressed; container
+ *     templates stay compressed
  */
 public record ImageFile(String name, String content, Compression packed) {
   private static final Pattern TEMPLATE = Pattern.compile(".+\\.tar(\\.(gz|xz|zst|bz2))?");
@@ -129,8 +129,8 @@ public record ImageFile(String name, String content, Compression packed) {
   }
 
   /**
-   * True if the name is short enough to leave room for the temporary suffix that a node appends during a
-   * download.
+   * True if the name is short enough to leave room for the temporary suffix that a node appends
+   * during a download.
    */
   public boolean nodeCanName() {
     return name.length() + WHILE_DOWNLOADING <= LONGEST;

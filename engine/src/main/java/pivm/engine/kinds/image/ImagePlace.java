@@ -5,7 +5,8 @@ import java.util.Comparator;
 /**
  * A storage for images, as seen from a node.
  *
- * @param node the node used to access the storage; for a shared storage, any node on which it is available
+ * @param node the node used to access the storage; for a shared storage, any node on which it is
+ *     available
  * @param shared true if all nodes see the same files
  */
 public record ImagePlace(String storage, String node, boolean shared)

@@ -107,7 +107,11 @@ public record ImagePlaces(
                 + String.join(", ", inventory.nodes().keySet()));
       } else if (!storage.onNode(node)) {
         problems.add(
-            "storage " + storage.id() + " is not available on node " + node + "; choose another node or storage");
+            "storage "
+                + storage.id()
+                + " is not available on node "
+                + node
+                + "; choose another node or storage");
       } else if (!inventory.online(node)) {
         unknown.add(UnreadPart.offline("node " + node, "it is offline"));
       } else if (!reachable(storage, node, inventory)) {

@@ -12,7 +12,10 @@ import pivm.engine.model.manifest.Setting;
 import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.model.plan.VolumeText;
 
-/** Finds the guests that use a stored file, according to either their current configuration or their manifest entries. */
+/**
+ * Finds the guests that use a stored file, according to either their current configuration or their
+ * manifest entries.
+ */
 final class ImageUses {
   private final DesiredState desired;
   private final ImageObservation.@Nullable Uses seen;
@@ -35,7 +38,10 @@ final class ImageUses {
             .toList();
   }
 
-  /** Returns the guests and manifest entries that use the file, as text; empty if the file is unused. */
+  /**
+   * Returns the guests and manifest entries that use the file, as text; empty if the file is
+   * unused.
+   */
   List<String> of(ImagePlace place, String volume) {
     var users = new TreeSet<>(guests(place, volume));
     for (DesiredGuest guest : desired.guests()) {
@@ -80,7 +86,10 @@ final class ImageUses {
             setting instanceof Setting.Value(String text) && VolumeText.names(text, volume));
   }
 
-  /** Returns the reason why PIVM can't tell which guests use a file; null if all guests were checked. */
+  /**
+   * Returns the reason why PIVM can't tell which guests use a file; null if all guests were
+   * checked.
+   */
   @Nullable String unread() {
     if (seen == null) {
       return "PIVM didn't check whether it is in use";

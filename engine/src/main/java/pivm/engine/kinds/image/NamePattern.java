@@ -42,8 +42,8 @@ public final class NamePattern {
   }
 
   /**
-   * Extracts the version from a matching name. Uses the group {@code version} if it exists,
-   * and otherwise the first group. If the pattern has no groups, the version is guessed.
+   * Extracts the version from a matching name. Uses the group {@code version} if it exists, and
+   * otherwise the first group. If the pattern has no groups, the version is guessed.
    */
   public String version(String name) {
     Matcher matcher = matcher(name);

@@ -56,8 +56,8 @@ final class PlaceFiles {
   /**
    * Registers the file that an entry requires.
    *
-   * @return the source URL of another entry that would store a different file under the same name; null if
-   *     there is no conflict
+   * @return the source URL of another entry that would store a different file under the same name;
+   *     null if there is no conflict
    */
   @Nullable String claim(ImageVersions entry, String volume, String address) {
     Claim earlier = claims.putIfAbsent(volume, new Claim(entry, address));

@@ -9,7 +9,9 @@ import pivm.engine.model.inventory.TextDigest;
 public final class WebAddresses {
   private static final Pattern USER = Pattern.compile("(?i)^(https?://)[^/?#]*@");
 
-  /** Removes the user name, password and query string from a URL, since they may contain secrets. */
+  /**
+   * Removes the user name, password and query string from a URL, since they may contain secrets.
+   */
   public static String shown(String address) {
     String shown = USER.matcher(address).replaceFirst("$1");
     int query = shown.indexOf('?');

@@ -115,7 +115,8 @@ public final class WebListing {
   }
 
   /**
-   * Returns the URLs of the collapsed sections of a GitHub page, newest first. GitHub only loads these sections when a user expands them.
+   * Returns the URLs of the collapsed sections of a GitHub page, newest first. GitHub only loads
+   * these sections when a user expands them.
    */
   public static List<URI> folded(String html, URI page) {
     return links(html, page).stream()

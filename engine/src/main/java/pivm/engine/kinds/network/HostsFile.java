@@ -66,7 +66,9 @@ public record HostsFile(String text, String digest) {
     return names.isEmpty() ? null : String.join(" ", names);
   }
 
-  /** Returns the host names listed for an address, in the order in which they appear in the file. */
+  /**
+   * Returns the host names listed for an address, in the order in which they appear in the file.
+   */
   List<String> names(String address) {
     return text.lines()
         .filter(line -> address.equals(address(line)))

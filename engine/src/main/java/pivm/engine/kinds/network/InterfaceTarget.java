@@ -105,7 +105,8 @@ final class InterfaceTarget {
   }
 
   /**
-   * Refuses changes that would lose settings. The API can only configure an interface with a static address or with no address, and drops the IPv6 options of an interface that has no IPv6 address
+   * Refuses changes that would lose settings. The API can only configure an interface with a static
+   * address or with no address, and drops the IPv6 options of an interface that has no IPv6 address
    * (pve-manager, PVE/API2/Network.pm, update_network).
    */
   private static @Nullable String lost(NetworkInterface now, NetworkInterface target) {

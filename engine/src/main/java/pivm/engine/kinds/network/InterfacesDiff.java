@@ -77,7 +77,10 @@ public final class InterfacesDiff {
     return lines;
   }
 
-  /** Returns the text that the interfaces file contains for a setting; empty if the setting isn't written to the file. */
+  /**
+   * Returns the text that the interfaces file contains for a setting; empty if the setting isn't
+   * written to the file.
+   */
   private static String text(NetworkInterface one, String key) {
     String value = one.setting(key);
     boolean bridge = one.type().equals("bridge");

@@ -14,7 +14,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Predicts what the interfaces will look like after Proxmox has written them. Proxmox rewrites the whole file on every change, and may add or drop settings of other interfaces (pve-common,
+ * Predicts what the interfaces will look like after Proxmox has written them. Proxmox rewrites the
+ * whole file on every change, and may add or drop settings of other interfaces (pve-common,
  * src/PVE/Network/Interfaces.pm, __write_etc_network_interfaces).
  */
 final class InterfacesRewrite {
@@ -67,7 +68,10 @@ final class InterfacesRewrite {
     change(bond.name(), idle);
   }
 
-  /** Proxmox derives a VLAN's tag and parent device from its name, and also reports them as settings. */
+  /**
+   * Proxmox derives a VLAN's tag and parent device from its name, and also reports them as
+   * settings.
+   */
   private void vlan(NetworkInterface vlan) {
     Matcher numbered = NUMBERED.matcher(vlan.name());
     Matcher plain = PLAIN.matcher(vlan.name());
@@ -80,8 +84,9 @@ final class InterfacesRewrite {
   }
 
   /**
-   * Assigns ports to the Open vSwitch bridge that lists them. Depending on the packages installed on the node, the ports are brought up by either an {@code auto} line or an {@code allow-BRIDGE} line. Proxmox only reports {@code auto} as
-   * a setting, although both have the same effect.
+   * Assigns ports to the Open vSwitch bridge that lists them. Depending on the packages installed
+   * on the node, the ports are brought up by either an {@code auto} line or an {@code allow-BRIDGE}
+   * line. Proxmox only reports {@code auto} as a setting, although both have the same effect.
    */
   private void openVSwitch() {
     Map<String, String> masters = new HashMap<>();

@@ -164,7 +164,10 @@ final class NetworkChecks {
     } else if (reachesCard(before, had.name(), new HashSet<>())
         && !reachesCard(after, has.name(), new HashSet<>())) {
       problems.add(
-          subject + ", and " + has.name() + " would not be connected to a network card; add a card to it");
+          subject
+              + ", and "
+              + has.name()
+              + " would not be connected to a network card; add a card to it");
     } else {
       sameNetwork(address, had, has);
     }

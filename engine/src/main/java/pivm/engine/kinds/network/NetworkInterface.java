@@ -99,7 +99,10 @@ public record NetworkInterface(
         altnames);
   }
 
-  /** Drops the list of allowed VLANs if it has no effect. This is the case if the bridge is not VLAN-aware, or if the list allows all VLANs, which is the default. */
+  /**
+   * Drops the list of allowed VLANs if it has no effect. This is the case if the bridge is not
+   * VLAN-aware, or if the list allows all VLANs, which is the default.
+   */
   private NetworkInterface normalized() {
     boolean aware = settings.containsKey("bridge_vlan_aware");
     String vids = settings.get("bridge_vids");

@@ -81,7 +81,8 @@ public final class NetworkPlanner implements KindPlanner {
   }
 
   /**
-   * True if the node's interfaces differ from their declaration, which means that an apply would change them.
+   * True if the node's interfaces differ from their declaration, which means that an apply would
+   * change them.
    */
   public static boolean applies(
       String node, DesiredNetwork.OfNode declared, ObservedNetwork observed) {

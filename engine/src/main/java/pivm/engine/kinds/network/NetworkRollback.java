@@ -11,8 +11,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes a node revert a network change by itself if the change is not confirmed in time. To do this, PIVM installs a shell script, a timer and a service on the node. Systemd runs the service when the time limit expires and at boot,
- * so the rollback works without PIVM.
+ * Makes a node revert a network change by itself if the change is not confirmed in time. To do
+ * this, PIVM installs a shell script, a timer and a service on the node. Systemd runs the service
+ * when the time limit expires and at boot, so the rollback works without PIVM.
  */
 public final class NetworkRollback {
   /** Default time limit for the confirmation, in seconds. */
@@ -21,7 +22,10 @@ public final class NetworkRollback {
   /** The minimum time limit, which leaves enough time for the reload. */
   public static final int LEAST_SECONDS = 10;
 
-  /** The maximum time limit on nodes with active HA services. Such nodes are fenced after 60 seconds without quorum. */
+  /**
+   * The maximum time limit on nodes with active HA services. Such nodes are fenced after 60 seconds
+   * without quorum.
+   */
   public static final int MOST_WITH_HA = 40;
 
   private static final String FOLDER = "/var/lib/pivm/network-back";
@@ -64,7 +68,10 @@ public final class NetworkRollback {
         + "/back.sh \"$@\"";
   }
 
-  /** Returns the command that runs any subcommand other than {@code arm}. The command reads the script from standard input. */
+  /**
+   * Returns the command that runs any subcommand other than {@code arm}. The command reads the
+   * script from standard input.
+   */
   public static List<String> command(String... words) {
     var command = new java.util.ArrayList<>(List.of("sh", "-s", "--"));
     command.addAll(List.of(words));

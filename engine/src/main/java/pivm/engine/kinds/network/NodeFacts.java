@@ -10,7 +10,8 @@ import java.util.TreeSet;
 /**
  * Additional facts about a node that are needed to check a network change.
  *
- * @param needed addresses that must be kept, each with the reason, such as {@code PIVM connects to it}
+ * @param needed addresses that must be kept, each with the reason, such as {@code PIVM connects to
+ *     it}
  * @param links addresses used by corosync
  * @param guests by bridge, the node's guests connected to it: {@code vm 101 web}
  * @param tagged by bridge, the guests that use a VLAN tag

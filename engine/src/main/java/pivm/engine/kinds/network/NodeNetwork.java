@@ -11,7 +11,8 @@ import pivm.proxmox.Proxmox;
 import pivm.proxmox.json.Json;
 
 /**
- * A node's network configuration in Proxmox. If {@link #pending} is set, this record holds the pending interfaces rather than the active ones, because Proxmox's API never returns both.
+ * A node's network configuration in Proxmox. If {@link #pending} is set, this record holds the
+ * pending interfaces rather than the active ones, because Proxmox's API never returns both.
  *
  * @param interfaces by name
  * @param listed the interfaces as returned by Proxmox

@@ -29,7 +29,8 @@ import pivm.proxmox.ApiCall;
  * @param interfaces calls that write the interfaces as pending changes, in order; empty if nothing
  *     differs
  * @param others calls for DNS and the hosts file, which take effect immediately
- * @param bridges bridges that would be removed, or would no longer carry networks that their guests use
+ * @param bridges bridges that would be removed, or would no longer carry networks that their guests
+ *     use
  * @param obstacles reasons not to apply the changes; there are no calls in this case
  */
 record NodePlan(

@@ -7,7 +7,8 @@ import pivm.engine.rails.review.HostPreflight;
 /**
  * The observed network of one node.
  *
- * @param network the configuration; if {@code ours} is set, this is the configuration without PIVM's pending changes
+ * @param network the configuration; if {@code ours} is set, this is the configuration without
+ *     PIVM's pending changes
  * @param foreign Proxmox's diff of pending changes made by others; null if nothing is pending
  * @param ours Proxmox's diff of pending changes made earlier by PIVM; null if nothing is pending
  * @param dns null if not read
@@ -43,7 +44,10 @@ public record ObservedNetwork(
     return preflight == null ? List.of() : preflight.lines();
   }
 
-  /** Returns the preflight lines whose content can change at any time, without anyone changing the configuration. */
+  /**
+   * Returns the preflight lines whose content can change at any time, without anyone changing the
+   * configuration.
+   */
   List<String> momentaryLines() {
     return preflight == null ? List.of() : preflight.momentary();
   }

@@ -12,7 +12,10 @@ import org.jspecify.annotations.Nullable;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.config.Subnet;
 
-/** Predicts the pending network configuration after a series of API calls, so that PIVM can distinguish its own changes from other people's. */
+/**
+ * Predicts the pending network configuration after a series of API calls, so that PIVM can
+ * distinguish its own changes from other people's.
+ */
 public final class StagedState {
   private static final Pattern ADDRESS = Pattern.compile("-\\s*address\\s+(\\S+)\\s*");
 
@@ -62,7 +65,8 @@ public final class StagedState {
   }
 
   /**
-   * Finds addresses that Proxmox would drop from the file because its API only supports one address per address family on each interface (pve-common, src/PVE/Network/Interfaces.pm).
+   * Finds addresses that Proxmox would drop from the file because its API only supports one address
+   * per address family on each interface (pve-common, src/PVE/Network/Interfaces.pm).
    */
   public static List<String> lostAddresses(String diff, NodeNetwork before) {
     Set<String> known = new HashSet<>();

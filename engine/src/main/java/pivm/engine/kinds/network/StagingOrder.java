@@ -80,8 +80,8 @@ final class StagingOrder {
   }
 
   /**
-   * Removes the settings of one interface that prevent other interfaces from being written; returns false if there is
-   * nothing left to remove.
+   * Removes the settings of one interface that prevent other interfaces from being written; returns
+   * false if there is nothing left to remove.
    */
   private boolean release(List<String> open) {
     for (String name : open) {
@@ -158,7 +158,10 @@ final class StagingOrder {
     return gone.isEmpty() ? call : call.with("delete", String.join(",", gone));
   }
 
-  /** True if the VLAN's name already contains this setting, in which case the setting isn't stored separately. */
+  /**
+   * True if the VLAN's name already contains this setting, in which case the setting isn't stored
+   * separately.
+   */
   private static boolean byName(NetworkInterface to, String key) {
     boolean vlan = key.equals("vlan-id") || key.equals("vlan-raw-device");
     return (vlan && to.name().matches("\\S+\\.\\d+"))

@@ -15,7 +15,10 @@ record CephDaemons(Proxmox proxmox, String node) {
     return osds(node);
   }
 
-  /** Returns the OSDs of the given host. The query is sent to this record's node, which may be a different one. */
+  /**
+   * Returns the OSDs of the given host. The query is sent to this record's node, which may be a
+   * different one.
+   */
   List<Json.Obj> osds(String host) {
     List<Json.Obj> found = new ArrayList<>();
     try {

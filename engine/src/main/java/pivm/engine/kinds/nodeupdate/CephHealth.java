@@ -15,7 +15,8 @@ import pivm.proxmox.json.Json;
 
 /**
  * Checks if Ceph can tolerate the restart of a node, based on the states of its placement groups
- * and on certain health checks. Ceph's overall health status can't be used for this, because it shows a warning whenever {@code noout} is set, and administrators set that flag before a restart.
+ * and on certain health checks. Ceph's overall health status can't be used for this, because it
+ * shows a warning whenever {@code noout} is set, and administrators set that flag before a restart.
  */
 public final class CephHealth {
   /** The states that a placement group can be in while it has all its replicas. */

@@ -61,7 +61,8 @@ record CephNode(NodeUpdate node) {
 
   /**
    * Unsets {@code noout} if PIVM has set it for this node. The flag applies to the whole cluster,
-   * so if another node with OSDs is out of service, the flag stays set until that node is back in service.
+   * so if another node with OSDs is out of service, the flag stays set until that node is back in
+   * service.
    */
   void allowRebalancing(DrainRecord record) {
     if (!record.read().flag(DrainRecord.NOOUT)) {

@@ -20,7 +20,10 @@ import pivm.proxmox.Proxmox;
 public record DrainEstimate(Duration takes, String basis) {
   static final DrainEstimate NONE = new DrainEstimate(Duration.ZERO, "");
 
-  /** The assumed speed of copying between nodes, in bytes per second. This corresponds to a 1 Gbit/s network. */
+  /**
+   * The assumed speed of copying between nodes, in bytes per second. This corresponds to a 1 Gbit/s
+   * network.
+   */
   private static final long SPEED = 110L << 20;
 
   /** The assumed time to stop or start a guest, or to set up and finish a migration. */

@@ -12,7 +12,8 @@ import java.util.stream.Collectors;
 import pivm.proxmox.json.Json;
 
 /**
- * The changes that were made to empty a node, and that must be reverted. Each change is recorded before it is made.
+ * The changes that were made to empty a node, and that must be reverted. Each change is recorded
+ * before it is made.
  */
 record DrainRecord(Supplier<Json.Obj> reader, Consumer<UnaryOperator<Json.Builder>> writer) {
   /** Flag: PIVM has turned on HA's maintenance mode. */
@@ -28,7 +29,10 @@ record DrainRecord(Supplier<Json.Obj> reader, Consumer<UnaryOperator<Json.Builde
   /** Guests whose "Start at boot" option was disabled. */
   static final String AUTOSTART = "autostart";
 
-  /** The node's total memory, and the memory that was allocated to its guests before they were moved away, both in bytes. */
+  /**
+   * The node's total memory, and the memory that was allocated to its guests before they were moved
+   * away, both in bytes.
+   */
   static final String MEMORY = "memory";
 
   static final String ALLOCATED = "allocated";

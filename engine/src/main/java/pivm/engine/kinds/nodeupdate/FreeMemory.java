@@ -24,8 +24,9 @@ import pivm.engine.run.work.WorkContext;
 import pivm.proxmox.json.Json;
 
 /**
- * Reserves memory on other nodes for guests that are about to be migrated, without exceeding the memory rail's limit. A
- * reservation is held until the guest's memory shows up in the target node's statistics, so that parallel migrations don't count on the same free memory.
+ * Reserves memory on other nodes for guests that are about to be migrated, without exceeding the
+ * memory rail's limit. A reservation is held until the guest's memory shows up in the target node's
+ * statistics, so that parallel migrations don't count on the same free memory.
  */
 final class FreeMemory {
   private final RailPolicy policy;
@@ -152,8 +153,9 @@ final class FreeMemory {
   }
 
   /**
-   * True if bringing back all recorded guests wouldn't allocate more of the node's memory than was allocated before. In that
-   * case the guests are moved back even if the node was above the memory rail's limit.
+   * True if bringing back all recorded guests wouldn't allocate more of the node's memory than was
+   * allocated before. In that case the guests are moved back even if the node was above the memory
+   * rail's limit.
    */
   boolean fitsAsBefore(String node, Json.Obj record, WorkContext context) {
     SortedSet<Integer> vmids = DrainRecord.away(record);

@@ -96,7 +96,8 @@ final class GuestMoves {
   }
 
   /**
-   * Waits until a guest is unlocked. For example, a migration started by an interrupted run may still hold the lock.
+   * Waits until a guest is unlocked. For example, a migration started by an interrupted run may
+   * still hold the lock.
    *
    * @return its current state, which may still be locked; null if it is gone
    */
@@ -118,8 +119,8 @@ final class GuestMoves {
   }
 
   /**
-   * Waits until the guest reaches a state. For HA guests, the task only sends a request to HA,
-   * and HA carries out the request in one of its next cycles.
+   * Waits until the guest reaches a state. For HA guests, the task only sends a request to HA, and
+   * HA carries out the request in one of its next cycles.
    */
   private boolean await(Guest guest, Predicate<Guest> goal, String words) {
     Duration patience = guest.ha() ? STUCK : DELAYED;
@@ -165,7 +166,8 @@ final class GuestMoves {
   }
 
   /**
-   * Waits for a shutdown that an interrupted run has started. Otherwise, PIVM would treat the guest as running although it is about to stop.
+   * Waits for a shutdown that an interrupted run has started. Otherwise, PIVM would treat the guest
+   * as running although it is about to stop.
    */
   void awaitShutdown(Guest guest) {
     ApiCall tasks =
@@ -239,7 +241,10 @@ final class GuestMoves {
     return tried(() -> node.task(call));
   }
 
-  /** If the connection is lost, the call may or may not have been carried out, so the step must end without a definite result. */
+  /**
+   * If the connection is lost, the call may or may not have been carried out, so the step must end
+   * without a definite result.
+   */
   private static TaskEnd tried(Supplier<TaskEnd> task) {
     try {
       return task.get();

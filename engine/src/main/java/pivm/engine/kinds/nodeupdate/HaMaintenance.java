@@ -31,7 +31,10 @@ record HaMaintenance(NodeUpdate node, DrainRecord record) {
   /** If no migration starts for this long, HA has finished moving guests back. */
   private static final Duration SETTLED = Duration.ofSeconds(60);
 
-  /** True if HA manages any guest. If it doesn't, no HA manager is running, so maintenance mode can't be turned on or off. */
+  /**
+   * True if HA manages any guest. If it doesn't, no HA manager is running, so maintenance mode
+   * can't be turned on or off.
+   */
   boolean inUse() {
     return services().anyMatch(one -> !"ignored".equals(one.text("state")));
   }

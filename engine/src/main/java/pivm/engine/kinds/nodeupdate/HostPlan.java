@@ -49,7 +49,8 @@ final class HostPlan {
   /**
    * The observed state of the cluster.
    *
-   * @param inventory includes the configuration of running guests if those guests are going to be migrated
+   * @param inventory includes the configuration of running guests if those guests are going to be
+   *     migrated
    * @param told the nodes' system information, by node
    * @param evacuations by node; empty if guests are not migrated
    * @param restarted nodes that have already restarted, and only need their guests moved back
@@ -191,7 +192,8 @@ final class HostPlan {
     space(node, "/boot", facts.freeBootMib(), manifest.minFreeMib() / 4);
     if (facts.removes().contains("proxmox-ve") && !manifest.securityOnly()) {
       obstacle(
-          node, "the upgrade would remove proxmox-ve; the node's package sources are wrong or incomplete");
+          node,
+          "the upgrade would remove proxmox-ve; the node's package sources are wrong or incomplete");
     }
     facts
         .essential()

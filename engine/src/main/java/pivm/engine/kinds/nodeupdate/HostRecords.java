@@ -50,7 +50,10 @@ final class HostRecords {
     node(node, form -> form.put(RESTARTED, "").put(FAILED, Json.array(List.of())));
   }
 
-  /** Returns the nodes whose drain still has to be reverted, because they are in HA maintenance mode or their guests were migrated or shut down. */
+  /**
+   * Returns the nodes whose drain still has to be reverted, because they are in HA maintenance mode
+   * or their guests were migrated or shut down.
+   */
   List<String> drained() {
     List<String> drained = new ArrayList<>();
     nodes()

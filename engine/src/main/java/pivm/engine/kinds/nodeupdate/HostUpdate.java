@@ -91,14 +91,20 @@ public final class HostUpdate {
         () -> new DrainSettings(room, declared.get(), parallel));
   }
 
-  /** Returns the nodes that an interrupted run hasn't updated yet, and the nodes with changes that must still be reverted. */
+  /**
+   * Returns the nodes that an interrupted run hasn't updated yet, and the nodes with changes that
+   * must still be reverted.
+   */
   public List<String> open() {
     var open = new TreeSet<>(records.open());
     open.addAll(records.drained());
     return List.copyOf(open);
   }
 
-  /** Returns the nodes whose update is unfinished, each with the changes to revert. A node's text is empty if the update hasn't changed anything on it yet. */
+  /**
+   * Returns the nodes whose update is unfinished, each with the changes to revert. A node's text is
+   * empty if the update hasn't changed anything on it yet.
+   */
   public SortedMap<String, String> unfinished() {
     var unfinished = new TreeMap<String, String>();
     records.open().forEach(node -> unfinished.put(node, ""));
@@ -122,7 +128,8 @@ public final class HostUpdate {
    * Updates the package lists and asks the nodes for available upgrades.
    *
    * @param named nodes named on the command line; empty for every node
-   * @param goesOn true to resume an interrupted run. If a node has restarted in the meantime, PIVM only brings its guests back
+   * @param goesOn true to resume an interrupted run. If a node has restarted in the meantime, PIVM
+   *     only brings its guests back
    * @param policy limits the memory used by guests on other nodes
    * @throws InterruptedException if the thread is interrupted
    */
@@ -209,8 +216,9 @@ public final class HostUpdate {
   }
 
   /**
-   * If a node is going to be restarted, reads the complete configuration of the running guests. The plan can
-   * then show whether the guests can be migrated, and which pending changes would be applied if the guests were stopped.
+   * If a node is going to be restarted, reads the complete configuration of the running guests. The
+   * plan can then show whether the guests can be migrated, and which pending changes would be
+   * applied if the guests were stopped.
    */
   private static Inventory inventory(Observer observer, HostUpdates manifest) {
     Inventory seen = observer.observe(ObservationRequest.of(new TreeSet<>()));
@@ -243,7 +251,10 @@ public final class HostUpdate {
     }
   }
 
-  /** The node that PIVM runs on is updated last, so that all other nodes are finished before it restarts. */
+  /**
+   * The node that PIVM runs on is updated last, so that all other nodes are finished before it
+   * restarts.
+   */
   private List<String> order(List<String> nodes) {
     List<String> order = new ArrayList<>(new TreeSet<>(nodes));
     if (local != null && order.remove(local)) {

@@ -303,7 +303,8 @@ final class HostWorker implements OperationWorker {
         case HostOperation.Upgrade upgrade -> upgraded(node, upgrade, cutOff);
         case HostOperation.Drain _ ->
             new CallSettlement.NotDone(
-                "PIVM recorded which guests it moved or shut down; to bring the guests back: " + AGAIN);
+                "PIVM recorded which guests it moved or shut down; to bring the guests back: "
+                    + AGAIN);
         case HostOperation.Reboot reboot -> rebooted(node, reboot, cutOff);
         case HostOperation.Undrain _ -> new CallSettlement.NotDone("to resume: " + AGAIN);
       };

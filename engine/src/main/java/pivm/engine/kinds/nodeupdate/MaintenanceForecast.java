@@ -18,7 +18,8 @@ import pivm.engine.rails.move.Evacuation.Way;
  * plan.
  *
  * @param out null if the node is in service
- * @param guests when the node is brought back, these are the guests that move back, start again or stay on other nodes
+ * @param guests when the node is brought back, these are the guests that move back, start again or
+ *     stay on other nodes
  * @param risks the reasons why the node should stay on even after the plan has run
  * @param remarks further effects, which are also notes of the plan
  */

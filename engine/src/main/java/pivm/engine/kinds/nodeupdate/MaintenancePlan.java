@@ -21,7 +21,10 @@ import pivm.engine.rails.move.Evacuation;
 import pivm.engine.rails.move.Evacuation.Fate;
 import pivm.engine.rails.move.Evacuation.Way;
 
-/** Builds a single-step plan from the decisions about what happens to each guest on a node. Free of side effects. */
+/**
+ * Builds a single-step plan from the decisions about what happens to each guest on a node. Free of
+ * side effects.
+ */
 final class MaintenancePlan {
   private final Inventory inventory;
   private final Evacuation guests;

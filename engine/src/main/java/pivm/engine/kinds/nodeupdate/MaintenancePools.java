@@ -68,7 +68,10 @@ record MaintenancePools(Proxmox proxmox) {
     }
   }
 
-  /** Returns a node's record. The node counts as out of service as soon as the record is first written. */
+  /**
+   * Returns a node's record. The node counts as out of service as soon as the record is first
+   * written.
+   */
   DrainRecord of(String node) {
     return new DrainRecord(
         () -> all().getOrDefault(node, Json.object().build()),
@@ -86,7 +89,8 @@ record MaintenancePools(Proxmox proxmox) {
   }
 
   /**
-   * Removes guests that are returning to their node from the records of any nodes that went out of service later. Those nodes only hosted the guests temporarily, so ending their maintenance must
+   * Removes guests that are returning to their node from the records of any nodes that went out of
+   * service later. Those nodes only hosted the guests temporarily, so ending their maintenance must
    * not move or start the guests.
    */
   void reclaim(String node, Collection<Integer> guests) {

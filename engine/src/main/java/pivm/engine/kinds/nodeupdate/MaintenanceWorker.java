@@ -22,7 +22,10 @@ import pivm.proxmox.json.Json;
  * interruption.
  */
 final class MaintenanceWorker implements OperationWorker {
-  /** Only a migration that is still copying data can take this long; all other operations have shorter time limits. */
+  /**
+   * Only a migration that is still copying data can take this long; all other operations have
+   * shorter time limits.
+   */
   private static final Duration LIMIT = Duration.ofHours(24);
 
   private final NodeShell shell;

@@ -20,7 +20,8 @@ final class MigrationQueue {
   private static final Duration PAUSE = Duration.ofSeconds(2);
 
   /**
-   * The time it takes for a migration to show up in the statistics of all nodes (two update cycles).
+   * The time it takes for a migration to show up in the statistics of all nodes (two update
+   * cycles).
    */
   private static final Duration SETTLING = Duration.ofSeconds(20);
 
@@ -68,7 +69,9 @@ final class MigrationQueue {
   /**
    * Migrates some guests, and waits for them.
    *
-   * <p>During a migration, a guest's memory is briefly counted twice: once as a reservation, and once as used memory on its new node. If there seems to be no room for a guest, its migration is therefore retried later.
+   * <p>During a migration, a guest's memory is briefly counted twice: once as a reservation, and
+   * once as used memory on its new node. If there seems to be no room for a guest, its migration is
+   * therefore retried later.
    *
    * @param persists true to continue with the other guests after a problem
    * @return the problems

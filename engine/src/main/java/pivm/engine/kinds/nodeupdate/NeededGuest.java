@@ -21,8 +21,8 @@ public record NeededGuest(WorkContext context, NodeShell shell) {
   private static final Duration PAUSE = Duration.ofSeconds(2);
 
   /**
-   * Returns the health checks to wait for; null if there are none. Checks that run a command inside the guest are
-   * left out, since they need separate approval.
+   * Returns the health checks to wait for; null if there are none. Checks that run a command inside
+   * the guest are left out, since they need separate approval.
    */
   public static @Nullable GuestHealth checks(@Nullable DesiredGuest entry) {
     GuestHealth health = entry == null ? null : entry.health();

@@ -91,8 +91,8 @@ final class NodeDrain {
 
   /**
    * Finds the guests that must be shut down before any migration: those that HA would keep trying
-   * to move, and those that depend on a guest that will be stopped during the migrations. All other guests are shut
-   * down later, to keep their downtime short.
+   * to move, and those that depend on a guest that will be stopped during the migrations. All other
+   * guests are shut down later, to keep their downtime short.
    */
   private Set<Integer> shutDownEarly(Terms terms) {
     var early = new TreeSet<Integer>();

@@ -185,7 +185,9 @@ public record NodeMaintenance(
     return all;
   }
 
-  /** Returns the guests that must not be restarted or shut down at the moment, each with the reason. */
+  /**
+   * Returns the guests that must not be restarted or shut down at the moment, each with the reason.
+   */
   private Map<Integer, String> bound(Terms terms, Inventory inventory) {
     var bound = new TreeMap<Integer, String>();
     for (ObservedGuest guest : inventory.guests().values()) {
@@ -223,7 +225,10 @@ public record NodeMaintenance(
     }
   }
 
-  /** Ceph only considers which nodes are up right now, so it doesn't know that another node is about to be switched off. */
+  /**
+   * Ceph only considers which nodes are up right now, so it doesn't know that another node is about
+   * to be switched off.
+   */
   private boolean hasOsds(String node, Inventory inventory, MaintenancePlan plan) {
     var daemons = new CephDaemons(proxmox, node);
     try {
@@ -233,7 +238,8 @@ public record NodeMaintenance(
       for (String other : inventory.cluster().outOfService()) {
         if (!other.equals(node) && !daemons.osds(other).isEmpty()) {
           plan.obstacle(
-              other + " is out of service too, and both nodes store Ceph data; bring that node back first");
+              other
+                  + " is out of service too, and both nodes store Ceph data; bring that node back first");
         }
       }
       return true;

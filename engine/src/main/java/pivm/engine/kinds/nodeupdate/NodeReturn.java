@@ -118,7 +118,10 @@ final class NodeReturn {
     return room.home(guest.vmid(), node.name(), checked, node.context());
   }
 
-  /** Removes guests from the record, keeping only those that a later attempt still has to bring back. */
+  /**
+   * Removes guests from the record, keeping only those that a later attempt still has to bring
+   * back.
+   */
   private void forget(SortedSet<Integer> away) {
     if (problems.isEmpty()) {
       record.change(form ->

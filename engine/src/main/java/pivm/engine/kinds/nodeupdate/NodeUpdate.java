@@ -67,7 +67,8 @@ final class NodeUpdate {
   }
 
   /**
-   * Runs a subcommand of the upgrade script. It can be retried safely, because the script is idempotent.
+   * Runs a subcommand of the upgrade script. It can be retried safely, because the script is
+   * idempotent.
    */
   String patch(String... words) throws IOException, InterruptedException {
     return repeated(() -> script.other(node, LIMIT, GuestScript.TEXT, GuestScript.NAME, words));
@@ -171,8 +172,8 @@ final class NodeUpdate {
   }
 
   /**
-   * Returns the guests on the node, excluding templates. The power states come from the node itself, since
-   * the cluster's resource list can be up to ten seconds old.
+   * Returns the guests on the node, excluding templates. The power states come from the node
+   * itself, since the cluster's resource list can be up to ten seconds old.
    */
   List<Guest> present() {
     var states = new HashMap<Long, String>();

@@ -39,7 +39,10 @@ record SentMigration(Guest guest, String target, ApiCall call, FutureTask<Json> 
     return new SentMigration(guest, target, call, answer);
   }
 
-  /** Returns false if the task's state is unknown. That case is handled later, when PIVM waits for the task. */
+  /**
+   * Returns false if the task's state is unknown. That case is handled later, when PIVM waits for
+   * the task.
+   */
   boolean runs(Proxmox proxmox) {
     if (!answer.isDone()) {
       return true;

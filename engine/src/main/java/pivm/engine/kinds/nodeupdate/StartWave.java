@@ -9,7 +9,8 @@ import pivm.engine.kinds.nodeupdate.NodeUpdate.Guest;
 import pivm.engine.model.manifest.StartOrder;
 
 /**
- * A group of guests that don't depend on each other, and can therefore start or restart at the same time.
+ * A group of guests that don't depend on each other, and can therefore start or restart at the same
+ * time.
  *
  * @param moving guests that are migrated
  * @param starting guests that are started

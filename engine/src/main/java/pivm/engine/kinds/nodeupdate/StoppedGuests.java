@@ -25,7 +25,8 @@ final class StoppedGuests {
   }
 
   /**
-   * Describes the guests that would lose a device because of pending changes. The plan can't ask for approval guest by guest, so these guests block the plan until the user has restarted them.
+   * Describes the guests that would lose a device because of pending changes. The plan can't ask
+   * for approval guest by guest, so these guests block the plan until the user has restarted them.
    */
   List<String> losses() {
     List<String> losses = new ArrayList<>();

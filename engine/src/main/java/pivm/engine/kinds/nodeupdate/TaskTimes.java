@@ -23,7 +23,8 @@ public final class TaskTimes {
   public record Source(String node, String type) {}
 
   /**
-   * Returns the durations in seconds, by VMID. It doesn't matter who started a task. If a node doesn't respond, the forecast is just less accurate.
+   * Returns the durations in seconds, by VMID. It doesn't matter who started a task. If a node
+   * doesn't respond, the forecast is just less accurate.
    */
   public static Map<Integer, Long> read(Proxmox proxmox, Stream<Source> sources) {
     var seconds = new HashMap<Integer, Long>();

@@ -101,7 +101,8 @@ public record ClusterPower(
   }
 
   /**
-   * Returns the guests that a cluster shutdown is stopping or has stopped. They stay in this set until the cluster is started again.
+   * Returns the guests that a cluster shutdown is stopping or has stopped. They stay in this set
+   * until the cluster is started again.
    */
   public Set<Integer> stopped() {
     return ShutdownRecord.read(store).guests();

@@ -54,8 +54,8 @@ final class PowerPlan {
 
   /**
    * @param inventory includes the configs of the guests to shut down or start
-   * @param entryNode the node that answers PIVM's calls. All steps are assigned to this node, so that the
-   *     loss of another node doesn't end the run
+   * @param entryNode the node that answers PIVM's calls. All steps are assigned to this node, so
+   *     that the loss of another node doesn't end the run
    */
   PowerPlan(Inventory inventory, DesiredState entries, PowerTimes times, String entryNode) {
     this.inventory = inventory;
@@ -176,7 +176,10 @@ final class PowerPlan {
     }
   }
 
-  /** A node automatically starts guests that have {@code onboot} set, in the order given by their {@code startup} option. */
+  /**
+   * A node automatically starts guests that have {@code onboot} set, in the order given by their
+   * {@code startup} option.
+   */
   private void warnOfAutostart(List<ObservedGuest> running) {
     List<ObservedGuest> early =
         running.stream()
@@ -246,7 +249,10 @@ final class PowerPlan {
     }
   }
 
-  /** Returns the guests that the shutdown stopped and that either can be started now or have already been started. */
+  /**
+   * Returns the guests that the shutdown stopped and that either can be started now or have already
+   * been started.
+   */
   static List<ObservedGuest> recorded(ShutdownRecord record, Inventory inventory) {
     return inventory.guests().values().stream()
         .filter(guest -> record.guests().contains(guest.vmid()) && !guest.template())

@@ -64,7 +64,8 @@ record PowerWaves(List<List<ObservedGuest>> waves) {
   }
 
   /**
-   * Returns the total time for all guests, assuming that the slowest guests are processed first and that each guest begins as soon as a slot is free.
+   * Returns the total time for all guests, assuming that the slowest guests are processed first and
+   * that each guest begins as soon as a slot is free.
    */
   Duration duration(ToLongFunction<ObservedGuest> seconds) {
     long all = 0;

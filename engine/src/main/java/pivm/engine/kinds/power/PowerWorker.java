@@ -37,8 +37,8 @@ final class PowerWorker implements OperationWorker {
   private static final Duration HA = Duration.ofMinutes(2);
 
   /**
-   * This is long enough for four cycles of the HA manager. If the manager's node has failed, another node needs
-   * minutes to take over.
+   * This is long enough for four cycles of the HA manager. If the manager's node has failed,
+   * another node needs minutes to take over.
    */
   private static final Duration HA_IN_A_HURRY = Duration.ofSeconds(40);
 
@@ -129,7 +129,10 @@ final class PowerWorker implements OperationWorker {
         "nothing was shut down: " + problem + "; to cancel the request: pivm cluster start");
   }
 
-  /** This step never reports a failure, since too many failures would abort the run and leave the nodes powered on. */
+  /**
+   * This step never reports a failure, since too many failures would abort the run and leave the
+   * nodes powered on.
+   */
   private static WorkEnd shutDown(PowerOperation.GuestOff off, WorkContext context)
       throws InterruptedException {
     String name = off.type().manifestName() + " " + off.guest();
@@ -327,7 +330,8 @@ final class PowerWorker implements OperationWorker {
   @Override
   public CallSettlement settle(CutOff cutOff, WorkContext context) {
     return cutOff.marks().contains(TOLD)
-        ? new CallSettlement.Unclear("PIVM can't tell which nodes received the request to power off")
+        ? new CallSettlement.Unclear(
+            "PIVM can't tell which nodes received the request to power off")
         : new CallSettlement.NotDone(
             "the remaining steps will be carried out the next time the cluster is shut down or started");
   }

@@ -12,7 +12,9 @@ import pivm.engine.model.manifest.Setting;
 import pivm.proxmox.config.GuestConfig;
 
 /**
- * The tags and description that identify a rehearsal copy, even for a PIVM instance that has no record of it. These marks are passed as parameters of the restore, so every fully restored copy has them.
+ * The tags and description that identify a rehearsal copy, even for a PIVM instance that has no
+ * record of it. These marks are passed as parameters of the restore, so every fully restored copy
+ * has them.
  */
 final class CopyMark {
 
@@ -41,7 +43,10 @@ final class CopyMark {
             .startsWith(heading(guest.vmid()));
   }
 
-  /** Returns the reason why a guest must not be removed during the cleanup of copies; null if it may be removed. */
+  /**
+   * Returns the reason why a guest must not be removed during the cleanup of copies; null if it may
+   * be removed.
+   */
   static @Nullable String kept(ObservedGuest guest) {
     GuestConfig config = guest.config();
     if (config == null || !isOn(guest)) {
@@ -64,7 +69,10 @@ final class CopyMark {
         .toList();
   }
 
-  /** Returns the name prefix of a copy's bridges; null if the copy isn't connected to any rehearsal bridge. */
+  /**
+   * Returns the name prefix of a copy's bridges; null if the copy isn't connected to any rehearsal
+   * bridge.
+   */
   static @Nullable String bridges(GuestConfig config) {
     return config.values().entrySet().stream()
         .filter(one -> GuestCopy.isCard(one.getKey()))

@@ -12,7 +12,9 @@ import pivm.proxmox.command.NodeShell;
 import pivm.proxmox.config.PropertyString;
 
 /**
- * The network of one rehearsal. For each bridge and VLAN that the original guests use, the rehearsal gets its own bridge, which has no ports. The copies keep their addresses, and can reach each other but nothing else.
+ * The network of one rehearsal. For each bridge and VLAN that the original guests use, the
+ * rehearsal gets its own bridge, which has no ports. The copies keep their addresses, and can reach
+ * each other but nothing else.
  */
 final class CopyNetwork {
 
@@ -40,7 +42,8 @@ final class CopyNetwork {
   }
 
   /**
-   * Moves a network card to the rehearsal bridge that stands in for its original network. That bridge has no DHCP server, so the copy must not wait for one.
+   * Moves a network card to the rehearsal bridge that stands in for its original network. That
+   * bridge has no DHCP server, so the copy must not wait for one.
    */
   PropertyString isolated(PropertyString card) {
     String segment = card.get("bridge") + "." + card.get("tag");
@@ -56,7 +59,8 @@ final class CopyNetwork {
   }
 
   /**
-   * Creates the bridges to which the copies' network cards are assigned, since Proxmox refuses to connect a card to a bridge that doesn't exist. Fails if one of the bridges already exists.
+   * Creates the bridges to which the copies' network cards are assigned, since Proxmox refuses to
+   * connect a card to a bridge that doesn't exist. Fails if one of the bridges already exists.
    */
   void open() throws IOException, InterruptedException {
     for (String bridge : bridges.values()) {

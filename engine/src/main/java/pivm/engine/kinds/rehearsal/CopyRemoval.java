@@ -74,7 +74,11 @@ record CopyRemoval(WorkContext context, GuestUnlocker unlocker) {
     return kept == null ? remove(guest) : guest.subject() + " is left alone, because " + kept;
   }
 
-  /** Proxmox only writes a copy's tags and description at the end of a restore. If PIVM's restore was aborted and the guest is still locked, the guest is therefore treated as PIVM's copy, unless another task has used the VMID since then. */
+  /**
+   * Proxmox only writes a copy's tags and description at the end of a restore. If PIVM's restore
+   * was aborted and the guest is still locked, the guest is therefore treated as PIVM's copy,
+   * unless another task has used the VMID since then.
+   */
   private boolean isCutOff(ObservedGuest guest, Upid restore) {
     if (!"create".equals(guest.lock())
         || !restore.type().endsWith("restore")
@@ -100,8 +104,8 @@ record CopyRemoval(WorkContext context, GuestUnlocker unlocker) {
   }
 
   /**
-   * Waits until no task is working on the guest, then reads the guest's state. A restore continues even if PIVM is
-   * killed.
+   * Waits until no task is working on the guest, then reads the guest's state. A restore continues
+   * even if PIVM is killed.
    */
   private @Nullable ObservedGuest idle(GuestLocation copy) {
     Instant until = context.now().plus(LOCK_WAIT);

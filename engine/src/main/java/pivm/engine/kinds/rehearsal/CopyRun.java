@@ -191,7 +191,10 @@ final class CopyRun {
     return said;
   }
 
-  /** Checks the configuration that Proxmox has actually written, rather than trusting the parameters that PIVM sent. */
+  /**
+   * Checks the configuration that Proxmox has actually written, rather than trusting the parameters
+   * that PIVM sent.
+   */
   private GuestConfig isolated() throws NotTried, IOException, InterruptedException {
     GuestConfig config = config();
     var cards = new TreeMap<String, Setting>();

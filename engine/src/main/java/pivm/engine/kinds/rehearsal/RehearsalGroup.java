@@ -30,7 +30,10 @@ record RehearsalGroup(
     @Nullable String storage,
     RehearsalOperation.@Nullable Trial trial) {
 
-  /** The maximum number of guests in a group. This limits how long a group takes, and spreads guests with the same dependencies over several nodes. */
+  /**
+   * The maximum number of guests in a group. This limits how long a group takes, and spreads guests
+   * with the same dependencies over several nodes.
+   */
   private static final int MOST = 5;
 
   /**
@@ -74,7 +77,10 @@ record RehearsalGroup(
     return Stream.concat(needed.stream(), guests.stream()).toList();
   }
 
-  /** Assumes that the backup contains the guest's current configuration. The run repeats the checks with the configuration that is actually in the backup. */
+  /**
+   * Assumes that the backup contains the guest's current configuration. The run repeats the checks
+   * with the configuration that is actually in the backup.
+   */
   GuestCopy copy(ObservedGuest guest) {
     return new GuestCopy(Objects.requireNonNull(guest.config()), storage);
   }

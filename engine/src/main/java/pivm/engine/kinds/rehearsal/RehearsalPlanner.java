@@ -78,7 +78,8 @@ public final class RehearsalPlanner {
   /**
    * @param vmids the guests, the most urgent first
    * @param most the number of guests to rehearse; guests that can't be rehearsed don't count
-   * @param named true if the user named the guests, in which case a guest that can't be rehearsed blocks the plan
+   * @param named true if the user named the guests, in which case a guest that can't be rehearsed
+   *     blocks the plan
    */
   public Plan plan(List<Integer> vmids, int most, boolean named) {
     leftovers();
@@ -130,7 +131,9 @@ public final class RehearsalPlanner {
               : desired.guest(guest.vmid()) != null ? "it is in a manifest" : CopyMark.kept(guest);
       if (kept != null) {
         remarks.add(
-            guest.subject() + " is tagged as a rehearsal copy, but is not removed, because " + kept);
+            guest.subject()
+                + " is tagged as a rehearsal copy, but is not removed, because "
+                + kept);
         continue;
       }
       var removal = new RehearsalOperation.RemoveCopy(guest.type(), guest.vmid());

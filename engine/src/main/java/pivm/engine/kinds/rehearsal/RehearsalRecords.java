@@ -55,7 +55,8 @@ public record RehearsalRecords(Store store, String document) {
   }
 
   /**
-   * Returns the last results of some guests, ignoring results that belong to earlier guests with the same VMIDs.
+   * Returns the last results of some guests, ignoring results that belong to earlier guests with
+   * the same VMIDs.
    *
    * @param vmids guests of {@code seen}; their configurations are read if {@code seen} lacks them
    */

@@ -93,7 +93,11 @@ public record RehearsalWorker(
     try {
       CopyNetwork.of(shell, cutOff.node(), rehearsal).drop();
     } catch (IOException away) {
-      problems.add("the rehearsal's bridges will remain until " + cutOff.node() + " restarts: " + away.getMessage());
+      problems.add(
+          "the rehearsal's bridges will remain until "
+              + cutOff.node()
+              + " restarts: "
+              + away.getMessage());
     }
     return problems.isEmpty()
         ? new CallSettlement.NotDone("the rehearsal was interrupted; its copies were removed")

@@ -30,7 +30,10 @@ import pivm.proxmox.config.GuestConfig;
  */
 public record Trials(SortedMap<Integer, RehearsalOperation.Trial> byGuest, List<String> untried) {
 
-  /** These keys have no visible effect inside the guest, and some of them are needed to keep a copy isolated. */
+  /**
+   * These keys have no visible effect inside the guest, and some of them are needed to keep a copy
+   * isolated.
+   */
   private static final Set<String> OUTSIDE =
       Set.of("tags", "description", "onboot", "protection", "startup");
 

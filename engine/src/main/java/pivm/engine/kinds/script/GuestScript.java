@@ -20,8 +20,9 @@ import pivm.proxmox.json.Json;
 import pivm.proxmox.json.JsonText;
 
 /**
- * Runs the subcommands of a script inside guests. It uses {@code pct exec} for containers and the guest agent for VMs. Two scripts are assembled from the same parts: one upgrades a system, and the
- * other sets up a new one.
+ * Runs the subcommands of a script inside guests. It uses {@code pct exec} for containers and the
+ * guest agent for VMs. Two scripts are assembled from the same parts: one upgrades a system, and
+ * the other sets up a new one.
  */
 public final class GuestScript {
   private static final Duration LONGEST = Duration.ofSeconds(60);
@@ -146,8 +147,8 @@ public final class GuestScript {
   }
 
   /**
-   * Returns the standard input for the shell that runs a subcommand. The API accepts at most 64 KiB, so the
-   * script's text is only sent once, even if it is also passed as an argument.
+   * Returns the standard input for the shell that runs a subcommand. The API accepts at most 64
+   * KiB, so the script's text is only sent once, even if it is also passed as an argument.
    */
   public String forAgent(String... words) {
     var line = new StringBuilder("exec /bin/sh -c \"$script\" " + name);
@@ -158,8 +159,8 @@ public final class GuestScript {
   }
 
   /**
-   * Quotes a shell argument using only ASCII characters, since Proxmox fails if the input contains any other characters (qemu-server,
-   * src/PVE/QemuServer/Agent.pm {@code qemu_exec}).
+   * Quotes a shell argument using only ASCII characters, since Proxmox fails if the input contains
+   * any other characters (qemu-server, src/PVE/QemuServer/Agent.pm {@code qemu_exec}).
    */
   private static String quoted(String word) {
     return NOT_ASCII

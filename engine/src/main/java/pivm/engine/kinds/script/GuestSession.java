@@ -18,13 +18,17 @@ import pivm.proxmox.json.Json;
 /** Runs a script in one guest and controls that guest's power state. */
 public final class GuestSession {
   /**
-   * Maximum time without a response from a guest or its node. After this time, PIVM stops waiting, and a later run determines the result.
+   * Maximum time without a response from a guest or its node. After this time, PIVM stops waiting,
+   * and a later run determines the result.
    */
   private static final Duration SILENCE = Duration.ofMinutes(2);
 
   private static final Duration PAUSE = Duration.ofSeconds(5);
 
-  /** Each poll waits up to this long for the work to finish, so that PIVM gets the result immediately without polling often. */
+  /**
+   * Each poll waits up to this long for the work to finish, so that PIVM gets the result
+   * immediately without polling often.
+   */
   private static final int WAIT_SECONDS = 8;
 
   private static final Duration BOOT = Duration.ofMinutes(3);
@@ -117,7 +121,8 @@ public final class GuestSession {
   /**
    * Follows the progress of the work.
    *
-   * @return the last response; if the deadline passed first, it shows that the work is still running
+   * @return the last response; if the deadline passed first, it shows that the work is still
+   *     running
    */
   public ScriptAnswer follow(String id, Instant deadline) throws Silent, InterruptedException {
     if (!id.equals(followed)) {

@@ -85,7 +85,8 @@ public final class AnswerStore {
   }
 
   /**
-   * Finds a question by its id without marking the id as used; returns null if there is no such question.
+   * Finds a question by its id without marking the id as used; returns null if there is no such
+   * question.
    */
   public @Nullable Question find(String id) {
     for (Entry entry : read()) {
@@ -194,7 +195,10 @@ public final class AnswerStore {
             .toList());
   }
 
-  /** Deletes the approvals for these questions, either because the approved run is starting or because a person has withdrawn the approvals. */
+  /**
+   * Deletes the approvals for these questions, either because the approved run is starting or
+   * because a person has withdrawn the approvals.
+   */
   public void forget(Collection<Question> questions) {
     if (read().stream().anyMatch(one -> isApproved(one, questions))) {
       change(entries -> entries.stream().filter(one -> !isApproved(one, questions)).toList());

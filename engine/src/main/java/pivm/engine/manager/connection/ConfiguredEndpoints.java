@@ -30,8 +30,9 @@ import pivm.proxmox.json.Json;
 import pivm.proxmox.json.JsonText;
 
 /**
- * The nodes that can be used to connect to a cluster: the nodes listed in the settings, plus any others that the cluster reports. The list is updated once a day, and used if the configured nodes are
- * unreachable.
+ * The nodes that can be used to connect to a cluster: the nodes listed in the settings, plus any
+ * others that the cluster reports. The list is updated once a day, and used if the configured nodes
+ * are unreachable.
  */
 public final class ConfiguredEndpoints {
   private static final Duration FRESH = Duration.ofDays(1);
@@ -78,7 +79,8 @@ public final class ConfiguredEndpoints {
   }
 
   /**
-   * Updates the list of nodes at the end of a command, so that the command's own work isn't delayed.
+   * Updates the list of nodes at the end of a command, so that the command's own work isn't
+   * delayed.
    */
   private record RecordingProxmox(HttpsProxmox proxmox, ConfiguredEndpoints endpoints)
       implements Proxmox {

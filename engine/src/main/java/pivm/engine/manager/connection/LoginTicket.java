@@ -41,8 +41,8 @@ public record LoginTicket(String text, boolean needsCode) {
   }
 
   /**
-   * Uses Proxmox's own rules to determine which type of code was entered. Proxmox compares recovery keys
-   * literally, in the form in which it displayed them.
+   * Uses Proxmox's own rules to determine which type of code was entered. Proxmox compares recovery
+   * keys literally, in the form in which it displayed them.
    */
   private static String response(String code) {
     if (code.matches("\\d{6,8}")) {
@@ -56,8 +56,8 @@ public record LoginTicket(String text, boolean needsCode) {
   }
 
   /**
-   * True if the second factor only works on Proxmox's own login page. Browsers bind a passkey to one
-   * address.
+   * True if the second factor only works on Proxmox's own login page. Browsers bind a passkey to
+   * one address.
    */
   public boolean onlyThere() {
     String[] parts = text.split(":");

@@ -28,7 +28,8 @@ import pivm.proxmox.schema.PublishedSchema;
 
 /**
  * Config keys that the connected Proxmox VE supports but PIVM's own table lacks. The node is only
- * queried if a manifest contains an unknown key. The result is stored in the state folder, separately for each version of Proxmox VE.
+ * queried if a manifest contains an unknown key. The result is stored in the state folder,
+ * separately for each version of Proxmox VE.
  */
 public final class NewerKeys {
   private static final String FOLDER = "schema";

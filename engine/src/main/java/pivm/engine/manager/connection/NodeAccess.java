@@ -44,7 +44,8 @@ public record NodeAccess(String node, Path pmxcfs, @Nullable Path folder, Comman
   }
 
   /**
-   * Returns access to the real or simulated node that has the given cluster file system; null if the node's commands or name can't be found.
+   * Returns access to the real or simulated node that has the given cluster file system; null if
+   * the node's commands or name can't be found.
    */
   public static @Nullable NodeAccess at(Path pmxcfs, Map<String, String> environment) {
     return at(pmxcfs, environment, here());
@@ -91,7 +92,8 @@ public record NodeAccess(String node, Path pmxcfs, @Nullable Path folder, Comman
 
   /**
    * Returns a root shell that runs commands directly on this node, and over ssh on the other nodes
-   * of the cluster. A folder of simulated node commands only counts as a node if it also contains a shell. Without this rule, PIVM would mistake this machine for a node.
+   * of the cluster. A folder of simulated node commands only counts as a node if it also contains a
+   * shell. Without this rule, PIVM would mistake this machine for a node.
    */
   public NodeShell nodes() {
     return folder == null || Files.isExecutable(folder.resolve("sh"))

@@ -12,8 +12,8 @@ import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.json.Json;
 
 /**
- * Uses a read-only token for all read requests. The token that can make changes is only loaded when something is to
- * be changed.
+ * Uses a read-only token for all read requests. The token that can make changes is only loaded when
+ * something is to be changed.
  */
 final class ReadOnlyToken implements Proxmox {
   private static final String PERMISSIONS = "/access/permissions";

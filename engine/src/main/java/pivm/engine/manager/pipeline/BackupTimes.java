@@ -15,7 +15,8 @@ import pivm.proxmox.Upid;
 import pivm.proxmox.json.Json;
 
 /**
- * Searches the nodes' task lists to find out how long earlier backups took. Only the guests that a plan backs up are considered.
+ * Searches the nodes' task lists to find out how long earlier backups took. Only the guests that a
+ * plan backs up are considered.
  */
 final class BackupTimes {
   private static final int MOST = 500;

@@ -31,7 +31,8 @@ public final class ClusterIdentity {
     } catch (ProxmoxException.Forbidden | ProxmoxException.NotFound cannotBeSeen) {
       return null;
     } catch (ProxmoxException.Refused broken) {
-      // Proxmox normally never refuses this call, so a refusal means that the server isn't working correctly.
+      // Proxmox normally never refuses this call, so a refusal means that the server isn't working
+      // correctly.
       throw new ProxmoxException.Unreachable(
           CERTIFICATES,
           "Proxmox VE cannot be reached: " + broken.status() + " " + broken.getMessage(),

@@ -83,7 +83,10 @@ public final class Pipeline {
       return about(new TreeSet<>());
     }
 
-    /** Creates review input that contains no answers. It is used for commands that name specific guests. */
+    /**
+     * Creates review input that contains no answers. It is used for commands that name specific
+     * guests.
+     */
     public static ReviewInput about(SortedSet<Integer> named) {
       return new ReviewInput(List.of(), List.of(), new TreeMap<>(), named);
     }

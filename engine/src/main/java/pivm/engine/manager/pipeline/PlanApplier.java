@@ -26,8 +26,8 @@ import pivm.engine.run.progress.RunResult;
 import pivm.engine.store.Store;
 
 /**
- * Applies reviewed plans. Until it is closed, the applier keeps the cluster's state folder locked, so that no
- * other run on this machine can interfere.
+ * Applies reviewed plans. Until it is closed, the applier keeps the cluster's state folder locked,
+ * so that no other run on this machine can interfere.
  */
 public final class PlanApplier implements AutoCloseable {
   private final PipelineContext around;
@@ -92,7 +92,8 @@ public final class PlanApplier implements AutoCloseable {
   /**
    * Runs the permitted steps of a plan.
    *
-   * @throws ClusterLock.Busy if another manager is changing the cluster, in which case nothing was done
+   * @throws ClusterLock.Busy if another manager is changing the cluster, in which case nothing was
+   *     done
    * @throws InterruptedException if the thread is interrupted while it waits
    */
   public RunResult run(PlanningResult planned, StopSignal stop, RunEventListener listener)
@@ -167,7 +168,8 @@ public final class PlanApplier implements AutoCloseable {
   }
 
   /**
-   * Records what each guest's entry declares. If a part is later removed from the entry, PIVM can then remove it from the guest too.
+   * Records what each guest's entry declares. If a part is later removed from the entry, PIVM can
+   * then remove it from the guest too.
    *
    * @param applied the applied plan
    * @param now a plan of the same entries after the run

@@ -95,7 +95,10 @@ final class RailGuard implements StepGuard {
     }
   }
 
-  /** Returns the guests that have released memory, or moved to another node, in steps that are finished. */
+  /**
+   * Returns the guests that have released memory, or moved to another node, in steps that are
+   * finished.
+   */
   private SortedSet<Integer> freed() {
     var freed = new TreeSet<Integer>();
     SortedSet<String> finished = finished();
@@ -129,7 +132,8 @@ final class RailGuard implements StepGuard {
 
   /**
    * Returns the holds that were known at the review, plus any that were added later. A guest that
-   * this run has shut down can be started again, but not destroyed. If a guest was put on hold because it is being rolled back, that hold doesn't block the rollback.
+   * this run has shut down can be started again, but not destroyed. If a guest was put on hold
+   * because it is being rolled back, that hold doesn't block the rollback.
    */
   private SortedMap<Integer, Hold> holds(Step step) {
     var all = new TreeMap<>(consents.holds());

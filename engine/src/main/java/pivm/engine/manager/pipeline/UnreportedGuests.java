@@ -15,8 +15,8 @@ final class UnreportedGuests {
   private UnreportedGuests() {}
 
   /**
-   * Returns the guests on the given nodes that are still missing from Proxmox's statistics. They are read individually, because the
-   * memory rail has to count them.
+   * Returns the guests on the given nodes that are still missing from Proxmox's statistics. They
+   * are read individually, because the memory rail has to count them.
    */
   static PlanningNeeds on(SortedSet<String> nodes, Inventory inventory) {
     var vmids = new TreeSet<Integer>();

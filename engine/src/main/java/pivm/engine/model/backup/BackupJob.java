@@ -16,7 +16,8 @@ import pivm.engine.text.calendar.CalendarExpression;
  *
  * @param schedule a calendar event of Proxmox: {@code 21:00}, {@code sat 02:00}; empty if unknown
  * @param storage where the backups go; empty if it is the node's default
- * @param excluded the guests that the job backs up, each mapped to those of its disks that the job leaves out
+ * @param excluded the guests that the job backs up, each mapped to those of its disks that the job
+ *     leaves out
  */
 public record BackupJob(
     String id,

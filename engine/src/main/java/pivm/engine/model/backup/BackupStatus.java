@@ -137,7 +137,8 @@ public record BackupStatus(
   }
 
   /**
-   * Restricts the status to what the user is allowed to read in Proxmox. Everything else is reported as unknown.
+   * Restricts the status to what the user is allowed to read in Proxmox. Everything else is
+   * reported as unknown.
    */
   public BackupStatus seenBy(AccessRights rights, Instant now, ZoneId zone) {
     var visible = new TreeMap<>(guests);

@@ -12,7 +12,8 @@ import pivm.engine.model.inventory.ObservedGuest;
  * @param backup the backup's volume
  * @param restoring the time that the restore took
  * @param starting the time from the copy's start until its checks ended
- * @param reason a sentence fragment that says why the backup failed to pass; if the backup passed, the result of the changes tried on the copy, or an empty string
+ * @param reason a sentence fragment that says why the backup failed to pass; if the backup passed,
+ *     the result of the changes tried on the copy, or an empty string
  * @param output the last lines of the failed task, or of the guest; untrusted text
  * @param proven when a backup of this guest last passed a rehearsal; null if none ever has
  * @param copy null in the records of earlier versions
@@ -84,9 +85,7 @@ public record RehearsalResult(
     return restoring.plus(starting);
   }
 
-  /**
-   * Keeps the time of the last successful rehearsal if this rehearsal was not successful.
-   */
+  /** Keeps the time of the last successful rehearsal if this rehearsal was not successful. */
   public RehearsalResult after(@Nullable RehearsalResult earlier) {
     Instant last =
         cameBack() ? at : earlier == null || !isOfSameGuest(earlier) ? null : earlier.proven();

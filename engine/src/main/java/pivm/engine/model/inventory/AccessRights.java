@@ -60,8 +60,8 @@ public record AccessRights(
   }
 
   /**
-   * Returns a copy that explicitly lists the paths on which the user has no privileges. Proxmox doesn't
-   * list such paths, so they would otherwise appear to inherit from their parent.
+   * Returns a copy that explicitly lists the paths on which the user has no privileges. Proxmox
+   * doesn't list such paths, so they would otherwise appear to inherit from their parent.
    *
    * @param paths all paths that have their own permission entries
    */

@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
  * @param name null for a standalone node
  * @param version of Proxmox VE, such as {@code 9.2.11}; empty if unknown
  * @param quorate null if unknown
- * @param claims unused VMIDs that replication, HA or backup jobs still refer to, each with a description of the reference
+ * @param claims unused VMIDs that replication, HA or backup jobs still refer to, each with a
+ *     description of the reference
  * @param haRules by name
  * @param forbiddenTags true if datacenter settings prevent the user from setting arbitrary tags
  * @param haSeen true if the HA configuration could be read
@@ -35,7 +36,8 @@ public record Cluster(
     Set<Integer> withHaOrReplication) {
   /**
    * The name prefix of the resource pool that marks a node as out of service. PIVM reads the pools
-   * whenever it observes the cluster, so every manager of the cluster sees that the node is out of service.
+   * whenever it observes the cluster, so every manager of the cluster sees that the node is out of
+   * service.
    */
   public static final String MAINTENANCE_POOL = "pivm-maintenance-";
 

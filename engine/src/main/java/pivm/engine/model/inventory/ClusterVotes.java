@@ -19,8 +19,8 @@ public record ClusterVotes(
 
   /**
    * Adds a QDevice. For an odd number of nodes, Proxmox uses the algorithm "last man standing", and
-   * the device has one vote fewer than the total number of node votes; for an even number, the device has one
-   * vote (pve-cluster, src/PVE/CLI/pvecm.pm; pve-docs, pvecm.adoc).
+   * the device has one vote fewer than the total number of node votes; for an even number, the
+   * device has one vote (pve-cluster, src/PVE/CLI/pvecm.pm; pve-docs, pvecm.adoc).
    */
   public ClusterVotes with(String algorithm, boolean votes) {
     boolean one = algorithm.toLowerCase(Locale.ROOT).matches("fifty.*|ffsplit");

@@ -10,8 +10,8 @@ import pivm.proxmox.config.GuestConfig;
 public final class ConfigFingerprint {
 
   /**
-   * Keys that Proxmox adds for snapshots, locks and its own bookkeeping (qemu-server, src/PVE/QemuServer.pm
-   * and pve-guest-common, src/PVE/AbstractConfig.pm).
+   * Keys that Proxmox adds for snapshots, locks and its own bookkeeping (qemu-server,
+   * src/PVE/QemuServer.pm and pve-guest-common, src/PVE/AbstractConfig.pm).
    */
   public static final Set<String> BOOKKEEPING =
       Set.of(
@@ -34,7 +34,8 @@ public final class ConfigFingerprint {
   }
 
   /**
-   * Returns the first 32 hexadecimal digits of a SHA-256 hash of the guest's type, config values and pending changes.
+   * Returns the first 32 hexadecimal digits of a SHA-256 hash of the guest's type, config values
+   * and pending changes.
    */
   public static String of(GuestConfig config) {
     var text = new StringBuilder(config.type().apiName()).append('\n');
@@ -57,7 +58,8 @@ public final class ConfigFingerprint {
   }
 
   /**
-   * The lengths are hashed too, so that a value containing line breaks can't be mistaken for several entries.
+   * The lengths are hashed too, so that a value containing line breaks can't be mistaken for
+   * several entries.
    */
   private static void entry(StringBuilder text, char kind, String key, String value) {
     text.append(kind).append(key).append(':').append(value.length()).append(':');

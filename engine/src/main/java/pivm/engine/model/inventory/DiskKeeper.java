@@ -16,7 +16,10 @@ public final class DiskKeeper {
     return PREFIX + vmid;
   }
 
-  /** Returns the VMID of the guest whose disks a temporary guest holds, or 0 if the given guest isn't such a temporary guest. */
+  /**
+   * Returns the VMID of the guest whose disks a temporary guest holds, or 0 if the given guest
+   * isn't such a temporary guest.
+   */
   public static int ward(ObservedGuest guest) {
     String name = guest.name();
     return name.startsWith(PREFIX) && name.matches(PREFIX + "\\d{3,9}")

@@ -52,7 +52,9 @@ public record FileSystemUse(
   }
 
   /**
-   * Returns {@link #growCommands} as a script that also works when the disk is full, even though growpart needs temporary files. The script first rescans the disks, because Linux may not have noticed the new size yet.
+   * Returns {@link #growCommands} as a script that also works when the disk is full, even though
+   * growpart needs temporary files. The script first rescans the disks, because Linux may not have
+   * noticed the new size yet.
    */
   public String growScript() {
     return "export TMPDIR=/run PATH=$PATH:/usr/sbin:/sbin\n"

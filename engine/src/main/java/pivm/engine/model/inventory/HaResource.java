@@ -5,8 +5,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The HA configuration of a guest.
  *
- * @param state the requested state; {@code enabled}, which Proxmox still accepts, is treated as {@code
- *     started} (pve-ha-manager, src/PVE/HA/Config.pm)
+ * @param state the requested state; {@code enabled}, which Proxmox still accepts, is treated as
+ *     {@code started} (pve-ha-manager, src/PVE/HA/Config.pm)
  * @param failback null if unknown
  */
 public record HaResource(

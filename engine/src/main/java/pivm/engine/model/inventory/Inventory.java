@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
  * @param guests by VMID, from all nodes, of both types, managed or not
  * @param unknown parts that could not be read; anything that depends on them is reported as
  *     unknown, not as missing
- * @param uses volumes used by each guest; null if they weren't read; they are only needed when volumes are
- *     removed
+ * @param uses volumes used by each guest; null if they weren't read; they are only needed when
+ *     volumes are removed
  */
 public record Inventory(
     Cluster cluster,

@@ -88,7 +88,10 @@ public record ObservedGuest(
     return running() && root != null && root.full();
   }
 
-  /** Returns true if HA manages the guest's power state, so that even a user's start and stop requests go through HA. */
+  /**
+   * Returns true if HA manages the guest's power state, so that even a user's start and stop
+   * requests go through HA.
+   */
   public boolean byHa() {
     return ha != null && !ha.ignores();
   }
@@ -102,10 +105,11 @@ public record ObservedGuest(
   }
 
   /**
-   * Returns true if the creation of the guest has not finished or was interrupted. In that case, missing settings don't count as differences, and the guest must not be changed. The lock normally shows this
-   * state. If a container was unlocked so that it could be deleted, PIVM recognizes this state by
-   * the missing root disk, which Proxmox writes last (pve-container, src/PVE/API2/LXC.pm {@code
-   * create_vm}, {@code clone_vm}).
+   * Returns true if the creation of the guest has not finished or was interrupted. In that case,
+   * missing settings don't count as differences, and the guest must not be changed. The lock
+   * normally shows this state. If a container was unlocked so that it could be deleted, PIVM
+   * recognizes this state by the missing root disk, which Proxmox writes last (pve-container,
+   * src/PVE/API2/LXC.pm {@code create_vm}, {@code clone_vm}).
    */
   public boolean unfinished() {
     return beingMade()

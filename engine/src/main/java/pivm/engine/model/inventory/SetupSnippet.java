@@ -5,8 +5,9 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The file that tells cloud-init to set up a VM at its first start. The VM's {@code cicustom}
- * is set to this file just before that start, and is removed just after it. The setting is only left behind if the run is interrupted in between.
+ * The file that tells cloud-init to set up a VM at its first start. The VM's {@code cicustom} is
+ * set to this file just before that start, and is removed just after it. The setting is only left
+ * behind if the run is interrupted in between.
  *
  * @param id identifies the set-up inside the VM: {@code 310-1790000000}
  */
@@ -19,8 +20,8 @@ public record SetupSnippet(String storage, String id) {
   public static final String CONTENT = "snippets";
 
   /**
-   * Returns the snippet that a VM's {@code cicustom} refers to; null if the snippet wasn't created by PIVM, or belongs to
-   * another VM.
+   * Returns the snippet that a VM's {@code cicustom} refers to; null if the snippet wasn't created
+   * by PIVM, or belongs to another VM.
    */
   public static @Nullable SetupSnippet of(int vmid, @Nullable String cicustom) {
     return cicustom != null && cicustom.startsWith(VENDOR)
@@ -34,7 +35,10 @@ public record SetupSnippet(String storage, String id) {
         && OWN.matcher(cicustom.substring(VENDOR.length())).matches();
   }
 
-  /** Returns the snippet with the given volume ID; null if the snippet wasn't created by PIVM, or belongs to another VM. */
+  /**
+   * Returns the snippet with the given volume ID; null if the snippet wasn't created by PIVM, or
+   * belongs to another VM.
+   */
   public static @Nullable SetupSnippet ofVolume(int vmid, String volume) {
     Matcher own = OWN.matcher(volume);
     return own.matches() && own.group(3).equals(Integer.toString(vmid))

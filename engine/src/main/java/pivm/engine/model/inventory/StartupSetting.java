@@ -8,7 +8,8 @@ import pivm.proxmox.config.BooleanText;
 import pivm.proxmox.config.GuestConfig;
 
 /**
- * A guest's position in its node's boot order. Proxmox starts guests in this order and breaks ties by VMID. Guests that have no order are started last. Guests that are HA resources are started by
+ * A guest's position in its node's boot order. Proxmox starts guests in this order and breaks ties
+ * by VMID. Guests that have no order are started last. Guests that are HA resources are started by
  * HA instead (pve-manager, PVE/API2/Nodes.pm {@code startall}).
  *
  * @param order {@link #LAST} if the guest has none
@@ -30,7 +31,8 @@ public record StartupSetting(boolean onBoot, int order, int pause, int timeout) 
   private static final Pattern TIMEOUT = Pattern.compile("(?:^|,)down=(\\d{1,9})(?:,|$)");
 
   /**
-   * Reads the startup settings from a guest's configuration. If the configuration is missing, the guest is assumed to have no start order and not to start at boot.
+   * Reads the startup settings from a guest's configuration. If the configuration is missing, the
+   * guest is assumed to have no start order and not to start at boot.
    */
   public static StartupSetting of(ObservedGuest guest) {
     GuestConfig config = guest.config();

@@ -16,7 +16,8 @@ import org.jspecify.annotations.Nullable;
  *     vztmpl}, {@code import}, {@code backup}, {@code snippets}
  * @param nodes nodes to which it is restricted; empty for all
  * @param use by node
- * @param volumes volumes by node (a shared storage's volumes are listed under just one of its nodes); nodes that were not read have no entry
+ * @param volumes volumes by node (a shared storage's volumes are listed under just one of its
+ *     nodes); nodes that were not read have no entry
  * @param server host name or address of its server; null if it has none or it is unknown
  * @param mostProtected maximum number of protected backups per guest, -1 for unlimited; null for
  *     Proxmox's default

@@ -25,7 +25,9 @@ public record StoragePlace(Storage storage, String node, Storage.@Nullable Use u
   }
 
   /**
-   * Returns the usage from 0 to 1; null if unknown. File systems reserve some blocks for root, so used and free space don't add up to the total. The usage is therefore calculated from the free space.
+   * Returns the usage from 0 to 1; null if unknown. File systems reserve some blocks for root, so
+   * used and free space don't add up to the total. The usage is therefore calculated from the free
+   * space.
    */
   public @Nullable Double full() {
     Long total = use == null ? null : use.total();

@@ -30,7 +30,10 @@ public final class TextDigest {
     return HexFormat.of().formatHex(hash.digest(), 0, bytes);
   }
 
-  /** Returns the identifier of a single text. The digits are the same as those printed by {@code sha256sum}. */
+  /**
+   * Returns the identifier of a single text. The digits are the same as those printed by {@code
+   * sha256sum}.
+   */
   public static String of(String text, int bytes) {
     byte[] digest = sha256().digest(text.getBytes(StandardCharsets.UTF_8));
     return HexFormat.of().formatHex(digest, 0, bytes);

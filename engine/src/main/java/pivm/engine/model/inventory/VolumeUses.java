@@ -10,7 +10,8 @@ import java.util.regex.Pattern;
  * The volumes that guests use in their current configuration, pending changes and snapshots.
  *
  * @param uses every volume in a configuration, including volumes given as a path on a node
- * @param unread guests whose configuration could not be read and whose volumes are therefore unknown
+ * @param unread guests whose configuration could not be read and whose volumes are therefore
+ *     unknown
  */
 public record VolumeUses(List<Use> uses, List<UnreadPart> unread) {
 
@@ -32,7 +33,8 @@ public record VolumeUses(List<Use> uses, List<UnreadPart> unread) {
    * @param node the guest's node
    * @param key the configuration key: {@code mp0}
    * @param section name of the snapshot; empty for the current configuration
-   * @param volume as written in the configuration: {@code local:100/base-100-disk-0.qcow2/300/vm-300-disk-0.qcow2}
+   * @param volume as written in the configuration: {@code
+   *     local:100/base-100-disk-0.qcow2/300/vm-300-disk-0.qcow2}
    */
   public record Use(
       int vmid, String guest, String node, String key, String section, String volume) {
@@ -61,8 +63,8 @@ public record VolumeUses(List<Use> uses, List<UnreadPart> unread) {
     }
 
     /**
-     * Describes where the volume is used: {@code mp0 of lxc 300 db}, {@code mp0 of lxc 300 db in its snapshot
-     * before}.
+     * Describes where the volume is used: {@code mp0 of lxc 300 db}, {@code mp0 of lxc 300 db in
+     * its snapshot before}.
      */
     public String place() {
       return key + " of " + guest + (section.isEmpty() ? "" : " in its snapshot " + section);

@@ -1,7 +1,9 @@
 package pivm.engine.model.load;
 
 /**
- * A metric recorded for a guest or node. A pressure metric is the share of time during which at least one process is waiting for a resource (PSI "some"). Proxmox has recorded pressure metrics since version 9.
+ * A metric recorded for a guest or node. A pressure metric is the share of time during which at
+ * least one process is waiting for a resource (PSI "some"). Proxmox has recorded pressure metrics
+ * since version 9.
  */
 public enum LoadFigure {
   DISK_WAIT("pressureiosome", 0.1),

@@ -11,12 +11,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * Recorded statistics of a guest or node.
  *
- * @param points in chronological order, usually one for each minute; the last point always carries the time of the API response, even if it has no values
+ * @param points in chronological order, usually one for each minute; the last point always carries
+ *     the time of the API response, even if it has no values
  */
 public record LoadSeries(List<Point> points) {
 
   /**
-   * The period, in seconds, over which the current value is averaged. A shortage that is interrupted for no longer than this period still counts as continuous.
+   * The period, in seconds, over which the current value is averaged. A shortage that is
+   * interrupted for no longer than this period still counts as continuous.
    */
   private static final long SPAN = 300;
 

@@ -13,10 +13,11 @@ import org.jspecify.annotations.Nullable;
  * @param parallel the number of containers updated at the same time on one node
  * @param parallelPerStorage the number of containers updated at the same time on one storage
  * @param reboot true to restart a container if its upgrade requires it
- * @param healthCheck a command to run in the container; null to compare the container's services before and after the
- *     update instead
+ * @param healthCheck a command to run in the container; null to compare the container's services
+ *     before and after the update instead
  * @param rollback true to roll a failed container back to the snapshot that this run took
- * @param unprotectedAccepted true to update containers for which neither a snapshot nor a backup is possible
+ * @param unprotectedAccepted true to update containers for which neither a snapshot nor a backup is
+ *     possible
  * @param lockWait seconds to wait for a locked package manager
  * @param timeout time limit for an upgrade in minutes
  * @param vms the VMs to update; empty for none

@@ -10,7 +10,8 @@ import pivm.proxmox.GuestType;
 public final class DeclaredField {
 
   /**
-   * Returns the value from the entry, its profiles or the defaults; null if there is none. For the field {@code ha}, only the HA state is returned.
+   * Returns the value from the entry, its profiles or the defaults; null if there is none. For the
+   * field {@code ha}, only the HA state is returned.
    *
    * @param path {@code [memory]} or {@code [options, onboot]}
    */
@@ -45,8 +46,8 @@ public final class DeclaredField {
   }
 
   /**
-   * Returns the name under which a field appears in PIVM's history and in Proxmox: {@code onboot} for {@code
-   * options.onboot}, {@code power} for {@code state}.
+   * Returns the name under which a field appears in PIVM's history and in Proxmox: {@code onboot}
+   * for {@code options.onboot}, {@code power} for {@code state}.
    *
    * @param name a field of an entry, a config key, or a part of one, such as {@code net0.tag}
    */

@@ -16,9 +16,9 @@ import pivm.proxmox.GuestType;
  * @param place the start of the entry
  * @param hostname null if not declared (only with {@link Origin.Existing})
  * @param settings by Proxmox config key ({@code memory}, {@code net0}, {@code rootfs}, {@code
- *     tags}, …): all values that are compared, plus secrets, which are written but never compared. Disks are in the
- *     manifest's form, {@code STORAGE:SIZE[,options]}, which {@link DiskSetting} reads. The host
- *     name is not included
+ *     tags}, …): all values that are compared, plus secrets, which are written but never compared.
+ *     Disks are in the manifest's form, {@code STORAGE:SIZE[,options]}, which {@link DiskSetting}
+ *     reads. The host name is not included
  * @param shortDisk true if the root disk is declared as {@code STORAGE:SIZE} only, which leaves its
  *     options unmanaged
  * @param doubts by config key, the reason why Proxmox might refuse a setting: such a setting is
@@ -32,7 +32,8 @@ import pivm.proxmox.GuestType;
  * @param nodePolicy how {@code node} applies to an existing guest, and how a new guest is placed
  * @param pool null if not declared, empty if the guest must not be in a pool
  * @param ha null if not declared, {@link HighAvailability#NONE} if HA must not manage it
- * @param immovable what to do with the guest if it can't be migrated while its node is being emptied
+ * @param immovable what to do with the guest if it can't be migrated while its node is being
+ *     emptied
  * @param others how to treat config keys that the entry does not name
  * @param ignored config keys, and {@code hostname}, {@code state}, {@code node}, {@code pool} and
  *     {@code ha}, that are only used at creation
@@ -110,8 +111,7 @@ public record DesiredGuest(
   public enum BackedUp implements RecordText.Added {
     ALL,
     /**
-     * Only changes to disks or secrets need a backup; other changes can be
-     * reverted without one.
+     * Only changes to disks or secrets need a backup; other changes can be reverted without one.
      */
     DISKS;
 
@@ -143,7 +143,10 @@ public record DesiredGuest(
     ANY,
     /** PIVM reports a difference if the guest is not on its declared node. */
     PIN,
-    /** New guests go to the node with the most free memory, even if they all end up on the same node. */
+    /**
+     * New guests go to the node with the most free memory, even if they all end up on the same
+     * node.
+     */
     PACK
   }
 
@@ -159,7 +162,10 @@ public record DesiredGuest(
     return at(other.place, other.doubts).equals(other);
   }
 
-  /** Returns all declared values as text. The text doesn't depend on the entry's position in the file. */
+  /**
+   * Returns all declared values as text. The text doesn't depend on the entry's position in the
+   * file.
+   */
   public String text() {
     return RecordText.of(at(NOWHERE, new TreeMap<>()));
   }

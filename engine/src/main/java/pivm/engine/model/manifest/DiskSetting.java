@@ -11,10 +11,13 @@ import pivm.proxmox.schema.GuestKeys;
 
 /**
  * The value of a disk key. Manifests ({@code local-lvm:12,discard=on}) and configs ({@code
- * local-lvm:vm-310-disk-0,discard=on,size=12G}) are parsed into the same form, so that they can be compared. A config never contains {@link Allocate} or {@link Import}; it has an {@link Attach}
+ * local-lvm:vm-310-disk-0,discard=on,size=12G}) are parsed into the same form, so that they can be
+ * compared. A config never contains {@link Allocate} or {@link Import}; it has an {@link Attach}
  * with a size instead.
  *
- * <p>The options are all named parts of the value except {@code size}, {@code media}, {@code import-from} and the volume. They keep their original order, and outdated option names are replaced with the current ones.
+ * <p>The options are all named parts of the value except {@code size}, {@code media}, {@code
+ * import-from} and the volume. They keep their original order, and outdated option names are
+ * replaced with the current ones.
  */
 public sealed interface DiskSetting {
 
@@ -35,7 +38,9 @@ public sealed interface DiskSetting {
     };
   }
 
-  /** Returns the size in bytes; null if no size is declared, or if this kind of disk has no size. */
+  /**
+   * Returns the size in bytes; null if no size is declared, or if this kind of disk has no size.
+   */
   default @Nullable Long bytes() {
     return null;
   }

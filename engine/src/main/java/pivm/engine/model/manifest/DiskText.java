@@ -176,7 +176,10 @@ public final class DiskText {
     return new DiskSetting.Allocate(storage, bytes, options);
   }
 
-  /** Returns the storage in {@code STORAGE} or {@code STORAGE:}; null if the text has any other form. */
+  /**
+   * Returns the storage in {@code STORAGE} or {@code STORAGE:}; null if the text has any other
+   * form.
+   */
   private static @Nullable String bareStorage(String file) {
     String id = file.endsWith(":") ? file.substring(0, file.length() - 1) : file;
     return isStorageId(id) ? id : null;

@@ -18,7 +18,10 @@ public record Finding(Severity severity, Place place, String subject, String mes
     return severity == Severity.ERROR;
   }
 
-  /** An error has no line number if it doesn't come from a file, for example if it comes from a variable. */
+  /**
+   * An error has no line number if it doesn't come from a file, for example if it comes from a
+   * variable.
+   */
   @Override
   public String toString() {
     return (place.line() == 0 ? place.file() : place)

@@ -7,7 +7,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Selects guests by VMID, VMID range, {@code tag:NAME}, {@code pool:NAME}, {@code node:NAME} or name pattern. A name pattern may be prefixed with {@code name:}.
+ * Selects guests by VMID, VMID range, {@code tag:NAME}, {@code pool:NAME}, {@code node:NAME} or
+ * name pattern. A name pattern may be prefixed with {@code name:}.
  */
 public sealed interface GuestSelector {
   Pattern VMID = Pattern.compile("[1-9]\\d{2,8}");

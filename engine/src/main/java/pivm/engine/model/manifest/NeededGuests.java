@@ -3,7 +3,8 @@ package pivm.engine.model.manifest;
 import java.util.List;
 
 /**
- * The field {@code needs} of an entry. {@link StartOrder} resolves the names in this field to guests.
+ * The field {@code needs} of an entry. {@link StartOrder} resolves the names in this field to
+ * guests.
  *
  * @param names host names, VMIDs and ranges of VMIDs, as written
  * @param shared true if the field comes from the defaults or a profile. In that case, the list may

@@ -100,7 +100,8 @@ public record NetworkCard(
   }
 
   /**
-   * Returns warnings about the card's own addresses, each worded so that it can follow the card's key in a sentence.
+   * Returns warnings about the card's own addresses, each worded so that it can follow the card's
+   * key in a sentence.
    */
   public List<String> doubts() {
     List<String> doubts = new ArrayList<>();
@@ -108,7 +109,10 @@ public record NetworkCard(
       for (String gateway : gateways) {
         boolean same = network.isV6() == gateway.indexOf(':') >= 0;
         if (same && network.address().equals(Subnet.address(gateway))) {
-          doubts.add("uses its own address " + gateway + " as its gateway; correct the address or the gateway");
+          doubts.add(
+              "uses its own address "
+                  + gateway
+                  + " as its gateway; correct the address or the gateway");
         } else if (same && !network.holds(gateway) && !reachedOtherwise(network, gateway)) {
           doubts.add(
               "has the gateway "
@@ -123,7 +127,8 @@ public record NetworkCard(
   }
 
   /**
-   * A gateway outside the network is valid if the network has only one or two addresses. A link-local gateway is valid too, because every IPv6 card has a link-local network.
+   * A gateway outside the network is valid if the network has only one or two addresses. A
+   * link-local gateway is valid too, because every IPv6 card has a link-local network.
    */
   private static boolean reachedOtherwise(Subnet network, String gateway) {
     return network.prefix() >= (network.isV6() ? 127 : 31)

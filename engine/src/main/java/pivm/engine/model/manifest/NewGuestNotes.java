@@ -13,7 +13,8 @@ public final class NewGuestNotes {
   private NewGuestNotes() {}
 
   /**
-   * Returns a note if the guest has neither a key nor a password; null if the guest has a login or doesn't need one.
+   * Returns a note if the guest has neither a key nor a password; null if the guest has a login or
+   * doesn't need one.
    */
   public static @Nullable String login(DesiredGuest guest) {
     if (guest.setup() != null && guest.setup().script() != null) {
@@ -29,7 +30,8 @@ public final class NewGuestNotes {
           has(guest, "sshkeys") || has(guest, "cipassword") || has(guest, "cicustom")
               ? null
               : MISSING + "you won't be able to log in to it";
-      // A clone keeps the logins of its source, and an OS installer asks the user to create a login.
+      // A clone keeps the logins of its source, and an OS installer asks the user to create a
+      // login.
       case Origin.Clone _, Origin.Iso _, Origin.Blank _, Origin.Existing _ -> null;
     };
   }

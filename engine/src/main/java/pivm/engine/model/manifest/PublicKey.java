@@ -21,7 +21,8 @@ public final class PublicKey {
   /**
    * Checks that a line contains a valid public key.
    *
-   * @return the reason why Proxmox would refuse the line, and what to write instead; null if the line is a valid key or is empty
+   * @return the reason why Proxmox would refuse the line, and what to write instead; null if the
+   *     line is a valid key or is empty
    */
   public static @Nullable String problem(String line) {
     String text = line.strip();

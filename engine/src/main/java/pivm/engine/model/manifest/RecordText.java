@@ -10,17 +10,20 @@ import pivm.proxmox.json.Json;
 import pivm.proxmox.json.JsonText;
 
 /**
- * Converts a record, including all its components, to text. Two records produce the same text only if they are equal. Components that were added later can be omitted as long as their value matches
+ * Converts a record, including all its components, to text. Two records produce the same text only
+ * if they are equal. Components that were added later can be omitted as long as their value matches
  * the earlier behavior; see {@link Added}.
  */
 final class RecordText {
 
   /**
-   * A component that earlier records did not have. It can be omitted from the text, so that texts stored by earlier versions still match.
+   * A component that earlier records did not have. It can be omitted from the text, so that texts
+   * stored by earlier versions still match.
    */
   interface Added {
     /**
-     * True if the component's value matches the behavior from before the component was added. Such a value is omitted from the text.
+     * True if the component's value matches the behavior from before the component was added. Such
+     * a value is omitted from the text.
      */
     boolean asBefore();
   }

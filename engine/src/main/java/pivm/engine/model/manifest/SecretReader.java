@@ -14,7 +14,8 @@ public interface SecretReader {
 
   /**
    * Reads a secret for a guest's setting. An encrypted secret names its guest and key, and can't be
-   * used for any other guest or key. Otherwise, a user who can write manifests could reveal the secret by assigning it to another guest.
+   * used for any other guest or key. Otherwise, a user who can write manifests could reveal the
+   * secret by assigning it to another guest.
    *
    * @param key the config key, such as {@code cipassword}
    */

@@ -5,7 +5,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The location of a secret. The secret is only read by the step that sends it.
  *
- * @param locator the variable, path or credential name; for an encrypted secret, the ciphertext in Base64
+ * @param locator the variable, path or credential name; for an encrypted secret, the ciphertext in
+ *     Base64
  */
 public record SecretReference(Source source, String locator) {
 
@@ -47,8 +48,8 @@ public record SecretReference(Source source, String locator) {
   }
 
   /**
-   * Returns the reference as it is shown to users. Ciphertext is long and means nothing to a reader, so it isn't
-   * shown.
+   * Returns the reference as it is shown to users. Ciphertext is long and means nothing to a
+   * reader, so it isn't shown.
    */
   public String shown() {
     return source == Source.AGE ? "encrypted" : toString();

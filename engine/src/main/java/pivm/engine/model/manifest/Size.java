@@ -8,7 +8,9 @@ import pivm.proxmox.config.ByteSize;
 /**
  * Parses and formats sizes of disks and memory: {@code 2G}, {@code 2048M}, {@code 2 GB}.
  *
- * <p>Units are powers of 1024, as in Proxmox's web interface. A number without a unit means GiB for a disk in a manifest or for a new volume. It means MiB for memory, and bytes for {@code size=} in a config.
+ * <p>Units are powers of 1024, as in Proxmox's web interface. A number without a unit means GiB for
+ * a disk in a manifest or for a new volume. It means MiB for memory, and bytes for {@code size=} in
+ * a config.
  */
 public final class Size {
   public static final long KIB = 1L << 10;
@@ -70,7 +72,10 @@ public final class Size {
     return !text.isEmpty() && text.charAt(0) >= '0' && text.charAt(0) <= '9';
   }
 
-  /** True if the text is a whole number that fits in a long. The unit that the number is meant to be in doesn't matter. */
+  /**
+   * True if the text is a whole number that fits in a long. The unit that the number is meant to be
+   * in doesn't matter.
+   */
   private static boolean isWhole(String text) {
     for (int i = 0; i < text.length(); i++) {
       if (text.charAt(i) < '0' || text.charAt(i) > '9') {
@@ -120,7 +125,10 @@ public final class Size {
     };
   }
 
-  /** Formats a size for a manifest, in the shortest form that is still exact: {@code 12}, {@code 2252M}. */
+  /**
+   * Formats a size for a manifest, in the shortest form that is still exact: {@code 12}, {@code
+   * 2252M}.
+   */
   public static String text(long bytes) {
     if (bytes % GIB == 0) {
       return Long.toString(bytes / GIB);
@@ -131,7 +139,10 @@ public final class Size {
     return bytes % KIB == 0 ? bytes / KIB + "K" : gib(bytes);
   }
 
-  /** Returns the exact size in GiB as a decimal number, which is the format that Proxmox expects for new volumes. */
+  /**
+   * Returns the exact size in GiB as a decimal number, which is the format that Proxmox expects for
+   * new volumes.
+   */
   public static String gib(long bytes) {
     return BigDecimal.valueOf(bytes)
         .divide(BigDecimal.valueOf(GIB))

@@ -53,7 +53,8 @@ public final class StartOrder {
   private void add(DesiredGuest guest) {
     for (String name : guest.needs().names()) {
       SortedSet<Integer> named = named(name);
-      // If the defaults or a profile say that every guest needs the name servers, the name servers themselves are exempt, so that they don't depend on each other.
+      // If the defaults or a profile say that every guest needs the name servers, the name servers
+      // themselves are exempt, so that they don't depend on each other.
       if (guest.needs().shared() && named.contains(guest.vmid())) {
         continue;
       }
@@ -117,7 +118,8 @@ public final class StartOrder {
   }
 
   /**
-   * Sorts guests into groups that start one after the other. Guests in the same group don't depend on each other. Guests that form a cycle come last, although a valid manifest has no cycles.
+   * Sorts guests into groups that start one after the other. Guests in the same group don't depend
+   * on each other. Guests that form a cycle come last, although a valid manifest has no cycles.
    */
   public List<SortedSet<Integer>> waves(Collection<Integer> vmids) {
     var left = new TreeMap<Integer, SortedSet<Integer>>();

@@ -9,7 +9,8 @@ public final class TopLevelFields {
   private TopLevelFields() {}
 
   /**
-   * Returns the value of a top-level string field; null if the manifest is a list or doesn't contain the field.
+   * Returns the value of a top-level string field; null if the manifest is a list or doesn't
+   * contain the field.
    *
    * @throws IllegalArgumentException if the manifest is not valid JSON, or the value isn't text
    */

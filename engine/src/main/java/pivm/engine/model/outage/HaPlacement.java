@@ -13,8 +13,8 @@ import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.plan.OperationCalls;
 
 /**
- * Chooses nodes in the same way as Proxmox's HA manager, which doesn't consider storages, devices or free memory
- * (pve-ha-manager, src/PVE/HA/Manager.pm {@code select_service_node}).
+ * Chooses nodes in the same way as Proxmox's HA manager, which doesn't consider storages, devices
+ * or free memory (pve-ha-manager, src/PVE/HA/Manager.pm {@code select_service_node}).
  */
 final class HaPlacement {
   private final HaAffinity affinity;
@@ -86,6 +86,7 @@ final class HaPlacement {
     }
     return preferred.isEmpty()
         ? "its strict HA rule allows no other node"
-        : "an HA rule forbids it from sharing a node with guests that run on " + String.join(", ", preferred);
+        : "an HA rule forbids it from sharing a node with guests that run on "
+            + String.join(", ", preferred);
   }
 }

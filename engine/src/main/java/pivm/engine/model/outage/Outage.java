@@ -42,7 +42,9 @@ public record Outage(
     return guests.stream().filter(one -> one.fate() == fate).toList();
   }
 
-  /** Returns true if quorum is lost, or if any guest stays down or doesn't fit in its node's memory. */
+  /**
+   * Returns true if quorum is lost, or if any guest stays down or doesn't fit in its node's memory.
+   */
   public boolean harmful() {
     return Boolean.FALSE.equals(quorate)
         || !with(Fate.STAYS_DOWN).isEmpty()
@@ -54,8 +56,8 @@ public record Outage(
   }
 
   /**
-   * Returns the guests that are configured to restart after an outage but would fail to do so. A guest without HA or {@code
-   * onboot} stays down by design.
+   * Returns the guests that are configured to restart after an outage but would fail to do so. A
+   * guest without HA or {@code onboot} stays down by design.
    */
   public List<GuestOutcome> letDown() {
     return guests.stream()

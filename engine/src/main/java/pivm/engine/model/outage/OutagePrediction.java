@@ -41,7 +41,8 @@ final class OutagePrediction {
           "suspended");
 
   /**
-   * Locks that don't prevent a start at boot: Proxmox removes the {@code backup} lock, and starts the guest despite the other two.
+   * Locks that don't prevent a start at boot: Proxmox removes the {@code backup} lock, and starts
+   * the guest despite the other two.
    */
   private static final Set<String> BOOT_LOCKS = Set.of("backup", "mounted", "suspended");
 
@@ -136,7 +137,10 @@ final class OutagePrediction {
         : GuestOutcome.unknown(guest, "the HA resources could not be read");
   }
 
-  /** Returns the reason why HA would not start an HA-managed guest; null if HA would start the guest. */
+  /**
+   * Returns the reason why HA would not start an HA-managed guest; null if HA would start the
+   * guest.
+   */
   private @Nullable GuestOutcome notStartedByHa(ObservedGuest guest) {
     HaResource resource = Objects.requireNonNull(guest.ha());
     if (!resource.keepsRunning()) {
@@ -268,7 +272,10 @@ final class OutagePrediction {
         null, quorate, "", List.of(), false, servers.follow(memory.check(outcomes, true)));
   }
 
-  /** HA starts its guests independently of the boot order, so the prediction places the HA guests after all the others. */
+  /**
+   * HA starts its guests independently of the boot order, so the prediction places the HA guests
+   * after all the others.
+   */
   private List<ObservedGuest> inBootOrder() {
     return guests.stream()
         .filter(guest -> inventory.online(guest.node()))

@@ -16,7 +16,8 @@ import pivm.proxmox.schema.GuestKey;
 import pivm.proxmox.schema.GuestKeys;
 
 /**
- * The resources that a node must provide before a guest can start on it. The guest's pending changes are taken into account.
+ * The resources that a node must provide before a guest can start on it. The guest's pending
+ * changes are taken into account.
  *
  * @param cpus the virtual CPUs of a VM; 0 for a container, which starts with fewer CPUs if
  *     necessary

@@ -13,11 +13,15 @@ import pivm.proxmox.config.ByteSize;
 import pivm.proxmox.config.GuestConfig;
 
 /**
- * Determines which fields of an existing guest an API call changes. It also returns their previous values, so that the call can be undone. A field is a whole config key, a disk's size or storage ({@code scsi0.size}, {@code scsi0.storage}), or one of {@code node}, {@code power}, {@code pool} and {@code ha.state}.
+ * Determines which fields of an existing guest an API call changes. It also returns their previous
+ * values, so that the call can be undone. A field is a whole config key, a disk's size or storage
+ * ({@code scsi0.size}, {@code scsi0.storage}), or one of {@code node}, {@code power}, {@code pool}
+ * and {@code ha.state}.
  */
 public final class CallFields {
   /**
-   * The placeholder for values that must not appear in a journal. {@code ShownValue} also uses this placeholder to hide parts of values.
+   * The placeholder for values that must not appear in a journal. {@code ShownValue} also uses this
+   * placeholder to hide parts of values.
    */
   public static final String HIDDEN = "(hidden)";
 

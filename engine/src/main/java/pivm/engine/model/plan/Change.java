@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
  * @param reason a fixed word: {@code declared}, {@code drift}, {@code absent}, {@code power},
  *     {@code pinned}, {@code pending}, {@code undeclared}
  * @param notes information for the user, such as the reason for choosing a node, or how to log in
- * @param momentary the notes whose text changes over time, such as one that shows the uptime. An approval doesn't
- *     depend on them
+ * @param momentary the notes whose text changes over time, such as one that shows the uptime. An
+ *     approval doesn't depend on them
  */
 public record Change(
     ObjectKind kind,
@@ -76,9 +76,10 @@ public record Change(
   }
 
   /**
-   * Returns the fields that should be displayed alongside the values in the manifest entry. An undeclared key with a pending
-   * change appears in {@link #fields} twice: once as undeclared, and once as a change that a
-   * restart applies. The new value of that change doesn't come from the entry.
+   * Returns the fields that should be displayed alongside the values in the manifest entry. An
+   * undeclared key with a pending change appears in {@link #fields} twice: once as undeclared, and
+   * once as a change that a restart applies. The new value of that change doesn't come from the
+   * entry.
    */
   public List<FieldChange> compared() {
     return fields.stream()
@@ -87,7 +88,8 @@ public record Change(
   }
 
   /**
-   * For a field that reports an undeclared key, returns that key's pending change; null if no change is pending.
+   * For a field that reports an undeclared key, returns that key's pending change; null if no
+   * change is pending.
    */
   public @Nullable FieldChange pendingOf(FieldChange reported) {
     return fields.stream().filter(one -> isPendingValue(one, reported)).findFirst().orElse(null);
@@ -106,7 +108,8 @@ public record Change(
   }
 
   /**
-   * True if all differences are of a kind that PIVM never corrects, in which case there is nothing to do.
+   * True if all differences are of a kind that PIVM never corrects, in which case there is nothing
+   * to do.
    */
   public boolean isLeft() {
     return !fields.isEmpty() && fields.stream().allMatch(FieldChange::isLeft);

@@ -13,14 +13,15 @@ public enum ChangeAction {
   MIGRATE("migrate", "→"),
   TEMPLATE("template", "#"),
   /**
-   * The change is pending in Proxmox and needs a restart, but the manifest doesn't allow restarts. PIVM can't do anything about it yet.
+   * The change is pending in Proxmox and needs a restart, but the manifest doesn't allow restarts.
+   * PIVM can't do anything about it yet.
    */
   PENDING("pending", "…"),
   /** The object exists but isn't declared, so it is only reported. */
   REPORT("report", "?"),
   /**
-   * The guest is declared but no longer exists. Re-creating it from its entry wouldn't bring back its data, so a user has to
-   * decide what to do.
+   * The guest is declared but no longer exists. Re-creating it from its entry wouldn't bring back
+   * its data, so a user has to decide what to do.
    */
   GONE("gone", "x");
 

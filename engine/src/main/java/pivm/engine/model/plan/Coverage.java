@@ -8,7 +8,8 @@ import java.util.TreeMap;
 import pivm.engine.model.inventory.UnreadPart;
 
 /**
- * The proportion of declared objects that were compared with the cluster. PIVM must not report that the cluster is in sync unless every object was compared.
+ * The proportion of declared objects that were compared with the cluster. PIVM must not report that
+ * the cluster is in sync unless every object was compared.
  *
  * @param compares false for the plan of a command, which compares nothing
  * @param byKind number of declared objects of each compared kind
@@ -17,7 +18,10 @@ import pivm.engine.model.inventory.UnreadPart;
 public record Coverage(
     boolean compares, SortedMap<ObjectKind, Integer> byKind, List<UnreadPart> unseen) {
 
-  /** The coverage of a plan that only carries out a command, and therefore compares nothing with the manifests. */
+  /**
+   * The coverage of a plan that only carries out a command, and therefore compares nothing with the
+   * manifests.
+   */
   public static final Coverage ASKED = new Coverage(false, Map.of(), List.of());
 
   public Coverage {

@@ -9,7 +9,10 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * The earlier declarations of guests. An entry is meant to give the complete value of each key that it declares, but older entries may omit parts of a value that should be kept. A part that is missing from the entry is therefore removed from the guest only if the entry is known to be complete, or if the entry contained the part before.
+ * The earlier declarations of guests. An entry is meant to give the complete value of each key that
+ * it declares, but older entries may omit parts of a value that should be kept. A part that is
+ * missing from the entry is therefore removed from the guest only if the entry is known to be
+ * complete, or if the entry contained the part before.
  *
  * @param whole guests that PIVM created or imported under this rule, or for which a user has
  *     approved the rule
@@ -56,7 +59,8 @@ public record DeclaredBefore(
   }
 
   /**
-   * True if the guest and its entry previously shared this name. In that case, a different name in the entry means that the guest is to be renamed.
+   * True if the guest and its entry previously shared this name. In that case, a different name in
+   * the entry means that the guest is to be renamed.
    */
   public boolean isNamed(int vmid, String name) {
     return name.equalsIgnoreCase(names.get(vmid));

@@ -33,11 +33,13 @@ public record DestructiveAction(Kind kind, String words, boolean obvious) {
     DELETE_IMAGE(true),
     APPLY_NETWORK(false),
     /**
-     * An object in the cluster's configuration is removed, or is changed in a way that loses something.
+     * An object in the cluster's configuration is removed, or is changed in a way that loses
+     * something.
      */
     WITHDRAW_OBJECT(false),
     /**
-     * Any other change to an object in the cluster's configuration. Such changes affect all guests, so they need approval if an assistant requests them.
+     * Any other change to an object in the cluster's configuration. Such changes affect all guests,
+     * so they need approval if an assistant requests them.
      */
     CONFIGURE_CLUSTER(false),
     REBOOT_NODE(true),
@@ -46,7 +48,10 @@ public record DestructiveAction(Kind kind, String words, boolean obvious) {
      * that comes from an assistant.
      */
     RUN_SCRIPT(true),
-    /** The only approval for the action comes from a manifest, and an assistant may have written that manifest. */
+    /**
+     * The only approval for the action comes from a manifest, and an assistant may have written
+     * that manifest.
+     */
     AGREED_BY_MANIFEST(true);
 
     private final boolean standing;
@@ -72,7 +77,8 @@ public record DestructiveAction(Kind kind, String words, boolean obvious) {
   }
 
   /**
-   * Returns the action that a person must approve when an assistant requests something whose only approval comes from a manifest.
+   * Returns the action that a person must approve when an assistant requests something whose only
+   * approval comes from a manifest.
    */
   public static DestructiveAction agreedByManifest(String words) {
     return new DestructiveAction(Kind.AGREED_BY_MANIFEST, words);

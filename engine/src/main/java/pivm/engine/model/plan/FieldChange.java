@@ -23,7 +23,9 @@ public record FieldChange(
     to = to == null ? null : RedactedValue.of(path, to);
   }
 
-  /** True if the entry declares a different value, but PIVM never applies that value to the guest. */
+  /**
+   * True if the entry declares a different value, but PIVM never applies that value to the guest.
+   */
   public boolean isLeft() {
     return effect == ChangeEffect.REPORTED && to != null;
   }

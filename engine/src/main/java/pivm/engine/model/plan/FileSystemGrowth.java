@@ -7,7 +7,8 @@ import org.jspecify.annotations.Nullable;
 import pivm.proxmox.GuestType;
 
 /**
- * Uses the guest agent to enlarge the last partition on a running VM's disk, and the file system on that partition.
+ * Uses the guest agent to enlarge the last partition on a running VM's disk, and the file system on
+ * that partition.
  *
  * @param disk the config key of the disk that has grown
  */

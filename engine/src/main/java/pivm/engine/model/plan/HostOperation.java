@@ -200,7 +200,10 @@ public sealed interface HostOperation extends Work {
       };
     }
 
-    /** Omits {@code shutDown} if it has its default value, because stored approvals are bound to this text. */
+    /**
+     * Omits {@code shutDown} if it has its default value, because stored approvals are bound to
+     * this text.
+     */
     @Override
     public String toString() {
       return "Drain[node=%s, mode=%s, always=%s, agreed=%s, timeout=%s, windowed=%s%s]"

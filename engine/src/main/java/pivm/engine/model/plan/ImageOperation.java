@@ -81,9 +81,10 @@ public sealed interface ImageOperation extends Work {
   }
 
   /**
-   * The required privileges are taken from pve-storage (src/PVE/API2/Storage/Status.pm, src/PVE/API2/Storage/Content.pm). The
-   * privilege for internet access is only checked here if PIVM can't download the file itself; for other
-   * downloads, the planner has already checked the privilege.
+   * The required privileges are taken from pve-storage (src/PVE/API2/Storage/Status.pm,
+   * src/PVE/API2/Storage/Content.pm). The privilege for internet access is only checked here if
+   * PIVM can't download the file itself; for other downloads, the planner has already checked the
+   * privilege.
    */
   @Override
   default List<RequiredPrivileges> privileges(String node, boolean byCommit) {
@@ -112,7 +113,8 @@ public sealed interface ImageOperation extends Work {
    *
    * @param os the name in its entry
    * @param version empty if unknown
-   * @param address a URL without secrets, a registry reference, or the name of a template in Proxmox's template catalog
+   * @param address a URL without secrets, a registry reference, or the name of a template in
+   *     Proxmox's template catalog
    * @param checksum {@code sha256:…}, of the file at the source; null if unknown
    * @param packed the compression at the source: {@code gz}, {@code xz}, {@code zst}, {@code bz2};
    *     empty for none

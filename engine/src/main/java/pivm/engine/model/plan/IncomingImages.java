@@ -45,7 +45,8 @@ public record IncomingImages(List<File> files, SortedMap<String, String> awaited
   }
 
   /**
-   * Finds the images that a config value refers to, and returns the steps that download those images to the given node.
+   * Finds the images that a config value refers to, and returns the steps that download those
+   * images to the given node.
    */
   public SortedSet<String> steps(String text, String node) {
     var steps = new TreeSet<String>();
@@ -58,7 +59,8 @@ public record IncomingImages(List<File> files, SortedMap<String, String> awaited
   }
 
   /**
-   * Adds the images to the storage listings in the inventory. A storage whose content wasn't read is left unchanged.
+   * Adds the images to the storage listings in the inventory. A storage whose content wasn't read
+   * is left unchanged.
    */
   Inventory in(Inventory inventory) {
     if (files.isEmpty()) {

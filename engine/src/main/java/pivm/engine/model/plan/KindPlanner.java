@@ -17,21 +17,25 @@ public interface KindPlanner {
 
   ObjectKind kind();
 
-  /** Number of declared objects of this kind, including those that PIVM can't see in the cluster. */
+  /**
+   * Number of declared objects of this kind, including those that PIVM can't see in the cluster.
+   */
   int declares(DesiredState desired, Inventory inventory);
 
   /** Returns the guests whose configuration is needed. */
   SortedSet<Integer> managed(DesiredState desired);
 
   /**
-   * True if this kind depends on the results of other kinds. If so, this kind is planned after the others, and receives their results through the inventory and the options.
+   * True if this kind depends on the results of other kinds. If so, this kind is planned after the
+   * others, and receives their results through the inventory and the options.
    */
   default boolean buildsOnOthers() {
     return false;
   }
 
   /**
-   * Updates the inventory with the objects that this kind's steps will create, so that dependent kinds can use those objects.
+   * Updates the inventory with the objects that this kind's steps will create, so that dependent
+   * kinds can use those objects.
    */
   default Inventory provide(Inventory inventory) {
     return inventory;
@@ -39,7 +43,10 @@ public interface KindPlanner {
 
   Fragment plan(DesiredState desired, Inventory inventory, PlanOptions options);
 
-  /** Revises this kind's part of the plan once the steps of all other kinds are known. Only kinds whose steps depend on those of other kinds need to do this. */
+  /**
+   * Revises this kind's part of the plan once the steps of all other kinds are known. Only kinds
+   * whose steps depend on those of other kinds need to do this.
+   */
   default Fragment revise(Fragment draft, Inventory inventory, List<Step> others) {
     return draft;
   }
@@ -50,7 +57,8 @@ public interface KindPlanner {
   }
 
   /**
-   * Returns the additional facts that must be read before the plan can be completed and reviewed. The result is empty if nothing differs, so that a plan without changes stays cheap.
+   * Returns the additional facts that must be read before the plan can be completed and reviewed.
+   * The result is empty if nothing differs, so that a plan without changes stays cheap.
    *
    * @param draft the steps planned with the first inventory
    */

@@ -115,7 +115,8 @@ public sealed interface MaintenanceOperation extends Work {
     }
 
     /**
-     * The choice of target nodes changes with their free memory, so the target nodes are not part of the approval.
+     * The choice of target nodes changes with their free memory, so the target nodes are not part
+     * of the approval.
      */
     @Override
     public String approved() {

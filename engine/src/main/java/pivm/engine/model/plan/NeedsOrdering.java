@@ -43,7 +43,8 @@ public final class NeedsOrdering {
   }
 
   /**
-   * Returns the plan with its steps in dependency order. The plan is returned unchanged if none of its guests depend on each other.
+   * Returns the plan with its steps in dependency order. The plan is returned unchanged if none of
+   * its guests depend on each other.
    */
   public static Plan of(Plan plan, StartOrder order) {
     if (order.isEmpty()) {
@@ -79,7 +80,8 @@ public final class NeedsOrdering {
     if (first.isEmpty()) {
       return step;
     }
-    // An order that the plan itself requires, such as freeing memory first, takes priority over the order from "needs".
+    // An order that the plan itself requires, such as freeing memory first, takes priority over the
+    // order from "needs".
     first.removeAll(waitingFor(step.id()));
     first.forEach(before -> follow(before, step.id()));
     first.addAll(step.after());

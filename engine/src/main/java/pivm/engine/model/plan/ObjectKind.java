@@ -8,7 +8,8 @@ package pivm.engine.model.plan;
  * @param noun the singular in texts: {@code image}
  * @param entry the kind of manifest entry in assistants' tools: {@code host_updates}
  * @param made the word for a new object: {@code created}, {@code fetched}
- * @param ofNode true if the object is part of a node; in that case, either all of the node's changes are applied or none of them
+ * @param ofNode true if the object is part of a node; in that case, either all of the node's
+ *     changes are applied or none of them
  */
 public record ObjectKind(String word, String noun, String entry, Made made, boolean ofNode)
     implements Comparable<ObjectKind> {

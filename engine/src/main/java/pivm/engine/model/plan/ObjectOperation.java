@@ -34,7 +34,10 @@ public record ObjectOperation(
     List<Risk> risks)
     implements Work {
 
-  /** The operation's name in journals. This name must never change, because existing journals contain it. */
+  /**
+   * The operation's name in journals. This name must never change, because existing journals
+   * contain it.
+   */
   static final Map<String, Class<? extends Record>> JOURNAL_WORDS =
       Map.of("write-object", ObjectOperation.class);
 
@@ -103,7 +106,10 @@ public record ObjectOperation(
     return needs;
   }
 
-  /** Removals and risky changes can't be approved in a manifest, so a commit doesn't count as approval of them either. */
+  /**
+   * Removals and risky changes can't be approved in a manifest, so a commit doesn't count as
+   * approval of them either.
+   */
   @Override
   public @Nullable String consent() {
     return null;

@@ -3,7 +3,8 @@ package pivm.engine.model.plan;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The reason why a declared change can't be planned, such as a missing template or a VMID that is in use by a guest of the other type. The safety rails report it as a blocked change.
+ * The reason why a declared change can't be planned, such as a missing template or a VMID that is
+ * in use by a guest of the other type. The safety rails report it as a blocked change.
  *
  * @param message the problem, its cause and the next step
  */

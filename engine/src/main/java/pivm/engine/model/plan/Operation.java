@@ -80,7 +80,8 @@ public sealed interface Operation permits Operation.Call, Work {
     GuestType type();
 
     /**
-     * True if the call is sent to whichever node the guest is on at the time; false if the call always goes to the node named in the plan.
+     * True if the call is sent to whichever node the guest is on at the time; false if the call
+     * always goes to the node named in the plan.
      */
     default boolean followsGuest() {
       return true;
@@ -245,7 +246,9 @@ public sealed interface Operation permits Operation.Call, Work {
   record Rollback(GuestType type, int vmid, String name) implements Call {}
 
   /**
-   * Creates a compressed backup and keeps all older ones. The new backup is protected, so that the storage's retention settings don't count it. Otherwise, Proxmox could delete older backups or refuse to create the new one.
+   * Creates a compressed backup and keeps all older ones. The new backup is protected, so that the
+   * storage's retention settings don't count it. Otherwise, Proxmox could delete older backups or
+   * refuse to create the new one.
    *
    * @param mode {@code snapshot}, {@code suspend} or {@code stop}
    */
@@ -270,7 +273,8 @@ public sealed interface Operation permits Operation.Call, Work {
   /**
    * Shuts the guest down.
    *
-   * @param timeoutSeconds time after which the shutdown fails; the guest is not forcibly powered off
+   * @param timeoutSeconds time after which the shutdown fails; the guest is not forcibly powered
+   *     off
    */
   record Shutdown(GuestType type, int vmid, int timeoutSeconds) implements Call {}
 
@@ -305,7 +309,10 @@ public sealed interface Operation permits Operation.Call, Work {
       return keepJobs == null;
     }
 
-    /** Omits {@code keepJobs} if it has its default value, because stored approvals are bound to this text. */
+    /**
+     * Omits {@code keepJobs} if it has its default value, because stored approvals are bound to
+     * this text.
+     */
     @Override
     public String toString() {
       return "Destroy[type=" + type + ", vmid=" + vmid + (purges() ? "]" : ", keepJobs=true]");
@@ -323,7 +330,10 @@ public sealed interface Operation permits Operation.Call, Work {
    */
   record SetHa(GuestType type, int vmid, HighAvailability ha, boolean exists) implements Call {
 
-    /** True if HA starts the guest as a result of this operation. New HA resources are {@code started} by default. */
+    /**
+     * True if HA starts the guest as a result of this operation. New HA resources are {@code
+     * started} by default.
+     */
     public boolean starts() {
       return ha.state() == null ? !exists : List.of("started", "enabled").contains(ha.state());
     }

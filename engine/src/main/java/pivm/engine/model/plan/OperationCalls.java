@@ -123,7 +123,8 @@ public final class OperationCalls {
   }
 
   /**
-   * A VM's config is changed in a task, because the change may allocate disks. Proxmox has no such asynchronous call for containers.
+   * A VM's config is changed in a task, because the change may allocate disks. Proxmox has no such
+   * asynchronous call for containers.
    */
   private ApiCall configure(String guest, Operation.Configure configure, @Nullable String digest) {
     String path = guest + "/config";
@@ -215,7 +216,10 @@ public final class OperationCalls {
     return flag ? call.with(name, true) : call;
   }
 
-  /** Proxmox rounds sizes that are given in bytes, so the size is sent in the largest unit that represents it exactly. */
+  /**
+   * Proxmox rounds sizes that are given in bytes, so the size is sent in the largest unit that
+   * represents it exactly.
+   */
   private static String resizeText(long bytes) {
     String[] units = {"", "K", "M", "G", "T"};
     int unit = 0;

@@ -34,14 +34,17 @@ public sealed interface PatchOperation extends Work {
           RebootVmIfRequired.class);
 
   /**
-   * The time allowed for a container to shut down when it is restarted after an upgrade. The restart is a single Proxmox call, because PIVM may be running in that container and couldn't send a separate start call.
+   * The time allowed for a container to shut down when it is restarted after an upgrade. The
+   * restart is a single Proxmox call, because PIVM may be running in that container and couldn't
+   * send a separate start call.
    */
   int RESTART_SECONDS = 180;
 
   /**
    * The settings for a container's update.
    *
-   * @param healthCheck a command to run in the container, which is healthy if the command exits with 0; null for none
+   * @param healthCheck a command to run in the container, which is healthy if the command exits
+   *     with 0; null for none
    * @param rollback true to roll back to this run's snapshot after a failure
    * @param unprotected true to allow updates without a snapshot or backup
    * @param lockWait seconds to wait for a locked package manager
@@ -167,7 +170,10 @@ public sealed interface PatchOperation extends Work {
     /** The package manager's name: {@code apt}. */
     String manager();
 
-    /** True if the guest is stopped, in which case it is started for the upgrade and shut down afterwards. */
+    /**
+     * True if the guest is stopped, in which case it is started for the upgrade and shut down
+     * afterwards.
+     */
     boolean starts();
 
     @Override

@@ -58,13 +58,18 @@ public record Plan(
     return new Plan(id, changes, steps, obstacles, foreign, unseen, coverage, basis);
   }
 
-  /** Returns a copy that omits the list of undeclared guests, for use when only some guests were selected. */
+  /**
+   * Returns a copy that omits the list of undeclared guests, for use when only some guests were
+   * selected.
+   */
   public Plan ofSome() {
     return new Plan(id, changes, steps, obstacles, List.of(), unknown, coverage, basis);
   }
 
   /**
-   * Returns a copy without the given steps. If one of a guest's steps is left out, so are the guest's other steps and all steps that depend on them. For each omission, an obstacle is added that explains the reason.
+   * Returns a copy without the given steps. If one of a guest's steps is left out, so are the
+   * guest's other steps and all steps that depend on them. For each omission, an obstacle is added
+   * that explains the reason.
    *
    * @param others guests to leave out without an obstacle
    */
@@ -154,7 +159,10 @@ public record Plan(
     return new Obstacle(vmid, subject, "it depends on " + step + ", which is left out");
   }
 
-  /** Returns a copy that omits the list of undeclared guests, for use by commands that act on a single guest. */
+  /**
+   * Returns a copy that omits the list of undeclared guests, for use by commands that act on a
+   * single guest.
+   */
   public Plan asked() {
     return new Plan(id, changes, steps, obstacles, List.of(), unknown, Coverage.ASKED, basis);
   }

@@ -12,8 +12,8 @@ public record PlanBasis(int vmid, String meaning, String node, String power) {
   public static final String ABSENT = "absent";
 
   /**
-   * Returns the text that is hashed into the plan's id. This text must not change, because ids must stay valid
-   * after PIVM is updated.
+   * Returns the text that is hashed into the plan's id. This text must not change, because ids must
+   * stay valid after PIVM is updated.
    */
   String idText() {
     return "Basis[vmid=%d, meaning=%s, node=%s, power=%s]".formatted(vmid, meaning, node, power);

@@ -75,7 +75,8 @@ public final class Planner {
       KindPlanner.Fragment fragment = planned.get(kind);
       drafts.add(fragment == null ? kind.plan(desired, then, building) : fragment);
     }
-    // Each kind is listed after the kinds that it refers to; an object that is referred to is removed only after the steps of the referring kind.
+    // Each kind is listed after the kinds that it refers to; an object that is referred to is
+    // removed only after the steps of the referring kind.
     for (int i = kinds.size() - 1; i >= 0; i--) {
       drafts.set(i, kinds.get(i).revise(drafts.get(i), then, stepsBesides(i, drafts)));
     }
@@ -90,7 +91,10 @@ public final class Planner {
         .toList();
   }
 
-  /** Adds dependencies to one kind's steps, so that each of them waits for any steps it needs from other kinds. */
+  /**
+   * Adds dependencies to one kind's steps, so that each of them waits for any steps it needs from
+   * other kinds.
+   */
   private KindPlanner.Fragment waiting(int kind, List<KindPlanner.Fragment> fragments) {
     List<Step> steps = new ArrayList<>();
     for (Step step : fragments.get(kind).steps()) {
@@ -188,7 +192,10 @@ public final class Planner {
         plans.stream().map(Plan::id).toList());
   }
 
-  /** Returns a copy of a plan in which the dependencies between the steps are replaced. The copy gets a new id. */
+  /**
+   * Returns a copy of a plan in which the dependencies between the steps are replaced. The copy
+   * gets a new id.
+   */
   static Plan reordered(Plan plan, List<Step> steps) {
     List<Step> ordered = ordered(steps);
     return new Plan(

@@ -16,7 +16,8 @@ import pivm.engine.model.inventory.ObservedGuest;
  * @param snapshots guests whose snapshots are needed
  * @param fresh guests whose current power state is needed, because the cluster's resource list lags
  *     by a few seconds
- * @param volumes storages whose content is needed, by node; if a node has an empty list, only the free space of its storages is needed
+ * @param volumes storages whose content is needed, by node; if a node has an empty list, only the
+ *     free space of its storages is needed
  * @param nodes nodes whose bridges and memory details are needed
  */
 public record PlanningNeeds(

@@ -99,7 +99,8 @@ public sealed interface PowerOperation extends Work {
         needed.add(RequiredPrivileges.on("/vms", "see all guests", "VM.Audit"));
         needed.add(RequiredPrivileges.on("/", "see the state of HA", "Sys.Audit"));
         needed.add(RequiredPrivileges.on("/vms", "shut guests down", "VM.PowerMgmt"));
-        // This privilege is checked now, so that PIVM doesn't begin a shutdown that it can't finish.
+        // This privilege is checked now, so that PIVM doesn't begin a shutdown that it can't
+        // finish.
         needed.add(RequiredPrivileges.on("/nodes", "power nodes off", "Sys.PowerMgmt"));
         yield needed;
       }
@@ -176,8 +177,8 @@ public sealed interface PowerOperation extends Work {
       implements PowerOperation {}
 
   /**
-   * Sets Ceph's {@code noout} flag and powers off the nodes. Both happen in a single step, because there would be
-   * no quorum left to start a second step.
+   * Sets Ceph's {@code noout} flag and powers off the nodes. Both happen in a single step, because
+   * there would be no quorum left to start a second step.
    *
    * @param first nodes that are sent the shutdown command at the same time
    * @param last nodes that PIVM depends on, in the order in which they are powered off
@@ -202,7 +203,8 @@ public sealed interface PowerOperation extends Work {
   /**
    * Finishes starting the cluster: re-arms HA and clears Ceph's {@code noout} flag.
    *
-   * @param open the guests that remain recorded as still to be started, unless this run has started them
+   * @param open the guests that remain recorded as still to be started, unless this run has started
+   *     them
    */
   record EndStart(String cluster, boolean arm, boolean noout, List<Integer> open)
       implements PowerOperation {}

@@ -43,7 +43,10 @@ public sealed interface RehearsalOperation extends Work {
     return null;
   }
 
-  /** Proxmox has no API call for running a command in a container or for creating a temporary bridge. */
+  /**
+   * Proxmox has no API call for running a command in a container or for creating a temporary
+   * bridge.
+   */
   @Override
   default boolean needsShell() {
     return true;
@@ -55,7 +58,8 @@ public sealed interface RehearsalOperation extends Work {
    * @param copy the VMID of its copy
    * @param backup the backup's volume
    * @param health null if none is declared
-   * @param needed true if guests that are rehearsed later depend on it, in which case its copy is kept until the end
+   * @param needed true if guests that are rehearsed later depend on it, in which case its copy is
+   *     kept until the end
    * @param trial changes to try on its copy; null for none
    */
   record Member(

@@ -5,7 +5,8 @@ import java.util.List;
 import pivm.engine.model.inventory.AccessRights;
 
 /**
- * A permission requirement. It is met if the user has at least one of the privileges on at least one of the paths.
+ * A permission requirement. It is met if the user has at least one of the privileges on at least
+ * one of the paths.
  *
  * @param what the purpose
  */
@@ -25,7 +26,8 @@ public record RequiredPrivileges(List<String> paths, List<String> privileges, St
   }
 
   /**
-   * SDN bridges belong to a zone whose name isn't known here, so the privilege counts no matter which zone it is granted on.
+   * SDN bridges belong to a zone whose name isn't known here, so the privilege counts no matter
+   * which zone it is granted on.
    */
   private static boolean holds(AccessRights rights, String path, String privilege) {
     if (rights.has(path, privilege)) {

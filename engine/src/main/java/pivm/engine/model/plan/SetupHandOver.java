@@ -31,7 +31,10 @@ public record SetupHandOver(
     return new WorkDescription("preparing its first start", "", List.of(), null, Set.of());
   }
 
-  /** This step lists no privileges, because they are checked as part of the setup step that follows it. */
+  /**
+   * This step lists no privileges, because they are checked as part of the setup step that follows
+   * it.
+   */
   @Override
   public List<RequiredPrivileges> privileges(String node, boolean byCommit) {
     return List.of();

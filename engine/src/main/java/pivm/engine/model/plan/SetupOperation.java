@@ -9,12 +9,14 @@ import pivm.engine.model.manifest.GuestSetup;
 import pivm.proxmox.GuestType;
 
 /**
- * Carries out the setup that a guest's entry declares, by installing packages and running a script. In a VM whose setup was
- * passed to cloud-init ({@link SetupHandOver}), the operation only waits for the result.
+ * Carries out the setup that a guest's entry declares, by installing packages and running a script.
+ * In a VM whose setup was passed to cloud-init ({@link SetupHandOver}), the operation only waits
+ * for the result.
  *
  * @param script its path in the manifest folder; null for none
  * @param digest of the planned script's text; a script with a different digest is not run
- * @param again true if a user requested the setup explicitly, in which case the guest may already be in use
+ * @param again true if a user requested the setup explicitly, in which case the guest may already
+ *     be in use
  */
 public record SetupOperation(
     GuestType type,
@@ -28,7 +30,8 @@ public record SetupOperation(
       new ObjectKind("setup", "setup", "guest", ObjectKind.Made.CREATED, false);
 
   /**
-   * The names of the operations in journals. The first name dates from when only containers were supported, but it is now used for both guest types.
+   * The names of the operations in journals. The first name dates from when only containers were
+   * supported, but it is now used for both guest types.
    */
   public static final Map<String, Class<? extends Record>> JOURNAL_WORDS =
       Map.of(

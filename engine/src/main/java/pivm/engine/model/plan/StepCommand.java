@@ -6,7 +6,8 @@ import pivm.engine.model.manifest.SecretReference;
 import pivm.proxmox.command.NodeCommand;
 
 /**
- * Converts a step to the equivalent shell commands. These commands are only displayed, never run, and they contain no secrets.
+ * Converts a step to the equivalent shell commands. These commands are only displayed, never run,
+ * and they contain no secrets.
  */
 public final class StepCommand {
   private static final Pattern NO_NAME = Pattern.compile("[^A-Za-z0-9_]");

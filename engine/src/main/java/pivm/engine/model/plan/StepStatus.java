@@ -8,9 +8,15 @@ public enum StepStatus {
   DONE,
   /** Proxmox reported an error or refused the call. */
   FAILED,
-  /** The step wasn't sent, because the guest has changed since planning, or because a safety rail blocked the step. */
+  /**
+   * The step wasn't sent, because the guest has changed since planning, or because a safety rail
+   * blocked the step.
+   */
   REFUSED,
-  /** The step wasn't sent, because it depends on a step that failed, or because a safety rail blocked it during the review. */
+  /**
+   * The step wasn't sent, because it depends on a step that failed, or because a safety rail
+   * blocked it during the review.
+   */
   SKIPPED,
   /** The step wasn't sent, because the run stopped before reaching it. */
   CANCELLED,

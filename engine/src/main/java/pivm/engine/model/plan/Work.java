@@ -57,8 +57,8 @@ public sealed interface Work extends Operation
   String subject();
 
   /**
-   * Returns a phrase that says how the manifest approves the operation: {@code its manifest says obsolete:
-   * delete}; null if a user has to approve the operation.
+   * Returns a phrase that says how the manifest approves the operation: {@code its manifest says
+   * obsolete: delete}; null if a user has to approve the operation.
    */
   @Nullable String consent();
 
@@ -70,7 +70,10 @@ public sealed interface Work extends Operation
     return false;
   }
 
-  /** Returns the shell commands that would do the same on the node, one per line. They contain no secrets. */
+  /**
+   * Returns the shell commands that would do the same on the node, one per line. They contain no
+   * secrets.
+   */
   List<String> commands(String node);
 
   /** Returns the operation types of all kinds, keyed by the names that journals use for them. */

@@ -8,7 +8,8 @@ import org.jspecify.annotations.Nullable;
  * The properties of {@link Work} that are needed by plans, safety rails, reports and undo.
  *
  * @param running the current action, shown after the object's name: {@code downloading}
- * @param done the result, shown after the object's name: {@code downloaded}; empty if other steps report the result better
+ * @param done the result, shown after the object's name: {@code downloaded}; empty if other steps
+ *     report the result better
  * @param destroys destructive actions, which a user or a manifest has to approve
  * @param remainder how to revert it manually, since {@code pivm undo} only restores guests; null if
  *     it leaves nothing to revert

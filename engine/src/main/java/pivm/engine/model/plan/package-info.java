@@ -1,4 +1,7 @@
-/** Plans, which consist of typed changes and the ordered steps that apply those changes. This package does no I/O. */
+/**
+ * Plans, which consist of typed changes and the ordered steps that apply those changes. This
+ * package does no I/O.
+ */
 @NullMarked
 package pivm.engine.model.plan;
 

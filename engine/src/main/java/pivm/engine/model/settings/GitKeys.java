@@ -63,7 +63,11 @@ public final class GitKeys {
           "guests whose manual changes are reverted automatically: none, all, or guest names");
   public static final SettingKey AFTER =
       new SettingKey(
-          "gitops", "after", new SettingType.Text(), null, "clusters on which a commit must succeed before it is applied to this cluster");
+          "gitops",
+          "after",
+          new SettingType.Text(),
+          null,
+          "clusters on which a commit must succeed before it is applied to this cluster");
   public static final SettingKey REST =
       new SettingKey(
           "gitops",

@@ -33,7 +33,10 @@ public record RailPolicy(
 
   /** The calculation of committed memory. */
   public enum RamBasis {
-    /** Counts either the memory in use or the configured memory of the running guests, whichever is larger. */
+    /**
+     * Counts either the memory in use or the configured memory of the running guests, whichever is
+     * larger.
+     */
     COMMITTED,
     /** Only the memory in use. */
     USED

@@ -37,7 +37,10 @@ public record SettingKey(
     return value instanceof SettingType.Secret;
   }
 
-  /** This method is written out, because the one that Java generates for a record is slow on first use. */
+  /**
+   * This method is written out, because the one that Java generates for a record is slow on first
+   * use.
+   */
   @Override
   public boolean equals(@Nullable Object other) {
     return other instanceof SettingKey key && section.equals(key.section) && name.equals(key.name);

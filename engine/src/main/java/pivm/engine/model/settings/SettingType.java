@@ -9,7 +9,9 @@ import pivm.engine.text.calendar.CalendarExpression;
 /** The type of a setting's value. */
 public sealed interface SettingType {
 
-  /** Returns the reason why a value is invalid, as a sentence fragment; null if the value is valid. */
+  /**
+   * Returns the reason why a value is invalid, as a sentence fragment; null if the value is valid.
+   */
   @Nullable String fault(String text);
 
   /** Any non-empty text. */

@@ -94,7 +94,10 @@ public final class Settings {
         : new Value(key, entry.text(), new SettingSource.File(entry.place()));
   }
 
-  /** Only the environment may contain the token itself; in a file it would be stored on disk, and on the command line other users could see it. */
+  /**
+   * Only the environment may contain the token itself; in a file it would be stored on disk, and on
+   * the command line other users could see it.
+   */
   private static @Nullable String fault(Value value) {
     String text = value.text();
     boolean tokenInEnvironment =

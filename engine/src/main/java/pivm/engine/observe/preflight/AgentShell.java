@@ -26,7 +26,8 @@ public final class AgentShell {
   public record Result(long exitCode, String output, String errors) {}
 
   /**
-   * Runs a script. The command is a single word and receives the script on standard input, because a form-encoded API request can't contain a list of arguments.
+   * Runs a script. The command is a single word and receives the script on standard input, because
+   * a form-encoded API request can't contain a list of arguments.
    *
    * @param guest its API path
    * @throws IOException if it could not be run; the message is from Proxmox

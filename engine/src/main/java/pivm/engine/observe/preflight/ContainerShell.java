@@ -6,7 +6,8 @@ import java.util.List;
 import pivm.proxmox.command.NodeShell;
 
 /**
- * Runs scripts in containers. Proxmox has no API call for this, so a shell on the container's node is required.
+ * Runs scripts in containers. Proxmox has no API call for this, so a shell on the container's node
+ * is required.
  */
 @FunctionalInterface
 public interface ContainerShell {

@@ -68,7 +68,8 @@ final class DestructionAftermath {
   }
 
   /**
-   * Returns true if the backup contains an earlier guest that had the same VMID but a different guest type.
+   * Returns true if the backup contains an earlier guest that had the same VMID but a different
+   * guest type.
    */
   private boolean isOfAnother(Json.Obj backup) {
     String kind = backup.text("subtype", guest.type().apiName());
@@ -111,7 +112,8 @@ final class DestructionAftermath {
   }
 
   /**
-   * Returns the objects that depend on the guest. Objects that might depend on it but can't be checked are included too.
+   * Returns the objects that depend on the guest. Objects that might depend on it but can't be
+   * checked are included too.
    */
   static Reading<List<String>> dependents(ObservedGuest guest, Inventory inventory) {
     List<String> all = new ArrayList<>();

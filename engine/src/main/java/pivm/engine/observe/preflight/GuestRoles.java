@@ -51,7 +51,10 @@ public record GuestRoles(@Nullable String repository, Surroundings around) {
     /** The MAC addresses of its network cards, in lower case. */
     Set<String> cards();
 
-    /** Returns the combined ARP tables of this machine and the given node, as a map from IP address to MAC address. */
+    /**
+     * Returns the combined ARP tables of this machine and the given node, as a map from IP address
+     * to MAC address.
+     */
     Map<String, String> neighbours(String node);
 
     /**

@@ -23,7 +23,8 @@ import pivm.proxmox.TimeSource;
 import pivm.proxmox.json.Json;
 
 /**
- * Collects the data of a {@link Preflight} for a guest. If a call is refused, the result contains the reason for the refusal in place of that call's data.
+ * Collects the data of a {@link Preflight} for a guest. If a call is refused, the result contains
+ * the reason for the refusal in place of that call's data.
  */
 public final class PreflightReader {
   private final Proxmox proxmox;
@@ -55,7 +56,9 @@ public final class PreflightReader {
   public Preflight read(ObservedGuest guest, Inventory inventory) throws InterruptedException {
     Answer status = ask(ApiCall.get(path(guest) + "/status/current"));
     Instant at =
-        time.now(); // Record when the uptime was read, because a guest agent may be slow to answer the other calls.
+        time
+            .now(); // Record when the uptime was read, because a guest agent may be slow to answer
+                    // the other calls.
     Json.Obj now = status.data().asObject();
     boolean known = status.refusal() == null;
     PowerState power = known ? power(now) : guest.power();

@@ -21,8 +21,8 @@ import java.util.concurrent.TimeoutException;
 import pivm.proxmox.command.NodeShell;
 
 /**
- * Reads the network information of the machine on which PIVM runs, and of nodes on which PIVM has a shell. Each
- * source is read only once, even if a plan restarts many guests.
+ * Reads the network information of the machine on which PIVM runs, and of nodes on which PIVM has a
+ * shell. Each source is read only once, even if a plan restarts many guests.
  */
 public final class ThisMachine implements GuestRoles.Surroundings {
   private static final String TABLE = "/proc/net/arp";

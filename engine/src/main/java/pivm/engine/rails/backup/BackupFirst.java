@@ -17,7 +17,9 @@ import pivm.engine.rails.ReviewRequest;
 import pivm.engine.rails.SpelledNumbers;
 
 /**
- * An optional backup that is made before a guest or one of its disks is destroyed. The user requests the backup when approving the action, and the guest is not changed until the backup has succeeded.
+ * An optional backup that is made before a guest or one of its disks is destroyed. The user
+ * requests the backup when approving the action, and the guest is not changed until the backup has
+ * succeeded.
  */
 public final class BackupFirst {
 

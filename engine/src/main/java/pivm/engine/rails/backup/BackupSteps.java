@@ -91,7 +91,8 @@ final class BackupSteps {
         made.allowed(
             first,
             why + "; " + vmid + how + removalNote(make.older()) + edit.hint(),
-            // The guest's line in the plan already shows the guest's name, and the steps show which older backup
+            // The guest's line in the plan already shows the guest's name, and the steps show which
+            // older backup
             // is removed.
             new Protection(Means.NEW_BACKUP, why + "; it" + how + edit.hint()));
       }
@@ -120,8 +121,9 @@ final class BackupSteps {
 
   /**
    * Removes older backups, so that only one backup is kept. The older backups are deleted after the
-   * new backup is complete and the change is made. PIVM deletes them by name rather than using Proxmox's retention settings, which would also delete backups made by users. The deletion runs on the node that
-   * the guest was on before the run, as the guest may be migrated.
+   * new backup is complete and the change is made. PIVM deletes them by name rather than using
+   * Proxmox's retention settings, which would also delete backups made by users. The deletion runs
+   * on the node that the guest was on before the run, as the guest may be migrated.
    */
   private void removeOlder(List<String> older, SortedSet<String> after, Step first) {
     int number = 1;

@@ -80,9 +80,11 @@ sealed interface FallbackBackup {
     List<GuestDisk> disks = GuestDisk.of(guest);
     GuestConfig config = guest.config();
     for (String key : touched) {
-      // If the unused disk isn't in the config yet, the disk is still attached when the backup is made.
+      // If the unused disk isn't in the config yet, the disk is still attached when the backup is
+      // made.
       if (GuestDisk.isUnused(key) && (config == null || config.value(key) != null)) {
-        return key + " is not covered by any snapshot or backup; to protect the disk, attach it to the guest first";
+        return key
+            + " is not covered by any snapshot or backup; to protect the disk, attach it to the guest first";
       }
       for (GuestDisk disk : disks) {
         if (disk.key().equals(key) && !disk.inBackup()) {

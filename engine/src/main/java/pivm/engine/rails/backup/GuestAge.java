@@ -40,7 +40,8 @@ public final class GuestAge {
   /**
    * The time before which backups may belong to another guest: the VM's creation time, or the
    * creation time of the container's root disk, which only LVM reports (pve-storage,
-   * src/PVE/Storage/LVMPlugin.pm, {@code lv_time}; for files it is the time of the last change). If the root disk was moved, the returned time is later than the container's actual creation time.
+   * src/PVE/Storage/LVMPlugin.pm, {@code lv_time}; for files it is the time of the last change). If
+   * the root disk was moved, the returned time is later than the container's actual creation time.
    *
    * @return null if not known
    */

@@ -18,7 +18,9 @@ import pivm.proxmox.GuestType;
 import pivm.proxmox.config.GuestConfig;
 import pivm.proxmox.config.PropertyString;
 
-/** Decides how a guest is protected before a plan changes it, and creates the steps that protect it. */
+/**
+ * Decides how a guest is protected before a plan changes it, and creates the steps that protect it.
+ */
 public final class GuestProtection {
 
   private final int vmid;
@@ -179,7 +181,10 @@ public final class GuestProtection {
     return move.operation() instanceof Operation.Migrate migrate && migrate.running();
   }
 
-  /** Adds a step that takes a snapshot or, if that isn't possible, makes a backup. Returns true if a snapshot is taken. */
+  /**
+   * Adds a step that takes a snapshot or, if that isn't possible, makes a backup. Returns true if a
+   * snapshot is taken.
+   */
   private boolean protect(ObservedGuest of, SnapshotSteps own) {
     SnapshotAbility ability = SnapshotAbility.of(of, request.inventory());
     List<String> full = SnapshotAbility.fullStorages(of, request.inventory());

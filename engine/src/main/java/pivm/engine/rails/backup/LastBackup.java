@@ -79,7 +79,10 @@ public record LastBackup(Operation.@Nullable Backup operation, String terms, Str
     return notes != null && notes.startsWith(BEGINNING) && notes.contains(BEFORE);
   }
 
-  /** Returns the backups that were made before destructive actions, oldest first. They may belong to any guest that ever used the VMID. */
+  /**
+   * Returns the backups that were made before destructive actions, oldest first. They may belong to
+   * any guest that ever used the VMID.
+   */
   public static List<Storage.Volume> kept(int vmid, Inventory inventory) {
     return inventory.storages().values().stream()
         .flatMap(storage -> storage.volumes().values().stream())

@@ -33,7 +33,8 @@ final class OwnBackups {
   }
 
   /**
-   * The volume ids of the guest's own backups that are accessible from its node. If a user has edited a backup's notes, the backup counts as the user's and is left out.
+   * The volume ids of the guest's own backups that are accessible from its node. If a user has
+   * edited a backup's notes, the backup counts as the user's and is left out.
    */
   static List<String> of(ObservedGuest guest, Inventory inventory) {
     var found = new TreeSet<String>();

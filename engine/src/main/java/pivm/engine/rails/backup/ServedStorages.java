@@ -15,7 +15,8 @@ import pivm.proxmox.config.GuestConfig;
 
 /**
  * Finds storages that are served by a guest of the same cluster, such as a Proxmox Backup Server or
- * a file server in a VM. If such a guest were backed up to the storage that it serves, destroying the guest would destroy the backup too.
+ * a file server in a VM. If such a guest were backed up to the storage that it serves, destroying
+ * the guest would destroy the backup too.
  *
  * @param addresses the guest's current addresses, as far as known, and known host names
  */

@@ -75,7 +75,8 @@ public final class SnapshotRail {
   }
 
   /**
-   * True if Proxmox refuses to migrate the guest while it has snapshots. A detached volume that is still part of a snapshot is migrated too.
+   * True if Proxmox refuses to migrate the guest while it has snapshots. A detached volume that is
+   * still part of a snapshot is migrated too.
    *
    * <p>Based on qemu-server (src/PVE/QemuMigrate.pm) and pve-container (src/PVE/LXC/Migrate.pm).
    */
@@ -100,8 +101,8 @@ public final class SnapshotRail {
 
   /**
    * Returns the snapshots that prevent a migration. If the storage can't migrate snapshots, all of
-   * them do. Otherwise, a VM's snapshot prevents the migration if it refers to a CD-ROM image on the
-   * node's local storage (qemu-server, src/PVE/QemuMigrate.pm, scan_local_volumes), even if the
+   * them do. Otherwise, a VM's snapshot prevents the migration if it refers to a CD-ROM image on
+   * the node's local storage (qemu-server, src/PVE/QemuMigrate.pm, scan_local_volumes), even if the
    * drive is empty now.
    */
   public static List<Snapshot> inTheWay(

@@ -87,7 +87,8 @@ final class SnapshotSteps {
   }
 
   /**
-   * Removes PIVM's snapshots before any step that Proxmox would refuse because the guest has snapshots.
+   * Removes PIVM's snapshots before any step that Proxmox would refuse because the guest has
+   * snapshots.
    *
    * @param ending suffix of the steps' names
    * @return true if a snapshot is removed

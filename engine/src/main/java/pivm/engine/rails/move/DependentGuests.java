@@ -54,8 +54,8 @@ public final class DependentGuests {
   }
 
   /**
-   * Returns the volumes that this guest owns and other guests use. Ownership is determined from the volume
-   * names.
+   * Returns the volumes that this guest owns and other guests use. Ownership is determined from the
+   * volume names.
    */
   public static List<VolumeUses.Use> users(int vmid, Inventory inventory) {
     VolumeUses uses = inventory.uses();

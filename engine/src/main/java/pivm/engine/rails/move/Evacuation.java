@@ -45,7 +45,8 @@ public record Evacuation(String node, List<Fate> fates) {
     }
 
     /**
-     * True if the guest is a container that is being moved, and is either running or in the middle of a restart.
+     * True if the guest is a container that is being moved, and is either running or in the middle
+     * of a restart.
      */
     public boolean restarts() {
       return moves()

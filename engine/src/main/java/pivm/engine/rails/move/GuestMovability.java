@@ -35,8 +35,8 @@ public record GuestMovability(List<String> hindrances, List<String> own) {
   }
 
   /**
-   * Checks a guest based on its configuration and snapshots, as far as they have been read. Local disks are
-   * migrated too.
+   * Checks a guest based on its configuration and snapshots, as far as they have been read. Local
+   * disks are migrated too.
    */
   public static GuestMovability of(ObservedGuest guest, Inventory inventory) {
     List<String> hindrances = new ArrayList<>();

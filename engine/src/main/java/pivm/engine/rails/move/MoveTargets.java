@@ -19,7 +19,9 @@ import pivm.engine.rails.GuestDisk;
 import pivm.proxmox.config.GuestConfig;
 
 /**
- * Chooses nodes for guests that have to move, and tracks how much memory and disk space the guests placed so far will use. Guests of one group, such as {@code web-1} and {@code web-2}, are kept apart.
+ * Chooses nodes for guests that have to move, and tracks how much memory and disk space the guests
+ * placed so far will use. Guests of one group, such as {@code web-1} and {@code web-2}, are kept
+ * apart.
  */
 public final class MoveTargets {
   /** The percentage of a storage that must remain free after disks are copied to it. */
@@ -167,8 +169,9 @@ public final class MoveTargets {
   }
 
   /**
-   * HA won't move a guest to a node that is excluded by a strict rule or a negative affinity rule. Outside of maintenance mode, HA also moves a guest back to a node with a higher priority (pve-ha-manager,
-   * src/PVE/HA/Manager.pm {@code select_service_node}).
+   * HA won't move a guest to a node that is excluded by a strict rule or a negative affinity rule.
+   * Outside of maintenance mode, HA also moves a guest back to a node with a higher priority
+   * (pve-ha-manager, src/PVE/HA/Manager.pm {@code select_service_node}).
    */
   private @Nullable String ruleAgainst(ObservedGuest guest, String target) {
     String service = OperationCalls.serviceId(guest.type(), guest.vmid());

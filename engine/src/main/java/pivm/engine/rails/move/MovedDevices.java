@@ -16,7 +16,8 @@ import pivm.proxmox.schema.GuestKeys;
  * Finds devices that tie a VM to its node (qemu-server, src/PVE/QemuMigrate/Helpers.pm {@code
  * check_local_resources} and {@code check_non_migratable_resources}, src/PVE/QemuMigrate.pm {@code
  * prepare}). VMs with host devices can't be migrated at all. VMs with mapped devices can be
- * migrated offline; live migration requires an option on the mapping. That option is rarely used and isn't visible in the VM's configuration. HA migrates VMs with {@code force} (pve-ha-manager,
+ * migrated offline; live migration requires an option on the mapping. That option is rarely used
+ * and isn't visible in the VM's configuration. HA migrates VMs with {@code force} (pve-ha-manager,
  * src/PVE/HA/Resources/PVEVM.pm), which permits unmapped devices.
  */
 final class MovedDevices {

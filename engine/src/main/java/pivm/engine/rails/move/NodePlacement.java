@@ -80,7 +80,9 @@ public final class NodePlacement {
   public record Planned(Map<String, Long> promised, Map<String, Integer> made) {}
 
   /**
-   * Chooses the node with the most free memory among the online nodes that have the required storages, bridges and volumes. A node that is short of CPU time, memory or disk throughput is avoided.
+   * Chooses the node with the most free memory among the online nodes that have the required
+   * storages, bridges and volumes. A node that is short of CPU time, memory or disk throughput is
+   * avoided.
    */
   public static Choice choose(
       Need need, Inventory inventory, RailPolicy policy, Map<String, Long> promised) {
@@ -194,7 +196,10 @@ public final class NodePlacement {
     return storage.onNode(node) && (use == null || use.active());
   }
 
-  /** True if the node has the volume, or if the contents of the volume's storage could not be listed. */
+  /**
+   * True if the node has the volume, or if the contents of the volume's storage could not be
+   * listed.
+   */
   private static boolean has(Inventory inventory, String node, String volume) {
     Storage storage = inventory.storage(volume.split(":", 2)[0]);
     if (storage == null || !usable(storage, node)) {

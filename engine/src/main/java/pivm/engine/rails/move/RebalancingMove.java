@@ -49,7 +49,8 @@ public record RebalancingMove(ObservedGuest guest, String target) {
       String node, Map<String, Long> rooms, Inventory seen) {
     var target = rooms.entrySet().stream().max(Map.Entry.comparingByValue()).orElseThrow();
     long over = -rooms.getOrDefault(node, 0L);
-    // Prefers the smallest guest whose migration frees enough memory. If there is no such guest, chooses the largest guest.
+    // Prefers the smallest guest whose migration frees enough memory. If there is no such guest,
+    // chooses the largest guest.
     Comparator<ObservedGuest> enough =
         Comparator.comparing((ObservedGuest guest) -> guest.maxMemory() < over)
             .thenComparing(guest -> guest.type() != GuestType.QEMU)

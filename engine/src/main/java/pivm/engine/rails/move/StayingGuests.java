@@ -5,7 +5,8 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * The guests that a user has chosen not to move off a node. The user's choice overrides the guests' manifest entries.
+ * The guests that a user has chosen not to move off a node. The user's choice overrides the guests'
+ * manifest entries.
  *
  * @param shutDown guests that are shut down, and started again when the node is back
  * @param running guests that keep running where they are

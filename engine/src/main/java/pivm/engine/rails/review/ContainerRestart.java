@@ -16,8 +16,8 @@ import pivm.engine.rails.ReviewRequest;
 import pivm.proxmox.GuestType;
 
 /**
- * Restarts containers by shutting them down and starting them again. Proxmox's own reboot kills a container that
- * doesn't stop in time (pve-container, src/PVE/LXC.pm {@code vm_reboot}).
+ * Restarts containers by shutting them down and starting them again. Proxmox's own reboot kills a
+ * container that doesn't stop in time (pve-container, src/PVE/LXC.pm {@code vm_reboot}).
  */
 final class ContainerRestart {
 

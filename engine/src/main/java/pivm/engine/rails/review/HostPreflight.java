@@ -7,7 +7,8 @@ import java.util.List;
 import pivm.engine.rails.Preflight;
 
 /**
- * The facts about a node that a user must see before the node is restarted or its network is changed.
+ * The facts about a node that a user must see before the node is restarted or its network is
+ * changed.
  *
  * @param at the time of the reading
  * @param services running services; unreadable without a root shell

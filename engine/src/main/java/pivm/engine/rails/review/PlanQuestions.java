@@ -249,7 +249,8 @@ final class PlanQuestions {
                 .anyMatch(given ->
                     given.when() == Answer.When.LATER
                         && given.question().subject().equals(asked.subject()));
-    // A confirmation id approves everything that was printed together with the id, so it doesn't count as an
+    // A confirmation id approves everything that was printed together with the id, so it doesn't
+    // count as an
     // individual selection.
     return later
         || answersTo(asked)

@@ -31,8 +31,8 @@ import pivm.engine.rails.review.RailCheck.State;
 import pivm.engine.rails.rule.BlastRadiusRail;
 
 /**
- * Summarizes each rail's result. A rail that allows a step usually adds no verdict, so its figures are taken
- * from the rail's input. Unreadable facts do not count as passed.
+ * Summarizes each rail's result. A rail that allows a step usually adds no verdict, so its figures
+ * are taken from the rail's input. Unreadable facts do not count as passed.
  */
 public final class RailChecks {
   private static final int MOST = 4;

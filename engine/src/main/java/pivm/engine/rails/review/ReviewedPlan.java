@@ -65,7 +65,9 @@ public final class ReviewedPlan {
     return request;
   }
 
-  /** For each guest that a destructive step affects, returns its state at the time of the review. */
+  /**
+   * For each guest that a destructive step affects, returns its state at the time of the review.
+   */
   SortedMap<Integer, QuestionBinding> bindings() {
     return bindings;
   }
@@ -98,21 +100,25 @@ public final class ReviewedPlan {
   }
 
   /**
-   * Returns the answered questions whose steps can run now. Once those steps have run, the answers can't be used again.
+   * Returns the answered questions whose steps can run now. Once those steps have run, the answers
+   * can't be used again.
    */
   public List<Question> usedAnswers() {
     return answered.stream().filter(one -> !blockedSteps.containsAll(one.steps())).toList();
   }
 
   /**
-   * Returns a question for each guest that a user can select individually, whether or not the question has been answered. If the plan needs approval because it has so many changes, the result also covers changes that wouldn't need approval on their own.
+   * Returns a question for each guest that a user can select individually, whether or not the
+   * question has been answered. If the plan needs approval because it has so many changes, the
+   * result also covers changes that wouldn't need approval on their own.
    */
   public List<Question> singleConfirmations() {
     return single;
   }
 
   /**
-   * Returns the questions that a user can approve or decline individually. If the plan needs approval because it has so many changes, there is a question for each change.
+   * Returns the questions that a user can approve or decline individually. If the plan needs
+   * approval because it has so many changes, there is a question for each change.
    */
   public List<Question> choices() {
     List<Question> all = openConfirmations();
@@ -126,14 +132,16 @@ public final class ReviewedPlan {
   }
 
   /**
-   * Returns the questions about changes that are waiting for the maintenance window. These questions can be answered in advance.
+   * Returns the questions about changes that are waiting for the maintenance window. These
+   * questions can be answered in advance.
    */
   public List<Question> laterConfirmations() {
     return open.stream().filter(one -> blockedSteps.containsAll(one.steps())).toList();
   }
 
   /**
-   * Returns the steps that need approval, all steps that depend on them, and any snapshot or backup steps that exist only for their sake.
+   * Returns the steps that need approval, all steps that depend on them, and any snapshot or backup
+   * steps that exist only for their sake.
    */
   public SortedSet<String> unconfirmedSteps() {
     return unconfirmed;
@@ -180,7 +188,10 @@ public final class ReviewedPlan {
     return grant;
   }
 
-  /** True if no step can run, for example because there is no quorum or too many guests would be changed. */
+  /**
+   * True if no step can run, for example because there is no quorum or too many guests would be
+   * changed.
+   */
   public boolean stopped() {
     return stopped;
   }

@@ -13,7 +13,8 @@ import pivm.engine.model.plan.Work;
 import pivm.engine.rails.QuestionBinding;
 
 /**
- * Everything that the user is shown with a question: all changes to the affected objects, and the known facts about those objects. An answer is bound to the hash of this content.
+ * Everything that the user is shown with a question: all changes to the affected objects, and the
+ * known facts about those objects. An answer is bound to the hash of this content.
  */
 final class ShownContent {
 

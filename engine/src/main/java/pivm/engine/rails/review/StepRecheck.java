@@ -146,7 +146,8 @@ final class StepRecheck {
   }
 
   /**
-   * True for a backup that is made before a guest is destroyed. Such a backup can take hours. It doesn't change the guest, and the guest's destruction was already approved.
+   * True for a backup that is made before a guest is destroyed. Such a backup can take hours. It
+   * doesn't change the guest, and the guest's destruction was already approved.
    */
   private static boolean isBackupFirst(Step step) {
     return step.operation() instanceof Operation.Backup backup && LastBackup.isKept(backup.notes());

@@ -14,9 +14,9 @@ import pivm.engine.rails.ReviewRequest;
 import pivm.engine.rails.Verdict;
 
 /**
- * Blocks changes to a guest that would get the MAC or IP address of another guest, because neither guest would
- * be reliably reachable. None of the guest's steps are run, because an earlier step may do harm: a
- * guest that is being re-created, for example, is destroyed first.
+ * Blocks changes to a guest that would get the MAC or IP address of another guest, because neither
+ * guest would be reliably reachable. None of the guest's steps are run, because an earlier step may
+ * do harm: a guest that is being re-created, for example, is destroyed first.
  */
 public final class AddressRail implements RailRule {
 

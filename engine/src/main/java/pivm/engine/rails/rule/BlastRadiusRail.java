@@ -104,7 +104,9 @@ public final class BlastRadiusRail implements RailRule {
     return Math.max(policy.blastMinimum(), managed * policy.blastSharePercent() / 100);
   }
 
-  /** For a plan that needs no approval, reports how many guests it changes and what the limit is. */
+  /**
+   * For a plan that needs no approval, reports how many guests it changes and what the limit is.
+   */
   public static String figures(ProjectedCluster start) {
     int managed = managed(start);
     return disturbed(start).size()
@@ -137,7 +139,8 @@ public final class BlastRadiusRail implements RailRule {
               Operation.RemoveBackup _,
               Operation.Start _ ->
               false;
-          // Updates don't count: the manifest limits how many guests are updated, and each gets a snapshot first.
+          // Updates don't count: the manifest limits how many guests are updated, and each gets a
+          // snapshot first.
           case Work work -> !work.has(Trait.MAINTENANCE);
           default -> true;
         };

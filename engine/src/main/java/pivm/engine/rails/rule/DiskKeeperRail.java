@@ -10,7 +10,9 @@ import pivm.engine.rails.RailRule;
 import pivm.engine.rails.Verdict;
 
 /**
- * Blocks changes to a guest whose re-creation was interrupted, because its data disks are still attached to another guest. Applying its manifest would create new, empty disks and start the guest with them.
+ * Blocks changes to a guest whose re-creation was interrupted, because its data disks are still
+ * attached to another guest. Applying its manifest would create new, empty disks and start the
+ * guest with them.
  */
 public final class DiskKeeperRail implements RailRule {
 

@@ -71,7 +71,10 @@ public final class GoneRail implements RailRule {
         : "PIVM last changed it " + known.truncatedTo(ChronoUnit.SECONDS);
   }
 
-  /** Returns the latest backup, ignoring any backups of an earlier guest that was destroyed on purpose. */
+  /**
+   * Returns the latest backup, ignoring any backups of an earlier guest that was destroyed on
+   * purpose.
+   */
   private static Storage.@Nullable Volume youngest(
       int vmid, GuestType type, @Nullable Instant destroyed, ProjectedCluster before) {
     return KnownBackups.of(vmid, before.inventory())

@@ -19,7 +19,8 @@ import pivm.proxmox.GuestType;
 import pivm.proxmox.config.GuestConfig;
 
 /**
- * Finds the disks and network devices that a guest loses when a step stops or starts it. These devices were removed while the guest was running, so their removal is still pending.
+ * Finds the disks and network devices that a guest loses when a step stops or starts it. These
+ * devices were removed while the guest was running, so their removal is still pending.
  */
 final class LostByStopping {
 
@@ -37,7 +38,8 @@ final class LostByStopping {
     return PendingChange.of(config).stream()
         .filter(change -> change.losing() != null && !own.contains(change.key()))
         .filter(change -> !isDeclared(change, before.request().entry(step.vmid())))
-        // A rollback restores the earlier configuration, so a device that is merely detached isn't lost.
+        // A rollback restores the earlier configuration, so a device that is merely detached isn't
+        // lost.
         .filter(change ->
             !(step.operation() instanceof Operation.Rollback) || change.losing() == Losing.DESTROYS)
         .toList();
@@ -65,8 +67,8 @@ final class LostByStopping {
   }
 
   /**
-   * Returns the config keys that earlier steps of the plan change; the steps that change them are checked
-   * separately.
+   * Returns the config keys that earlier steps of the plan change; the steps that change them are
+   * checked separately.
    */
   private static Set<String> changedBefore(Step step, ProjectedCluster before) {
     var keys = new HashSet<String>();

@@ -19,7 +19,8 @@ import pivm.engine.rails.Verdict;
 import pivm.proxmox.GuestType;
 
 /**
- * Rail 5: guests created by AI assistants have a name and a tag that identify them. Human users can give their guests any name.
+ * Rail 5: guests created by AI assistants have a name and a tag that identify them. Human users can
+ * give their guests any name.
  */
 public final class NamingRail implements RailRule {
 

@@ -25,8 +25,9 @@ import pivm.proxmox.schema.GuestKeys;
 
 /**
  * The privileges needed for each operation, except those for config keys ({@link KeyPrivileges}).
- * They are taken from the permissions in Proxmox VE 9.2's API schema and, where the schema only describes the permissions in prose, from qemu-server (src/PVE/API2/Qemu.pm) and pve-container (src/PVE/API2/LXC.pm,
- * src/PVE/LXC.pm).
+ * They are taken from the permissions in Proxmox VE 9.2's API schema and, where the schema only
+ * describes the permissions in prose, from qemu-server (src/PVE/API2/Qemu.pm) and pve-container
+ * (src/PVE/API2/LXC.pm, src/PVE/LXC.pm).
  */
 final class OperationPrivileges {
   private static final String SPACE = "Datastore.AllocateSpace";
@@ -205,8 +206,8 @@ final class OperationPrivileges {
   }
 
   /**
-   * Adds the privilege that is needed to connect a cloned guest to a bridge. For other guests, see {@link KeyPrivileges}.
-   * Bridges of a node belong to the zone localnetwork.
+   * Adds the privilege that is needed to connect a cloned guest to a bridge. For other guests, see
+   * {@link KeyPrivileges}. Bridges of a node belong to the zone localnetwork.
    */
   private static void bridge(
       GuestType type, String name, String value, List<RequiredPrivileges> all) {

@@ -12,7 +12,9 @@ import pivm.engine.rails.Rail;
 import pivm.engine.rails.RailRule;
 import pivm.engine.rails.Verdict;
 
-/** Blocks all changes if the cluster has no quorum. Also blocks changes on nodes that are offline. */
+/**
+ * Blocks all changes if the cluster has no quorum. Also blocks changes on nodes that are offline.
+ */
 public final class QuorumRail implements RailRule {
 
   @Override

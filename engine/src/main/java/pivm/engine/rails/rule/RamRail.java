@@ -105,7 +105,8 @@ public final class RamRail implements RailRule {
   }
 
   /**
-   * Returns the steps that must release memory before this step can run; empty if enough memory is already free.
+   * Returns the steps that must release memory before this step can run; empty if enough memory is
+   * already free.
    */
   public static SortedSet<String> waitsFor(Step step, ProjectedCluster before) {
     MemoryEffect effect = MemoryEffect.of(step, before);

@@ -26,11 +26,14 @@ import pivm.engine.rails.RailRule;
 import pivm.engine.rails.ReviewRequest;
 import pivm.engine.rails.Verdict;
 
-/** Reports missing privileges before anything is changed, and shows the command that grants them. */
+/**
+ * Reports missing privileges before anything is changed, and shows the command that grants them.
+ */
 public final class RightsRail implements RailRule {
 
   /**
-   * This privilege is only granted on individual storages. If it were granted on all storages, it would also allow the user to change the storage definitions.
+   * This privilege is only granted on individual storages. If it were granted on all storages, it
+   * would also allow the user to change the storage definitions.
    */
   private static final String ALLOCATE = "Datastore.Allocate";
 
@@ -121,7 +124,9 @@ public final class RightsRail implements RailRule {
   }
 
   /**
-   * If a read privilege is missing, Proxmox filters its lists instead of refusing the request. That may be why a declared object can't be planned, so reporting any other reason would be misleading.
+   * If a read privilege is missing, Proxmox filters its lists instead of refusing the request. That
+   * may be why a declared object can't be planned, so reporting any other reason would be
+   * misleading.
    */
   @Override
   public List<Verdict> judge(ProjectedCluster start) {

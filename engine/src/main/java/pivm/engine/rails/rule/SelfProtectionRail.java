@@ -18,7 +18,8 @@ import pivm.engine.rails.RailRule;
 import pivm.engine.rails.Verdict;
 
 /**
- * Prevents restarts of the guests in which PIVM and its git server run, unless a user requests the restart or it is part of an update.
+ * Prevents restarts of the guests in which PIVM and its git server run, unless a user requests the
+ * restart or it is part of an update.
  */
 public final class SelfProtectionRail implements RailRule {
   private static final Set<Kind> INTERRUPTS =

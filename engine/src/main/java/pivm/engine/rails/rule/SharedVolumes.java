@@ -23,7 +23,10 @@ public final class SharedVolumes {
 
   private SharedVolumes() {}
 
-  /** True if an operation affects whole volumes, in which case PIVM must know every guest that uses those volumes. */
+  /**
+   * True if an operation affects whole volumes, in which case PIVM must know every guest that uses
+   * those volumes.
+   */
   public static boolean concern(Operation operation) {
     return switch (operation) {
       case Operation.Destroy _,

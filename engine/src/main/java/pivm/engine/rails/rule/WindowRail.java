@@ -100,7 +100,10 @@ public final class WindowRail implements RailRule {
     };
   }
 
-  /** Returns the end of a sentence that explains that the window is closed, or too short for the step. */
+  /**
+   * Returns the end of a sentence that explains that the window is closed, or too short for the
+   * step.
+   */
   public static String closed(WindowState window, Duration takes) {
     Instant opens = window.opens();
     if (window.open()) {

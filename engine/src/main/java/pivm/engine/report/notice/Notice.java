@@ -71,8 +71,8 @@ public record Notice(Event event, String title, List<String> details, String nex
   }
 
   /**
-   * Returns the text, shortened to fit the given number of bytes. The shortened text says how many lines were
-   * left out, and still includes the suggested command and the link.
+   * Returns the text, shortened to fit the given number of bytes. The shortened text says how many
+   * lines were left out, and still includes the suggested command and the link.
    */
   public String text(int bytes) {
     if (size(text()) <= bytes) {

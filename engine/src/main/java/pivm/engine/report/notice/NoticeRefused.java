@@ -2,7 +2,10 @@ package pivm.engine.report.notice;
 
 import java.io.IOException;
 
-/** Thrown if a notification was rejected permanently. The channel may still accept other notifications. */
+/**
+ * Thrown if a notification was rejected permanently. The channel may still accept other
+ * notifications.
+ */
 final class NoticeRefused extends IOException {
   private final boolean partly;
 

@@ -57,7 +57,8 @@ public final class NoticeSender {
       RecordCodec.COMMON.withNames(Map.of("Refusal.at", "refused"));
 
   /**
-   * The notification's JSON members are stored directly in the entry. If the notification was refused, so are the members that describe the refusal.
+   * The notification's JSON members are stored directly in the entry. If the notification was
+   * refused, so are the members that describe the refusal.
    */
   private static final RecordCodec CODEC =
       MEMBERS

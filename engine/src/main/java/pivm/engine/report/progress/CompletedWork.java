@@ -33,7 +33,8 @@ public final class CompletedWork {
         unfinished.add(step.vmid());
       }
     }
-    // If the run only got as far as shutting the guest down, the guest doesn't count as destroyed. Objects other than guests can't be told apart here.
+    // If the run only got as far as shutting the guest down, the guest doesn't count as destroyed.
+    // Objects other than guests can't be told apart here.
     unfinished.remove(0);
     touched.removeAll(unfinished);
     List<String> done =
@@ -45,7 +46,8 @@ public final class CompletedWork {
   }
 
   /**
-   * True if a step only saves the current state before a change; the run may have ended before making the change itself.
+   * True if a step only saves the current state before a change; the run may have ended before
+   * making the change itself.
    */
   private static boolean protects(Run.StepRecord step) {
     boolean askedFor =

@@ -41,8 +41,8 @@ final class ApiLog {
   private static final Pattern VM = Pattern.compile("/nodes/[^/]+/qemu/(\\d+)/(firewall/.*)");
 
   /**
-   * Matches requests that can be ignored, because other sources describe them better or because they change nothing: tasks,
-   * logins, consoles and everything else that is sent to a guest.
+   * Matches requests that can be ignored, because other sources describe them better or because
+   * they change nothing: tasks, logins, consoles and everything else that is sent to a guest.
    */
   private static final Pattern ELSEWHERE =
       Pattern.compile(

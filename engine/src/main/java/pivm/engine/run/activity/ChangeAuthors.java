@@ -22,7 +22,10 @@ import pivm.proxmox.Proxmox;
 import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.command.NodeShell;
 
-/** Finds the users who changed settings that differ from git, as far as Proxmox's records identify those users. */
+/**
+ * Finds the users who changed settings that differ from git, as far as Proxmox's records identify
+ * those users.
+ */
 public final class ChangeAuthors {
   private static final Duration BACK = Duration.ofDays(1);
 

@@ -218,7 +218,11 @@ public record ClusterActivity(List<ActivityEntry> deeds, List<Gap> unread) {
       if (rows.size() >= MOST) {
         gaps.add(
             new Gap(
-                "the oldest tasks of " + node + ": the node has run more than " + MOST + " since then"));
+                "the oldest tasks of "
+                    + node
+                    + ": the node has run more than "
+                    + MOST
+                    + " since then"));
       }
       for (Json.Obj row : rows) {
         String type = row.text("type", "");

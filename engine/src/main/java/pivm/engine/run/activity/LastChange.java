@@ -45,7 +45,10 @@ public record LastChange(@Nullable OwnChange run, @Nullable Manual manual) {
     }
   }
 
-  /** A recorded change to this field, with the new value. The value is null if the field was removed. */
+  /**
+   * A recorded change to this field, with the new value. The value is null if the field was
+   * removed.
+   */
   private record Edit(ActivityEntry entry, @Nullable String value) {}
 
   /**

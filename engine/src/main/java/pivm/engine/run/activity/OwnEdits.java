@@ -20,8 +20,9 @@ import pivm.engine.run.history.Run;
 import pivm.proxmox.GuestType;
 
 /**
- * Searches the journals of PIVM's runs for the container edits, updates and node maintenance that PIVM performed. Proxmox records these changes neither as a task nor in the cluster log (pve-container,
- * src/PVE/API2/LXC/Config.pm).
+ * Searches the journals of PIVM's runs for the container edits, updates and node maintenance that
+ * PIVM performed. Proxmox records these changes neither as a task nor in the cluster log
+ * (pve-container, src/PVE/API2/LXC/Config.pm).
  */
 final class OwnEdits {
 

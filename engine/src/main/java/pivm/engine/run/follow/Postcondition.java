@@ -11,7 +11,10 @@ import pivm.engine.model.inventory.Snapshot;
 import pivm.engine.model.plan.Operation;
 import pivm.proxmox.config.GuestConfig;
 
-/** Determines from the guest's state whether an operation has taken effect. This class has no side effects. */
+/**
+ * Determines from the guest's state whether an operation has taken effect. This class has no side
+ * effects.
+ */
 public final class Postcondition {
 
   private static final Pattern SIZE = Pattern.compile("(?:^|,)size=([0-9.]+)([KMGT]?)(?:,|$)");

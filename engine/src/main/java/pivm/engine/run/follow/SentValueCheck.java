@@ -17,14 +17,17 @@ import pivm.proxmox.schema.ValueKind;
 
 /**
  * Compares a config value with the value that was sent. It allows for parts that Proxmox fills in,
- * such as a MAC address or a volume's name. A falsely reported difference never causes a call to be sent twice; at worst, the result of a call remains unclear after its response was lost.
+ * such as a MAC address or a volume's name. A falsely reported difference never causes a call to be
+ * sent twice; at worst, the result of a call remains unclear after its response was lost.
  */
 public final class SentValueCheck {
 
   private static final Pattern NEW_VOLUME =
       Pattern.compile("(?:file=|volume=)?([A-Za-z][\\w.-]*):(?:[0-9.]+|cloudinit)");
 
-  /** The parts of a value that control the creation of a volume and are not stored in the config. */
+  /**
+   * The parts of a value that control the creation of a volume and are not stored in the config.
+   */
   private static final Pattern MAKING = Pattern.compile("(?:format|import-from|size)=.*");
 
   private SentValueCheck() {}
@@ -77,7 +80,8 @@ public final class SentValueCheck {
     if (volume.matches()) {
       return found.stream().anyMatch(piece -> piece.startsWith(volume.group(1) + ":"));
     }
-    // PIVM only sends a network card's model, but the value that Proxmox stores also includes the MAC address.
+    // PIVM only sends a network card's model, but the value that Proxmox stores also includes the
+    // MAC address.
     return found.stream().anyMatch(piece -> piece.startsWith(part + "="));
   }
 

@@ -172,8 +172,9 @@ public final class TaskFollower {
   }
 
   /**
-   * Returns true if it is certain that no other task of these types has worked on the guest since this task started. The same user's finished tasks are ignored. A node shows other users' tasks only to users
-   * with audit permission.
+   * Returns true if it is certain that no other task of these types has worked on the guest since
+   * this task started. The same user's finished tasks are ignored. A node shows other users' tasks
+   * only to users with audit permission.
    */
   public boolean alone(Upid own, int vmid, List<String> types) {
     String path = "/nodes/" + own.node();
@@ -253,7 +254,10 @@ public final class TaskFollower {
     }
   }
 
-  /** A clone task is listed under the source's VMID; the new guest's VMID only appears in the task's log. */
+  /**
+   * A clone task is listed under the source's VMID; the new guest's VMID only appears in the task's
+   * log.
+   */
   public boolean isCloneTo(Upid upid, int vmid) {
     return tasks.log(upid).stream().anyMatch(line -> line.strip().endsWith(" with ID " + vmid));
   }

@@ -50,7 +50,8 @@ public final class TaskTypes {
   }
 
   /**
-   * Returns true if the call starts a task without returning its UPID, so that the work continues after Proxmox has responded (pve-container, src/PVE/API2/LXC.pm {@code template}).
+   * Returns true if the call starts a task without returning its UPID, so that the work continues
+   * after Proxmox has responded (pve-container, src/PVE/API2/LXC.pm {@code template}).
    */
   public static boolean unnamed(Operation.Call operation) {
     return operation instanceof Operation.ConvertToTemplate && operation.type() == GuestType.LXC;

@@ -84,7 +84,8 @@ public final class DriftLog {
         fields.add(new Field(change.vmid(), ""));
       }
       for (FieldChange field : change.fields()) {
-        // If the change is only pending, Proxmox already has the declared value and applies it at the next start.
+        // If the change is only pending, Proxmox already has the declared value and applies it at
+        // the next start.
         boolean waits =
             field.effect() == ChangeEffect.PENDING && change.action() == ChangeAction.PENDING;
         if (!waits && !field.isLeft()) {
@@ -206,7 +207,8 @@ public final class DriftLog {
   }
 
   /**
-   * Returns the fields that differ from git, leaving out those whose author PIVM has already looked up.
+   * Returns the fields that differ from git, leaving out those whose author PIVM has already looked
+   * up.
    */
   public SortedSet<Field> unasked() {
     var unasked = new TreeSet<Field>();

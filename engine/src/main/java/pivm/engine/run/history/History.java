@@ -74,8 +74,8 @@ public final class History {
   }
 
   /**
-   * Returns the runs whose steps affected the given guest, newest first. Each run's journal is only read when it
-   * is needed.
+   * Returns the runs whose steps affected the given guest, newest first. Each run's journal is only
+   * read when it is needed.
    */
   public Iterable<Run> runsAbout(int vmid) {
     return () ->
@@ -104,8 +104,9 @@ public final class History {
   }
 
   /**
-   * Returns a sentence for each container that a run has shut down for a restart and not started again. Containers that the current run has shut down are included. Only the latest runs are checked, because each run
-   * finishes what earlier runs left open.
+   * Returns a sentence for each container that a run has shut down for a restart and not started
+   * again. Containers that the current run has shut down are included. Only the latest runs are
+   * checked, because each run finishes what earlier runs left open.
    */
   public List<String> openRestarts() {
     return newestFirst().stream()

@@ -127,7 +127,8 @@ public sealed interface JournalRecord {
 
   /**
    * An incomplete guest that this run created is about to be removed. Its lock is removed first, so
-   * if the run is killed before the guest is removed, only this record identifies the guest as incomplete.
+   * if the run is killed before the guest is removed, only this record identifies the guest as
+   * incomplete.
    *
    * @param fingerprint of its config, from {@link pivm.engine.model.inventory.ConfigFingerprint}
    */

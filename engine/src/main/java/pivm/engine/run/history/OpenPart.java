@@ -16,7 +16,9 @@ import pivm.engine.store.Store;
  */
 public final class OpenPart {
   /**
-   * The number of recent tasks to keep; it exceeds the number of tasks that can start at the same time. When PIVM finds a task later, it checks the kept tasks to see whether that task belongs to another call.
+   * The number of recent tasks to keep; it exceeds the number of tasks that can start at the same
+   * time. When PIVM finds a task later, it checks the kept tasks to see whether that task belongs
+   * to another call.
    */
   private static final int LAST_TASKS = 40;
 

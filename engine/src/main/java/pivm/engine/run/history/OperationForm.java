@@ -28,7 +28,8 @@ final class OperationForm {
                       "address", "url"))
               .withFlat(Work.journalParts())
               .with(
-                  // The first versions of PIVM didn't record the guest type, because only containers were
+                  // The first versions of PIVM didn't record the guest type, because only
+                  // containers were
                   // supported.
                   new Spelling<>(
                       GuestType.class,

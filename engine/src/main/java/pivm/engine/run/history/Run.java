@@ -149,7 +149,10 @@ public record Run(String id, List<JournalRecord> records, int damaged) {
         || start.ended("skipped");
   }
 
-  /** Returns the remarks for users in the order in which they were recorded, including the pre-flight checks of nodes. */
+  /**
+   * Returns the remarks for users in the order in which they were recorded, including the
+   * pre-flight checks of nodes.
+   */
   public List<JournalRecord.Remark> remarks() {
     return records.stream()
         .filter(JournalRecord.Remark.class::isInstance)

@@ -14,7 +14,8 @@ public interface ClusterLock {
   interface Held extends AutoCloseable {
 
     /**
-     * Checks with the cluster if the lock is still held. A lost lock is never regained, and the manager must not write anything after losing it.
+     * Checks with the cluster if the lock is still held. A lost lock is never regained, and the
+     * manager must not write anything after losing it.
      *
      * @throws pivm.proxmox.ProxmoxException if the check fails
      */
@@ -83,8 +84,8 @@ public interface ClusterLock {
 
   /**
    * Acquires the lock immediately, even if another manager holds it; that manager then stops
-   * writing. If the lock can't be acquired, for example because there is no quorum, the caller continues without
-   * the lock.
+   * writing. If the lock can't be acquired, for example because there is no quorum, the caller
+   * continues without the lock.
    *
    * @param storeLocked false if another run with the same store may be alive
    * @return a lock that is never lost

@@ -44,7 +44,8 @@ final class OwnLocks {
         store.change(DOCUMENT, marks -> change.apply(marks.asObject()));
       }
     } catch (UncheckedIOException unwritable) {
-      // If this record is missing, the next run waits for the lock to expire, as it would for another manager's lock. A leftover record is harmless if the lock no longer exists.
+      // If this record is missing, the next run waits for the lock to expire, as it would for
+      // another manager's lock. A leftover record is harmless if the lock no longer exists.
       return;
     }
   }

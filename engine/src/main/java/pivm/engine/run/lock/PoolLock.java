@@ -45,7 +45,8 @@ public final class PoolLock implements ClusterLock {
   private static final Duration RENEW_EVERY = Duration.ofSeconds(20);
 
   /**
-   * If a call is sent within this time after a successful check, it will finish before the lock can expire, unless the process is paused.
+   * If a call is sent within this time after a successful check, it will finish before the lock can
+   * expire, unless the process is paused.
    */
   private static final Duration RENEWED_WITHIN = Duration.ofSeconds(45);
 
@@ -172,7 +173,8 @@ public final class PoolLock implements ClusterLock {
 
   @Override
   public Held seize(boolean storeLocked) throws InterruptedException {
-    // Without the store's lock, record nothing, or the next run would mistake this lock for a stale one.
+    // Without the store's lock, record nothing, or the next run would mistake this lock for a stale
+    // one.
     PoolLock lock =
         storeLocked ? this : new PoolLock(pools, time, holder, new OwnLocks(null), dice, keeper);
     return SeizedLock.take(() -> lock.tryToTake(pools.look()));

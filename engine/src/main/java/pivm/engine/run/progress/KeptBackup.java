@@ -35,7 +35,8 @@ public final class KeptBackup {
    * Returns a note about a backup that is kept until an administrator removes it. The note names
    * the volume and explains how to restore it.
    *
-   * @return null for a backup that PIVM replaces automatically, or if the log line doesn't name a backup
+   * @return null for a backup that PIVM replaces automatically, or if the log line doesn't name a
+   *     backup
    */
   public static @Nullable String remark(Operation operation, String line) {
     String volume = volume(operation, line);

@@ -39,7 +39,8 @@ public record StepResult(
   }
 
   /**
-   * Proxmox's warnings about anything that went wrong during a successful step; empty for failed steps.
+   * Proxmox's warnings about anything that went wrong during a successful step; empty for failed
+   * steps.
    */
   public List<String> warnings() {
     return done() ? TaskWarnings.in(log) : List.of();

@@ -57,7 +57,8 @@ public final class CallSettler {
   }
 
   /**
-   * Determines the result of a call. Waits until Proxmox can no longer be processing the request, and until the call's task has ended.
+   * Determines the result of a call. Waits until Proxmox can no longer be processing the request,
+   * and until the call's task has ended.
    *
    * @param log receives the lines of the task's log
    * @param found receives the task once it is known
@@ -141,10 +142,12 @@ public final class CallSettler {
           "guest " + operation.vmid() + " exists, but there is no record that PIVM created it");
     }
     if (judgement == Postcondition.Judgement.NOT_DONE) {
-      return new CallSettlement.NotDone("there is no task for the request, and the guest is unchanged");
+      return new CallSettlement.NotDone(
+          "there is no task for the request, and the guest is unchanged");
     }
     if (!TaskTypes.of(operation).isEmpty()) {
-      return new CallSettlement.NotDone("there is no task for the request on node " + flight.node());
+      return new CallSettlement.NotDone(
+          "there is no task for the request on node " + flight.node());
     }
     return TaskTypes.repeatable(operation)
         ? new CallSettlement.NotDone("the request can safely be repeated")

@@ -310,8 +310,9 @@ public final class TaskLeftovers {
   }
 
   /**
-   * Removes volumes whose VMID doesn't belong to any guest. Proxmox writes a new guest's config before it
-   * creates the volumes. So if no config exists after listing the volumes, they belong to no guest.
+   * Removes volumes whose VMID doesn't belong to any guest. Proxmox writes a new guest's config
+   * before it creates the volumes. So if no config exists after listing the volumes, they belong to
+   * no guest.
    */
   private List<String> removeVolumes(SentCall flight, Upid upid) {
     int vmid = flight.operation().vmid();

@@ -26,7 +26,9 @@ public final class CalendarExpression {
   private static final int FIRST_YEAR = 1970;
   private static final int LAST_YEAR = 2199;
 
-  /** The number of days to search for a match. This period is long enough to include two leap years. */
+  /**
+   * The number of days to search for a match. This period is long enough to include two leap years.
+   */
   private static final int HORIZON = 366 * 9;
 
   private static final Map<String, String> SHORTHANDS =

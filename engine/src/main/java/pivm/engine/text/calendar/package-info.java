@@ -1,6 +1,6 @@
 /**
- * Calendar expressions in systemd's format ({@code systemd.time(7)}), for maintenance windows
- * and schedules. This package does no I/O.
+ * Calendar expressions in systemd's format ({@code systemd.time(7)}), for maintenance windows and
+ * schedules. This package does no I/O.
  */
 @NullMarked
 package pivm.engine.text.calendar;

@@ -6,7 +6,9 @@ import pivm.engine.store.Store;
 import pivm.proxmox.json.Json;
 
 /**
- * The key that decrypts a cluster's secrets. The key is stored with the cluster's other data, which only the owner can read. When PIVM runs on a node, that data is in the cluster file system, so every node can use the key.
+ * The key that decrypts a cluster's secrets. The key is stored with the cluster's other data, which
+ * only the owner can read. When PIVM runs on a node, that data is in the cluster file system, so
+ * every node can use the key.
  *
  * @param recipients public keys for which secrets are encrypted: this key, and an offline backup
  *     key
@@ -35,7 +37,8 @@ public record ClusterKey(AgeKey key, List<String> recipients) {
   }
 
   /**
-   * Creates a key. If a key already exists, even one that another process has just created, that key is returned instead.
+   * Creates a key. If a key already exists, even one that another process has just created, that
+   * key is returned instead.
    *
    * @param offline the public key of the offline backup key
    */

@@ -14,11 +14,12 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks whether other users could have modified a file. The check applies to files that PIVM found by searching, not to files that the user named. The file is trusted if it, every parent folder and every symbolic link on
- * its path belong to this user or root, and are not writable by others. Folders with the sticky
- * bit, such as {@code /tmp}, may be writable by everyone, because their files can be replaced only
- * by their owners. Group write permission is accepted if the group is the {@linkplain OwnGroups
- * user's private group}.
+ * Checks whether other users could have modified a file. The check applies to files that PIVM found
+ * by searching, not to files that the user named. The file is trusted if it, every parent folder
+ * and every symbolic link on its path belong to this user or root, and are not writable by others.
+ * Folders with the sticky bit, such as {@code /tmp}, may be writable by everyone, because their
+ * files can be replaced only by their owners. Group write permission is accepted if the group is
+ * the {@linkplain OwnGroups user's private group}.
  *
  * <p>Java can't read access control lists. If a file has an access control list, its group
  * permissions include the permissions of every user on that list. This is accepted, because only
@@ -26,7 +27,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class FileTrust {
   /**
-   * The environment variable that holds a colon-separated list of trusted paths. These paths and everything below them are always trusted.
+   * The environment variable that holds a colon-separated list of trusted paths. These paths and
+   * everything below them are always trusted.
    */
   public static final String VARIABLE = "PIVM_TRUST";
 

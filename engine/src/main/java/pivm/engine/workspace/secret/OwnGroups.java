@@ -6,7 +6,8 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * Detects private groups. Debian, Ubuntu and Fedora create a group for each user, named after that user. With a umask of 002, all of the user's files are writable by that group.
+ * Detects private groups. Debian, Ubuntu and Fedora create a group for each user, named after that
+ * user. With a umask of 002, all of the user's files are writable by that group.
  *
  * @param users the lines of {@code /etc/passwd}
  * @param groups the lines of {@code /etc/group}

@@ -45,8 +45,8 @@ public final class SecretSource implements SecretReader {
   }
 
   /**
-   * Returns a copy that allows only the listed secret references; such a copy is used for manifests from a
-   * repository.
+   * Returns a copy that allows only the listed secret references; such a copy is used for manifests
+   * from a repository.
    *
    * @param references allowed references such as {@code env:WEB_PASSWORD}
    */
@@ -84,7 +84,9 @@ public final class SecretSource implements SecretReader {
           case SYSTEMD -> credential(reference);
           case AGE ->
               throw new SecretUnavailable(
-                  reference, "an encrypted secret can only be used in a guest's settings", "use another source here");
+                  reference,
+                  "an encrypted secret can only be used in a guest's settings",
+                  "use another source here");
         };
     String text = secret.endsWith("\n") ? secret.substring(0, secret.length() - 1) : secret;
     if (text.isEmpty()) {

@@ -116,7 +116,8 @@ class CloudInitSetupTest {
         .singleElement()
         .satisfies(one ->
             assertThat(one.evidence())
-                .contains("PIVM can't tell whether its setup has finished", "agent is not running"));
+                .contains(
+                    "PIVM can't tell whether its setup has finished", "agent is not running"));
     assertNothingIsLeft();
   }
 

@@ -54,7 +54,8 @@ class BackupFirstTest {
     assertThat(step(reviewed, "210/shutdown").after()).contains("210/backup");
     assertThat(step(reviewed, "210/destroy").after()).contains("210/backup");
     assertThat(said(reviewed, Rail.SNAPSHOT, "210/shutdown"))
-        .contains("210 is backed up to local before it is destroyed, and is kept if the backup fails");
+        .contains(
+            "210 is backed up to local before it is destroyed, and is kept if the backup fails");
   }
 
   @Test
@@ -105,7 +106,8 @@ class BackupFirstTest {
     assertThat(reviewed.runnable()).isEmpty();
     assertThat(said(reviewed, Rail.SNAPSHOT, "210/shutdown"))
         .startsWith("blocked: ")
-        .contains("according to its approval, but no backup is possible: there is no storage for backups");
+        .contains(
+            "according to its approval, but no backup is possible: there is no storage for backups");
   }
 
   private static BackupFirst.Offer offer(World world) {

@@ -95,8 +95,7 @@ class RailChecksTest {
             .entry(210, DesiredGuest.Restart.NEVER, true)
             .configure(210, "cores=2");
     assertThat(said(checks(world), Rail.SNAPSHOT))
-        .isEqualTo(
-            "OPEN: 1 guest is changed without a snapshot or backup, as the manifest allows");
+        .isEqualTo("OPEN: 1 guest is changed without a snapshot or backup, as the manifest allows");
   }
 
   @Test

@@ -279,7 +279,8 @@ class RamRailTest extends RamRailFixture {
     world.vm(310, "db", "pve-01", true, "memory: " + 70 * 1024);
     world.step("migrate", new Operation.Migrate(GuestType.QEMU, 310, "pve-02", true));
     ReviewedPlan reviewed = world.create(210, "pve-01", 60 * 1024).review();
-    assertThat(said(reviewed, Rail.RAM, "210/start")).endsWith("once 70.0 GiB has been freed on that node");
+    assertThat(said(reviewed, Rail.RAM, "210/start"))
+        .endsWith("once 70.0 GiB has been freed on that node");
     assertThat(after(reviewed, "210/start")).contains("310/migrate");
   }
 

@@ -88,7 +88,10 @@ public final class Call {
     return Integer.parseInt(need("vmid"));
   }
 
-  /** Removes a parameter and returns its value. Callers do this until only configuration keys remain. */
+  /**
+   * Removes a parameter and returns its value. Callers do this until only configuration keys
+   * remain.
+   */
   public @Nullable String take(String name) {
     var value = get(name);
     parameters.remove(name);
@@ -111,7 +114,10 @@ public final class Call {
     return parameters;
   }
 
-  /** Returns a copy of the parameters with the given one added. Also adds {@code force} if requested. */
+  /**
+   * Returns a copy of the parameters with the given one added. Also adds {@code force} if
+   * requested.
+   */
   public Map<String, Object> parametersWith(String name, String value, boolean force) {
     Map<String, Object> more = new LinkedHashMap<>(parameters);
     more.put(name, value);

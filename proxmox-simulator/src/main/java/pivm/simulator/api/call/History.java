@@ -17,7 +17,9 @@ public final class History {
 
   private History() {}
 
-  /** The resolution of a time frame, and its number of data points (pve-cluster, src/PVE/RRD.pm). */
+  /**
+   * The resolution of a time frame, and its number of data points (pve-cluster, src/PVE/RRD.pm).
+   */
   private enum Frame {
     HOUR(60, 60),
     DAY(60, 1440),

@@ -32,7 +32,10 @@ public final class Locks {
     task.onEnd(() -> guest.unlockFile(task.upid()));
   }
 
-  /** Runs the work as soon as the lock is free, or fails if the lock is still held after ten seconds. */
+  /**
+   * Runs the work as soon as the lock is free, or fails if the lock is still held after ten
+   * seconds.
+   */
   public static void with(Guest guest, Task task, Task.Work work) {
     if (!guest.isFileLocked()) {
       work.run(task);

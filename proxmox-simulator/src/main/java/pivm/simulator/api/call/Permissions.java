@@ -57,7 +57,10 @@ public final class Permissions {
     }
   }
 
-  /** Checks that the user has the privileges either on a guest or on the pool that the guest will join. */
+  /**
+   * Checks that the user has the privileges either on a guest or on the pool that the guest will
+   * join.
+   */
   public void checkGuest(int vmid, @Nullable String pool, String... privileges) {
     for (String privilege : privileges) {
       if (pool == null || !may("/pool/" + pool, privilege)) {

@@ -61,7 +61,8 @@ public final class Values {
       return "**********";
     }
     if (key.equals("description")) {
-      // Descriptions are stored as comment lines. When read back, a container's description ends with a line feed, but a VM's doesn't.
+      // Descriptions are stored as comment lines. When read back, a container's description ends
+      // with a line feed, but a VM's doesn't.
       return kind == Kind.QEMU
           ? value.replaceFirst("\\n+$", "")
           : value.endsWith("\n") ? value : value + "\n";

@@ -57,7 +57,9 @@ public final class Volumes {
     throw ApiError.die("Too many unused volumes - please delete them first.");
   }
 
-  /** Returns true if the current or pending configuration uses the volume. Snapshots aren't checked. */
+  /**
+   * Returns true if the current or pending configuration uses the volume. Snapshots aren't checked.
+   */
   private static boolean isNamed(GuestConfig config, String volumeId) {
     for (var values : List.of(config.values(), config.pending())) {
       for (var entry : values.entrySet()) {

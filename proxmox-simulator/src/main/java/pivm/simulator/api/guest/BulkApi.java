@@ -12,7 +12,8 @@ import pivm.simulator.state.Cluster;
 import pivm.simulator.state.Guest;
 
 /**
- * Bulk actions on the guests of a node (pve-manager, PVE/API2/Nodes.pm). Each guest is handled in a separate task.
+ * Bulk actions on the guests of a node (pve-manager, PVE/API2/Nodes.pm). Each guest is handled in a
+ * separate task.
  */
 public final class BulkApi {
   private BulkApi() {}

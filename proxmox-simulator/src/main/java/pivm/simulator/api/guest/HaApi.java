@@ -71,7 +71,10 @@ public final class HaApi {
     return found;
   }
 
-  /** Returns the full ID of a resource. The caller may identify a guest by its VMID alone, such as {@code 100}. */
+  /**
+   * Returns the full ID of a resource. The caller may identify a guest by its VMID alone, such as
+   * {@code 100}.
+   */
   private static String sid(Call call) {
     String sid = call.need("sid");
     if (!sid.matches("\\d+")) {
@@ -165,7 +168,10 @@ public final class HaApi {
     return new Doc().put("sid", resource.sid()).put("requested-node", target);
   }
 
-  /** Schedules a guest's migration for the HA manager's next cycle. The migration runs as a separate task. */
+  /**
+   * Schedules a guest's migration for the HA manager's next cycle. The migration runs as a separate
+   * task.
+   */
   static void later(Cluster cluster, HaResource resource, Guest guest, String target) {
     cluster
         .time()

@@ -145,7 +145,10 @@ public final class Power {
     cluster.changed();
   }
 
-  /** Asks the guest's operating system to shut down. If the timeout expires, the guest is killed if that was requested; otherwise the task fails. */
+  /**
+   * Asks the guest's operating system to shut down. If the timeout expires, the guest is killed if
+   * that was requested; otherwise the task fails.
+   */
   static void shutDown(
       Cluster cluster, Guest guest, Task task, Duration timeout, boolean force, Runnable then) {
     if (guest.isCooperative()) {

@@ -32,7 +32,10 @@ public final class PowerLoss {
     cluster.time().after(FENCING, () -> recover(cluster, node));
   }
 
-  /** Starts nodes, followed by the guests that are set to start at boot and the guests that HA starts. */
+  /**
+   * Starts nodes, followed by the guests that are set to start at boot and the guests that HA
+   * starts.
+   */
   public static void boot(Cluster cluster, List<Node> nodes) {
     nodes.forEach(node -> node.booted(cluster.time().millis()));
     cluster.changed();

@@ -85,7 +85,10 @@ public final class NodeApi {
     return dns;
   }
 
-  /** Any setting that the call omits is removed (pve-common, src/PVE/INotify.pm, update_etc_resolv_conf). */
+  /**
+   * Any setting that the call omits is removed (pve-common, src/PVE/INotify.pm,
+   * update_etc_resolv_conf).
+   */
   private static @Nullable Void setDns(Call call) {
     var dns = call.cluster().node(call.node()).dns();
     dns.clear();

@@ -61,9 +61,9 @@ public final class TaskApi {
   }
 
   /**
-   * Returns each node's running tasks, plus its most recently finished tasks, up to a total of {@value
-   * #CLUSTER_TASKS_PER_NODE} per node (pve-common src/PVE/RESTEnvironment.pm). Users without
-   * Sys.Audit on {@code /} see only their own tasks (pve-manager PVE/API2/Cluster.pm).
+   * Returns each node's running tasks, plus its most recently finished tasks, up to a total of
+   * {@value #CLUSTER_TASKS_PER_NODE} per node (pve-common src/PVE/RESTEnvironment.pm). Users
+   * without Sys.Audit on {@code /} see only their own tasks (pve-manager PVE/API2/Cluster.pm).
    */
   private static List<Doc> clusterTasks(Call call) {
     boolean all = call.permissions().may("/", "Sys.Audit");

@@ -107,7 +107,8 @@ final class AgentApi {
   }
 
   /**
-   * Returns the root file system, plus a mounted image that always appears full, like the image of a snap package.
+   * Returns the root file system, plus a mounted image that always appears full, like the image of
+   * a snap package.
    */
   private static List<Doc> fileSystems(Guest guest) {
     long total = (guest.bootDiskSize() - guest.unusedDisk()) * 95 / 100;

@@ -248,7 +248,8 @@ final class QemuCreation {
     var config = ConfigText.read(Kind.QEMU, saved == null ? "" : saved);
     for (String key : List.copyOf(config.values().keySet())) {
       var drive = Drive.parse(config.get(key, ""));
-      // If the VM doesn't use OVMF, its EFI disk isn't backed up, so the restored config still names the old volume.
+      // If the VM doesn't use OVMF, its EFI disk isn't backed up, so the restored config still
+      // names the old volume.
       boolean idle = key.equals("efidisk0") && !config.get("bios", "").equals("ovmf");
       if (Keys.isDrive(Kind.QEMU, key) && !drive.isCdrom() && drive.storage() != null && !idle) {
         String target = storage != null ? storage : drive.storage();

@@ -11,7 +11,10 @@ import pivm.simulator.config.Keys;
 import pivm.simulator.config.Kind;
 import pivm.simulator.state.ApiError;
 
-/** The permissions needed to change each of a VM's config keys (qemu-server, {@code PVE/API2/Qemu.pm}). */
+/**
+ * The permissions needed to change each of a VM's config keys (qemu-server, {@code
+ * PVE/API2/Qemu.pm}).
+ */
 final class QemuRights {
   private static final Map<String, Set<String>> BY_PRIVILEGE =
       Map.of(

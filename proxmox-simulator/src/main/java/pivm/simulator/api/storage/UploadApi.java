@@ -89,7 +89,8 @@ final class UploadApi {
     var expected = call.get("checksum");
     var algorithm = call.get("checksum-algorithm");
     boolean here = call.node().equals(call.entryNode());
-    // The node that receives the upload copies the file directly to the target node, without using the target node's API.
+    // The node that receives the upload copies the file directly to the target node, without using
+    // the target node's API.
     return call.task(
         call.entryNode(),
         "imgcopy",

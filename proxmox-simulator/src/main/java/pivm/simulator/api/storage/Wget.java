@@ -139,7 +139,8 @@ final class Wget {
   /** Returns the decompressed file. */
   static byte[] unpacked(byte[] data, String compression) {
     if (!compression.equals("gz")) {
-      // Data in any other compression format is returned unchanged, because the simulator never reads the content.
+      // Data in any other compression format is returned unchanged, because the simulator never
+      // reads the content.
       return data;
     }
     try (var unpacked = new GZIPInputStream(new ByteArrayInputStream(data))) {

@@ -42,7 +42,8 @@ public record CollectionsUndo(
   /**
    * Reads the objects and plans how to undo the changes to them.
    *
-   * @param guests plans the undo for the guests; that undo may move guests into or out of a pool or storage
+   * @param guests plans the undo for the guests; that undo may move guests into or out of a pool or
+   *     storage
    */
   public static CollectionsUndo of(
       List<DoneToObject> done,
@@ -83,7 +84,8 @@ public record CollectionsUndo(
   }
 
   /**
-   * Merges the plans. Each collection is listed after the collections it refers to, because an object can only be removed once the objects that refer to it have been dealt with.
+   * Merges the plans. Each collection is listed after the collections it refers to, because an
+   * object can only be removed once the objects that refer to it have been dealt with.
    */
   private static Plan together(Plan guests, List<CollectionPlanner> planners, Inventory then) {
     List<Change> changes = new ArrayList<>(guests.changes());

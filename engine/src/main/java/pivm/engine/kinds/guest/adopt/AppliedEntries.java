@@ -69,7 +69,8 @@ public final class AppliedEntries {
   }
 
   /**
-   * True if the guest still has the part. A previously declared part stays in the record until it has been removed from the guest.
+   * True if the guest still has the part. A previously declared part stays in the record until it
+   * has been removed from the guest.
    */
   private static boolean stillExists(String path, ObservedGuest guest) {
     String name = path.substring(0, path.indexOf('.'));

@@ -61,8 +61,8 @@ public final class EntryUpdate {
   }
 
   /**
-   * If a value is pending in Proxmox, the entry declares that value, so the comparison treats pending
-   * values as already applied.
+   * If a value is pending in Proxmox, the entry declares that value, so the comparison treats
+   * pending values as already applied.
    */
   private static Inventory afterRestart(ObservedGuest guest, Inventory inventory) {
     GuestConfig config = guest.config();

@@ -63,7 +63,8 @@ public final class GuestAdoption {
   }
 
   /**
-   * Returns one sentence for each setting that can't be declared; each sentence starts with the guest's name.
+   * Returns one sentence for each setting that can't be declared; each sentence starts with the
+   * guest's name.
    */
   public List<String> notes() {
     List<String> notes = new ArrayList<>();

@@ -24,7 +24,8 @@ import pivm.proxmox.config.PercentEscapes;
 import pivm.proxmox.json.Json;
 
 /**
- * Converts an existing guest into a manifest entry. Planning that entry against the guest shows no differences.
+ * Converts an existing guest into a manifest entry. Planning that entry against the guest shows no
+ * differences.
  *
  * <p>If a change is pending until the guest's next stop, the entry declares the new value.
  */
@@ -143,7 +144,8 @@ public final class GuestImport {
     if (name != null && HOST_NAME.matcher(name).matches()) {
       entry.put("hostname", name);
     } else if (name != null) {
-      notes.add("its name '" + name + "' is not a valid DNS name, so the entry leaves the name out");
+      notes.add(
+          "its name '" + name + "' is not a valid DNS name, so the entry leaves the name out");
     }
     entry.put("template", type == GuestType.LXC ? "local:vztmpl/EXISTING" : "local:iso/EXISTING");
   }
@@ -200,7 +202,10 @@ public final class GuestImport {
         : ImportedDisk.of(type, guest.vmid(), key, withCurrentSize(key, value));
   }
 
-  /** A pending value contains the size that the volume had when the change was made, so it is replaced with the current size. */
+  /**
+   * A pending value contains the size that the volume had when the change was made, so it is
+   * replaced with the current size.
+   */
   private String withCurrentSize(String key, String next) {
     GuestConfig config = guest.config();
     String now = config == null ? null : config.value(key);

@@ -74,9 +74,11 @@ public record TerraformState(
   }
 
   /**
-   * Parses a state file, the output of {@code state pull}, or the output of {@code show -json} (for a state or a saved plan).
+   * Parses a state file, the output of {@code state pull}, or the output of {@code show -json} (for
+   * a state or a saved plan).
    *
-   * @throws IllegalArgumentException if the text is none of these; the message doesn't quote the text, as it may contain secrets
+   * @throws IllegalArgumentException if the text is none of these; the message doesn't quote the
+   *     text, as it may contain secrets
    */
   public static TerraformState read(String text) {
     Json.Obj state;

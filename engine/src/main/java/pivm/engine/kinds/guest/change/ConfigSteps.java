@@ -47,7 +47,10 @@ final class ConfigSteps {
     this.notes = notes;
   }
 
-  /** Cancels pending removals before the guest stops, since Proxmox would carry them out when it stops. */
+  /**
+   * Cancels pending removals before the guest stops, since Proxmox would carry them out when it
+   * stops.
+   */
   void keep(List<KeyDifference> differences) {
     var kept = new TreeMap<String, Setting>();
     for (KeyDifference difference : differences) {

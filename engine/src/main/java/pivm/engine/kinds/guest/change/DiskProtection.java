@@ -36,7 +36,8 @@ final class DiskProtection {
   }
 
   /**
-   * Returns why the protection blocks these changes; empty if they aren't blocked, or if the manifest turns the protection off.
+   * Returns why the protection blocks these changes; empty if they aren't blocked, or if the
+   * manifest turns the protection off.
    */
   Optional<Obstacle> problem(List<KeyDifference> differences) {
     return hinders(differences) && !givenUp(differences)
@@ -92,7 +93,10 @@ final class DiskProtection {
         "unprotect", new Operation.Configure(desired.type(), desired.vmid(), set, delete), effect);
   }
 
-  /** Removes the protection flag from a later call if an earlier call has already turned the protection off. */
+  /**
+   * Removes the protection flag from a later call if an earlier call has already turned the
+   * protection off.
+   */
   void withoutGivenUp(
       List<KeyDifference> differences, Map<String, Setting> set, Set<String> delete) {
     if (hinders(differences)) {

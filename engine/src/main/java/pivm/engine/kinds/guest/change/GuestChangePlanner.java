@@ -62,7 +62,8 @@ public final class GuestChangePlanner {
   }
 
   /**
-   * A guest with unknown power state is treated as running, so that no change is wrongly reported as harmless.
+   * A guest with unknown power state is treated as running, so that no change is wrongly reported
+   * as harmless.
    */
   private boolean powerKnown() {
     return observed.power() != PowerState.UNKNOWN;
@@ -191,7 +192,10 @@ public final class GuestChangePlanner {
     };
   }
 
-  /** Adds a note to each pending change, saying either that the guest will be restarted or why it won't be. */
+  /**
+   * Adds a note to each pending change, saying either that the guest will be restarted or why it
+   * won't be.
+   */
   private List<FieldChange> withRestartPolicy(List<FieldChange> changes, boolean restart) {
     return changes.stream()
         .map(field ->

@@ -16,7 +16,10 @@ import pivm.engine.model.plan.FieldChange;
 import pivm.engine.model.plan.Obstacle;
 import pivm.engine.model.plan.Operation;
 
-/** Plans those settings of an existing guest that are not config keys: its node (if pinned), its pool and its HA resource. */
+/**
+ * Plans those settings of an existing guest that are not config keys: its node (if pinned), its
+ * pool and its HA resource.
+ */
 public final class PlacementPlanner {
   private final DesiredGuest desired;
   private final @Nullable ObservedGuest observed;
@@ -81,7 +84,8 @@ public final class PlacementPlanner {
   }
 
   /**
-   * Reports an undeclared pool or HA resource. PIVM never removes these, because someone may have added them for a reason that isn't apparent from the config.
+   * Reports an undeclared pool or HA resource. PIVM never removes these, because someone may have
+   * added them for a reason that isn't apparent from the config.
    */
   private void reportUndeclared(ObservedGuest observed) {
     String pool = observed.pool();
@@ -124,7 +128,10 @@ public final class PlacementPlanner {
   }
 
   /**
-   * Reports a guest that is not on its declared node. Without {@code node_policy: pin}, an entry's node only determines where the guest is created. An administrator or a load balancer may have migrated the guest since then, so PIVM leaves the guest where it is. HA guests are placed by HA.
+   * Reports a guest that is not on its declared node. Without {@code node_policy: pin}, an entry's
+   * node only determines where the guest is created. An administrator or a load balancer may have
+   * migrated the guest since then, so PIVM leaves the guest where it is. HA guests are placed by
+   * HA.
    */
   private void reportOtherNode(ObservedGuest observed) {
     String declared = desired.node();

@@ -188,8 +188,8 @@ final class DiskComparison {
   }
 
   /**
-   * Parses a disk's value from the config. Caches the last result, since the same value is requested
-   * several times in a row.
+   * Parses a disk's value from the config. Caches the last result, since the same value is
+   * requested several times in a row.
    *
    * @throws IllegalArgumentException if the value can't be parsed
    */
@@ -231,8 +231,8 @@ final class DiskComparison {
   }
 
   /**
-   * Plans a disk that either fills an empty slot or replaces another disk. Proxmox keeps the replaced
-   * disk as {@code unusedN}.
+   * Plans a disk that either fills an empty slot or replaces another disk. Proxmox keeps the
+   * replaced disk as {@code unusedN}.
    */
   private KeyDifference placed(
       GuestKey key, String name, DiskSetting declared, @Nullable String replaced) {

@@ -76,7 +76,10 @@ public final class EffectRules {
         : AT_REST;
   }
 
-  /** Returns the effect of a value that is already pending in Proxmox. Such a value is applied at the guest's next stop or start. */
+  /**
+   * Returns the effect of a value that is already pending in Proxmox. Such a value is applied at
+   * the guest's next stop or start.
+   */
   Outcome alreadyPending() {
     if (!running) {
       return new Outcome(ChangeEffect.NONE, "already pending in Proxmox");

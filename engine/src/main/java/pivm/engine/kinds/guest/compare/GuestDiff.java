@@ -17,7 +17,10 @@ import pivm.proxmox.config.ValueComparison;
 import pivm.proxmox.schema.GuestKey;
 import pivm.proxmox.schema.GuestKeys;
 
-/** Finds all differences between the config keys that a guest's entry declares and the guest's current config. */
+/**
+ * Finds all differences between the config keys that a guest's entry declares and the guest's
+ * current config.
+ */
 public final class GuestDiff {
   private static final Set<String> FIXED = Set.of("unprivileged", "arch");
 

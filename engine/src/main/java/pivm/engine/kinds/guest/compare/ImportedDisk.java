@@ -12,7 +12,8 @@ public final class ImportedDisk {
   /**
    * Converts the value of a disk key.
    *
-   * @return only the storage and size if the volume belongs to the guest, since Proxmox chooses the volume's name; otherwise the unchanged value, or null if the value can't be parsed
+   * @return only the storage and size if the volume belongs to the guest, since Proxmox chooses the
+   *     volume's name; otherwise the unchanged value, or null if the value can't be parsed
    */
   public static @Nullable DiskSetting of(GuestType type, int vmid, String key, String value) {
     DiskSetting disk;
@@ -39,7 +40,10 @@ public final class ImportedDisk {
     return new DiskSetting.Allocate(storage, fixedSize ? null : bytes, options);
   }
 
-  /** True if the volume is named after this guest, which means that Proxmox destroys it together with the guest. */
+  /**
+   * True if the volume is named after this guest, which means that Proxmox destroys it together
+   * with the guest.
+   */
   private static boolean owned(String volume, int vmid) {
     String name = volume.substring(Math.max(volume.lastIndexOf('/'), volume.indexOf(':')) + 1);
     return Pattern.matches("(?:vm|base|subvol|basevol)-" + vmid + "-.*", name);

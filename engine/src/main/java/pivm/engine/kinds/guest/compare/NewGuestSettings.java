@@ -10,7 +10,10 @@ import pivm.engine.model.manifest.Origin;
 import pivm.engine.model.manifest.Setting;
 import pivm.proxmox.GuestType;
 
-/** The initial settings of a new guest. These are the declared settings, plus sensible defaults for settings that the manifest leaves out. */
+/**
+ * The initial settings of a new guest. These are the declared settings, plus sensible defaults for
+ * settings that the manifest leaves out.
+ */
 public final class NewGuestSettings {
   private static final String DEFAULT_STORAGE = "local";
 

@@ -9,7 +9,10 @@ import pivm.proxmox.config.GuestConfig;
 import pivm.proxmox.config.ProxmoxWrittenParts;
 import pivm.proxmox.schema.GuestKey;
 
-/** Decides what to do with the undeclared parts of a config value if the guest's entry declares only some of its parts. */
+/**
+ * Decides what to do with the undeclared parts of a config value if the guest's entry declares only
+ * some of its parts.
+ */
 public final class OmittedParts {
 
   /** The action for an undeclared part. */

@@ -20,7 +20,10 @@ public final class PinnedMachine {
 
   private PinnedMachine() {}
 
-  /** Returns the declared {@code machine} setting. If it doesn't specify a version, the VM's current version is added. */
+  /**
+   * Returns the declared {@code machine} setting. If it doesn't specify a version, the VM's current
+   * version is added.
+   */
   static Setting asHeld(GuestKey key, Setting declared, DesiredGuest desired, GuestConfig config) {
     String held = config.next(key.pattern());
     if (!(declared instanceof Setting.Value(String text)) || held == null) {

@@ -35,7 +35,8 @@ public final class StepChain {
   }
 
   /**
-   * @param name the part of the step's id that follows the VMID; a number is appended if the id is already in use
+   * @param name the part of the step's id that follows the VMID; a number is appended if the id is
+   *     already in use
    * @param memory additional memory that the node allocates (negative if freed), in bytes
    */
   public void add(

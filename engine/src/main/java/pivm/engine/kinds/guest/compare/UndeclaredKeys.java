@@ -76,7 +76,10 @@ final class UndeclaredKeys {
     }
   }
 
-  /** Determines which settings the guest was given when it was created, as far as they can still be derived from its entry. */
+  /**
+   * Determines which settings the guest was given when it was created, as far as they can still be
+   * derived from its entry.
+   */
   private void readInitialSettings(Inventory inventory) {
     if (desired.origin() instanceof Origin.Clone(int source, _)) {
       ObservedGuest template = inventory.guest(source);
@@ -180,7 +183,9 @@ final class UndeclaredKeys {
         && !(disk && (isBootDisk(name) || BooleanText.isOn(config.value("protection"))));
   }
 
-  /** True if the VM boots from this disk. If no boot order is set, the VM boots from the first disk. */
+  /**
+   * True if the VM boots from this disk. If no boot order is set, the VM boots from the first disk.
+   */
   private boolean isBootDisk(String disk) {
     List<String> order = BootOrder.devices(config.next("boot"));
     return order.isEmpty()

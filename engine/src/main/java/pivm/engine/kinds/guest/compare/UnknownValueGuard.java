@@ -12,7 +12,8 @@ import pivm.engine.model.plan.DeclaredBefore;
 import pivm.proxmox.config.GuestConfig;
 
 /**
- * Prevents PIVM from writing values that its tables can't validate. A manifest may only declare such a value if the guest already has it.
+ * Prevents PIVM from writing values that its tables can't validate. A manifest may only declare
+ * such a value if the guest already has it.
  */
 public final class UnknownValueGuard {
   private UnknownValueGuard() {}

@@ -13,8 +13,10 @@ import pivm.engine.model.plan.FieldChange;
 import pivm.proxmox.config.GuestConfig;
 
 /**
- * Predicts the {@code unusedN} keys under which Proxmox keeps detached and moved volumes. Proxmox always uses the lowest free number (pve-guest-common, src/PVE/AbstractConfig.pm {@code add_unused_volume}).
- * If the manifest declares such a key as unset, its volume is deleted in the same run.
+ * Predicts the {@code unusedN} keys under which Proxmox keeps detached and moved volumes. Proxmox
+ * always uses the lowest free number (pve-guest-common, src/PVE/AbstractConfig.pm {@code
+ * add_unused_volume}). If the manifest declares such a key as unset, its volume is deleted in the
+ * same run.
  */
 final class UnusedDiskForecast {
   private final DesiredGuest desired;

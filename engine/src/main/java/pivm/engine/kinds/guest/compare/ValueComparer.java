@@ -121,7 +121,10 @@ final class ValueComparer {
         : omitted.of(key, name, part);
   }
 
-  /** Returns the declared value, merged with those undeclared parts of the current value that may be kept. */
+  /**
+   * Returns the declared value, merged with those undeclared parts of the current value that may be
+   * kept.
+   */
   String merged(String declared, @Nullable String actual) {
     if (!composite() || actual == null) {
       return declared;
@@ -166,7 +169,8 @@ final class ValueComparer {
   }
 
   /**
-   * The name of a part in plans: {@code net0.tag}. If a part may be written without its name, only the key is shown.
+   * The name of a part in plans: {@code net0.tag}. If a part may be written without its name, only
+   * the key is shown.
    */
   String path(String part) {
     SubKey bare = key.defaultPart();

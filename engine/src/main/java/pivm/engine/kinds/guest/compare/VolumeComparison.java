@@ -34,9 +34,9 @@ record VolumeComparison(GuestType type, DiskFormats formats, boolean running) {
 
   /**
    * Adjusts pending options of a disk that is also moved or grown, because the pending value still
-   * refers to the old volume. For a disk that is grown, the value is updated with the new size. For a moved disk, the options are set
-   * after the move and without the volume's name; otherwise the guest would get its old volume back
-   * at the next stop.
+   * refers to the old volume. For a disk that is grown, the value is updated with the new size. For
+   * a moved disk, the options are set after the move and without the volume's name; otherwise the
+   * guest would get its old volume back at the next stop.
    */
   List<KeyDifference> withoutOld(
       DiskSetting declared, List<KeyDifference> options, List<KeyDifference> ofVolume) {

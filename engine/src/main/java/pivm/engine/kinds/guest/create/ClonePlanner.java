@@ -125,7 +125,8 @@ final class ClonePlanner {
   }
 
   /**
-   * True if the clone can be created on another node, which Proxmox only allows if the source is on shared storage.
+   * True if the clone can be created on another node, which Proxmox only allows if the source is on
+   * shared storage.
    */
   boolean movable() {
     if (source == null || source.config() == null) {

@@ -39,7 +39,8 @@ import pivm.engine.rails.GuestMemory;
 import pivm.engine.rails.move.NodePlacement;
 
 /**
- * Plans the creation of declared guests that don't exist. A single instance plans all guests of a run, one after the other.
+ * Plans the creation of declared guests that don't exist. A single instance plans all guests of a
+ * run, one after the other.
  */
 public final class CreationPlanner {
   /**
@@ -189,9 +190,10 @@ public final class CreationPlanner {
   }
 
   /**
-   * Adds a step that runs after the guest is created. The step removes any of Proxmox's default keys that the entry declares as unset. For a VM, it also sets the password. Proxmox stores a password in
-   * clear text if it is passed at creation, but as a hash if it is set later (qemu-server,
-   * src/PVE/API2/Qemu.pm update_vm_api).
+   * Adds a step that runs after the guest is created. The step removes any of Proxmox's default
+   * keys that the entry declares as unset. For a VM, it also sets the password. Proxmox stores a
+   * password in clear text if it is passed at creation, but as a hash if it is set later
+   * (qemu-server, src/PVE/API2/Qemu.pm update_vm_api).
    */
   private static void complete(DesiredGuest guest, Map<String, Setting> settings, StepChain chain) {
     var made = new TreeSet<String>();

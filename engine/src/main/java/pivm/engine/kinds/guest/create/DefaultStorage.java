@@ -10,9 +10,9 @@ import pivm.engine.model.manifest.DesiredGuest;
 import pivm.proxmox.GuestType;
 
 /**
- * Finds storages that are suitable for the disks of any new guest. Such a storage is thin-provisioned, can
- * hold both VMs and containers, and supports snapshots of both (pve-storage, {@code
- * volume_has_feature} of each plugin; containers on a directory storage have no snapshots).
+ * Finds storages that are suitable for the disks of any new guest. Such a storage is
+ * thin-provisioned, can hold both VMs and containers, and supports snapshots of both (pve-storage,
+ * {@code volume_has_feature} of each plugin; containers on a directory storage have no snapshots).
  */
 public final class DefaultStorage {
   private static final Set<String> SUITABLE = Set.of("lvmthin", "zfspool", "rbd", "btrfs");
@@ -66,7 +66,10 @@ public final class DefaultStorage {
     return use == null || (use.active() && (available == null || available >= needed));
   }
 
-  /** Returns all storages that can hold guest disks, including those that aren't suitable as a default. */
+  /**
+   * Returns all storages that can hold guest disks, including those that aren't suitable as a
+   * default.
+   */
   public static List<String> possible(Inventory inventory) {
     return inventory.storages().values().stream()
         .filter(

@@ -17,8 +17,9 @@ import pivm.proxmox.GuestType;
 import pivm.proxmox.config.GuestConfig;
 
 /**
- * Rejects plans that would leave a guest with settings that are incompatible with each other, whether or not they are declared.
- * Also rejects plans that would start a VM with more processors than its node has.
+ * Rejects plans that would leave a guest with settings that are incompatible with each other,
+ * whether or not they are declared. Also rejects plans that would start a VM with more processors
+ * than its node has.
  */
 final class GuestConsistencyCheck {
   private GuestConsistencyCheck() {}

@@ -13,7 +13,8 @@ import pivm.proxmox.config.GuestConfig;
 import pivm.proxmox.config.HotplugFeatures;
 
 /**
- * Checks the requirements of memory hotplug. Proxmox accepts a config that violates them, but then refuses to start the VM or to change its memory while it is running (qemu-server,
+ * Checks the requirements of memory hotplug. Proxmox accepts a config that violates them, but then
+ * refuses to start the VM or to change its memory while it is running (qemu-server,
  * src/PVE/QemuServer/Memory.pm {@code config} and {@code qemu_memory_hotplug}).
  */
 final class MemoryHotplug {

@@ -13,7 +13,8 @@ import pivm.engine.rails.move.NodePlacement;
 /** Suggests a node for a new guest that doesn't fit on the node declared in its entry. */
 public final class OtherNode {
   /**
-   * Returns the node that PIVM would choose instead of the declared one; null if the guest fits on no other node.
+   * Returns the node that PIVM would choose instead of the declared one; null if the guest fits on
+   * no other node.
    *
    * @param memory the memory that the guest needs, in bytes
    * @param promised memory reserved for other changes, in bytes by node

@@ -25,8 +25,8 @@ public final class BackupDate {
   private BackupDate() {}
 
   /**
-   * Returns the end of the period (a day, a minute or a second) that the text specifies, for example {@code
-   * 2026-12-24}, {@code 24 Dec 02:00}, {@code yesterday}, {@code 3d}.
+   * Returns the end of the period (a day, a minute or a second) that the text specifies, for
+   * example {@code 2026-12-24}, {@code 24 Dec 02:00}, {@code yesterday}, {@code 3d}.
    *
    * @throws IllegalArgumentException if the text is not a date
    */

@@ -143,7 +143,8 @@ public record CopyPlanner(int vmid, int copy, RestoreOptions choices, boolean by
             + ", which stays unchanged; "
             + (choices.isLive() ? RestorePlanner.RUNS_AT_ONCE : "it is left stopped"));
     if (made.saved().values().keySet().stream().anyMatch(GuestCopy::isCard)) {
-      notes.add("its network cards are disconnected, because it has the same IP addresses as the original");
+      notes.add(
+          "its network cards are disconnected, because it has the same IP addresses as the original");
     }
     var without = new TreeSet<>(shared);
     without.addAll(made.lacking());

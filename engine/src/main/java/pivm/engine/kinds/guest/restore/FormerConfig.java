@@ -26,7 +26,8 @@ import pivm.proxmox.schema.GuestKeys;
 import pivm.proxmox.schema.ValueKind;
 
 /**
- * A guest's configuration after a run's changes have been undone. If someone else changed part of a value after the run, that part is kept. Changes that can't be undone are kept too.
+ * A guest's configuration after a run's changes have been undone. If someone else changed part of a
+ * value after the run, that part is kept. Changes that can't be undone are kept too.
  */
 final class FormerConfig {
   private static final Pattern FIELD =
@@ -161,7 +162,10 @@ final class FormerConfig {
     }
   }
 
-  /** Returns the command with which a user can set the key manually; empty if the value needs shell quoting. */
+  /**
+   * Returns the command with which a user can set the key manually; empty if the value needs shell
+   * quoting.
+   */
   private String set(String name, String value) {
     boolean plain = value.matches("[\\w.,:;=/@+-]+") && !CLOUD_INIT.matcher(name).matches();
     String field = FIELD.matcher(name).matches() ? name : "options." + name;
@@ -251,7 +255,10 @@ final class FormerConfig {
     return key != null && key.kind() == ValueKind.PROPERTY_STRING;
   }
 
-  /** True if the current value still matches the value that the run sent to Proxmox. Parts that Proxmox has added are ignored. */
+  /**
+   * True if the current value still matches the value that the run sent to Proxmox. Parts that
+   * Proxmox has added are ignored.
+   */
   private boolean same(
       @Nullable GuestKey key, String name, @Nullable String sent, @Nullable String present) {
     if (key == null || !composite(key) || sent == null || present == null) {

@@ -19,7 +19,9 @@ import pivm.proxmox.GuestType;
 public record FoundBackup(Storage.Volume volume, String node, boolean shared) {
 
   /**
-   * Finds the latest backup that matches the options. A safety backup that was made before a restore is only used if the user selects it explicitly, so that repeating the restore doesn't bring back the state that the first restore replaced.
+   * Finds the latest backup that matches the options. A safety backup that was made before a
+   * restore is only used if the user selects it explicitly, so that repeating the restore doesn't
+   * bring back the state that the first restore replaced.
    *
    * @param type null if it is unknown
    * @param at the node that must be able to read it; null for any
@@ -67,7 +69,10 @@ public record FoundBackup(Storage.Volume volume, String node, boolean shared) {
     return volume.id().substring(0, volume.id().indexOf(':'));
   }
 
-  /** Returns this backup with the given node as the one that reads it. If that node can't read the backup, returns the backup unchanged. */
+  /**
+   * Returns this backup with the given node as the one that reads it. If that node can't read the
+   * backup, returns the backup unchanged.
+   */
   public FoundBackup preferring(String other, Inventory inventory) {
     Storage holder = inventory.storage(storage());
     return shared && holder != null && holder.onNode(other) && inventory.online(other)

@@ -22,7 +22,8 @@ import pivm.proxmox.config.PropertyString;
 import pivm.proxmox.schema.GuestKeys;
 
 /**
- * A copy of a guest, restored alongside the original. Any resources that the two would share are left out of the copy.
+ * A copy of a guest, restored alongside the original. Any resources that the two would share are
+ * left out of the copy.
  *
  * @param saved the configuration in the backup
  * @param storage the storage for all disks; null to use their previous storages
@@ -93,7 +94,10 @@ public record GuestCopy(GuestConfig saved, @Nullable String storage) {
     return RestorePlanner.parameters(saved.type(), backup, parameters);
   }
 
-  /** Returns the keys that access the node's resources. These keys are removed before the copy is first started. */
+  /**
+   * Returns the keys that access the node's resources. These keys are removed before the copy is
+   * first started.
+   */
   public static SortedSet<String> hostKeys(GuestConfig config) {
     var keys = new TreeSet<String>();
     config
@@ -112,8 +116,10 @@ public record GuestCopy(GuestConfig saved, @Nullable String storage) {
   }
 
   /**
-   * Returns the disks that still point to the original's volumes after a restore. This affects the EFI disk of a VM that doesn't use OVMF (such a disk is never backed up), and any disk whose options contain a space (qemu-server,
-   * src/PVE/QemuServer.pm {@code restore_update_config_line}).
+   * Returns the disks that still point to the original's volumes after a restore. This affects the
+   * EFI disk of a VM that doesn't use OVMF (such a disk is never backed up), and any disk whose
+   * options contain a space (qemu-server, src/PVE/QemuServer.pm {@code
+   * restore_update_config_line}).
    */
   SortedSet<String> disksLeftOnOriginal() {
     var keys = new TreeSet<String>();
@@ -126,7 +132,10 @@ public record GuestCopy(GuestConfig saved, @Nullable String storage) {
     return keys;
   }
 
-  /** Returns those disks of a restored copy that refer to a path on the node or to one of the original's volumes. */
+  /**
+   * Returns those disks of a restored copy that refer to a path on the node or to one of the
+   * original's volumes.
+   */
   public SortedSet<String> sharedDisks(GuestConfig restored) {
     List<String> original = GuestDisk.of(saved).stream().map(GuestDisk::volume).toList();
     var keys = new TreeSet<String>();
@@ -184,7 +193,10 @@ public record GuestCopy(GuestConfig saved, @Nullable String storage) {
     return null;
   }
 
-  /** If a disk is missing from the backup, a container gets an empty volume in its place, but a VM gets none. */
+  /**
+   * If a disk is missing from the backup, a container gets an empty volume in its place, but a VM
+   * gets none.
+   */
   private List<GuestDisk> disks() {
     return GuestDisk.of(saved).stream()
         .filter(disk -> disk.setting() != null)

@@ -14,8 +14,8 @@ import pivm.proxmox.schema.GuestKey;
 import pivm.proxmox.schema.GuestKeys;
 
 /**
- * Keeps the MAC addresses of a re-created guest, unless its entry declares different ones. DHCP leases,
- * firewalls and licences may depend on these addresses.
+ * Keeps the MAC addresses of a re-created guest, unless its entry declares different ones. DHCP
+ * leases, firewalls and licences may depend on these addresses.
  */
 final class KeptMacAddresses {
   private final @Nullable GuestConfig old;

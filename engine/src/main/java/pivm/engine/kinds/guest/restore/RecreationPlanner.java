@@ -40,9 +40,9 @@ import pivm.proxmox.GuestType;
 
 /**
  * Plans the re-creation of a guest from its manifest, at a user's request. An existing guest is
- * backed up and destroyed first. When Proxmox destroys a guest, it destroys all of its volumes too, so the
- * data disks are first moved to a keeper (an empty guest created for this purpose). They are moved
- * back afterwards.
+ * backed up and destroyed first. When Proxmox destroys a guest, it destroys all of its volumes too,
+ * so the data disks are first moved to a keeper (an empty guest created for this purpose). They are
+ * moved back afterwards.
  */
 public final class RecreationPlanner {
   private final int vmid;
@@ -245,7 +245,8 @@ public final class RecreationPlanner {
   }
 
   /**
-   * Returns the operation that creates the keeper, the empty guest that holds the data disks. Returns null if the keeper must be a container and no template file is available.
+   * Returns the operation that creates the keeper, the empty guest that holds the data disks.
+   * Returns null if the keeper must be a container and no template file is available.
    */
   private Operation.@Nullable Create keeper(
       DesiredGuest entry, Map<String, DiskSetting.Attach> kept) {

@@ -37,7 +37,8 @@ import pivm.proxmox.config.GuestConfig;
 /**
  * Plans the restore of a guest from a backup, at a user's request. An existing guest is backed up
  * first, and then destroyed. If it uses HA or replication, it is overwritten instead of being
- * destroyed. Unless the restore is live, the guest is left stopped, and the node's free memory is only checked when the guest is started.
+ * destroyed. Unless the restore is live, the guest is left stopped, and the node's free memory is
+ * only checked when the guest is started.
  */
 public record RestorePlanner(int vmid, RestoreOptions choices) {
 
@@ -202,7 +203,8 @@ public record RestorePlanner(int vmid, RestoreOptions choices) {
     }
     if (choices.until() != null
         && FoundBackup.of(vmid, type, RestoreOptions.LATEST, null, inventory) != null) {
-      return "it has no backup from that date or earlier; to list its backups: pivm guest show " + vmid;
+      return "it has no backup from that date or earlier; to list its backups: pivm guest show "
+          + vmid;
     }
     return choices.backup() == null
         ? "no backup of it was found on any visible storage; choose one with --backup"
@@ -231,7 +233,10 @@ public record RestorePlanner(int vmid, RestoreOptions choices) {
         : RestoredDisks.on(storage);
   }
 
-  /** Proxmox restores a container's disks to the storage {@code local} unless another storage is specified. */
+  /**
+   * Proxmox restores a container's disks to the storage {@code local} unless another storage is
+   * specified.
+   */
   private @Nullable RestoredDisks ofContainer(
       @Nullable GuestConfig saved,
       @Nullable ObservedGuest old,

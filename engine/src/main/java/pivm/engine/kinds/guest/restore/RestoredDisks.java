@@ -20,9 +20,9 @@ import pivm.proxmox.config.GuestConfig;
 
 /**
  * The target storages of a restored container's disks. By default, Proxmox puts all disks on one
- * storage. If one disk is specified explicitly, all disks must be specified; otherwise the remaining disks get no
- * volume, and their files end up on the root disk (pve-container, src/PVE/API2/LXC.pm {@code
- * create_vm}).
+ * storage. If one disk is specified explicitly, all disks must be specified; otherwise the
+ * remaining disks get no volume, and their files end up on the root disk (pve-container,
+ * src/PVE/API2/LXC.pm {@code create_vm}).
  *
  * @param parameters parameters of the API call
  * @param note shown to the user who approves the plan
@@ -59,7 +59,8 @@ record RestoredDisks(SortedMap<String, Setting> parameters, String note) {
   }
 
   /**
-   * Puts each disk on its current storage or, failing that, on the storage it was on when the backup was made.
+   * Puts each disk on its current storage or, failing that, on the storage it was on when the
+   * backup was made.
    *
    * @param saved the configuration in the backup
    * @param old the existing guest; null if there isn't one

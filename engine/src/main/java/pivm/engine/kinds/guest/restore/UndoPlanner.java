@@ -198,7 +198,10 @@ public final class UndoPlanner {
     }
   }
 
-  /** Returns the manifest entry that is used to plan the undo. This entry declares the settings to be removed as unset, and lists the disks to reattach. */
+  /**
+   * Returns the manifest entry that is used to plan the undo. This entry declares the settings to
+   * be removed as unset, and lists the disks to reattach.
+   */
   private String planned(
       ObservedGuest now, FormerGuest was, DoneToGuest done, WholeEntry present, WholeEntry former) {
     int vmid = now.vmid();

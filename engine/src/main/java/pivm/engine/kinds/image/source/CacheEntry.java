@@ -13,8 +13,8 @@ import pivm.proxmox.json.Json;
 import pivm.proxmox.json.JsonText;
 
 /**
- * The cached files for one URL: a metadata file and the partial or complete download. Writes are not
- * synced to disk. After a reboot, complete files are therefore verified by their checksum, and
+ * The cached files for one URL: a metadata file and the partial or complete download. Writes are
+ * not synced to disk. After a reboot, complete files are therefore verified by their checksum, and
  * partial ones are discarded.
  */
 final class CacheEntry {

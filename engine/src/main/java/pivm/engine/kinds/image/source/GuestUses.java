@@ -17,7 +17,8 @@ import pivm.proxmox.Proxmox;
 import pivm.proxmox.json.Json;
 
 /**
- * Finds the files that a cluster's guests refer to in their current configuration, their pending changes or their snapshots. If the same file is visible on several storages, it counts as used on
+ * Finds the files that a cluster's guests refer to in their current configuration, their pending
+ * changes or their snapshots. If the same file is visible on several storages, it counts as used on
  * each of them.
  */
 final class GuestUses {

@@ -44,7 +44,10 @@ public final class ImageCache {
     return folder;
   }
 
-  /** Deletes expired files, then deletes the oldest remaining files until the cache is below its maximum size. */
+  /**
+   * Deletes expired files, then deletes the oldest remaining files until the cache is below its
+   * maximum size.
+   */
   public void prune(Instant now) throws IOException {
     if (!Files.isDirectory(folder)) {
       return;

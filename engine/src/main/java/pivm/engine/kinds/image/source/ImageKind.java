@@ -30,7 +30,8 @@ import pivm.engine.observe.Observer;
 import pivm.proxmox.Proxmox;
 
 /**
- * Reads the current state that the declared images are compared with. It reads the storages and the sources, and checks whether any guest uses a file that is due to be deleted.
+ * Reads the current state that the declared images are compared with. It reads the storages and the
+ * sources, and checks whether any guest uses a file that is due to be deleted.
  */
 public final class ImageKind implements KindObserver {
   private final DesiredImages declared;
@@ -206,7 +207,10 @@ public final class ImageKind implements KindObserver {
       return there && (kept == null || isConclusive(kept, image, offer));
     }
 
-    /** True if PIVM already has enough information to tell whether the file has changed at its source. */
+    /**
+     * True if PIVM already has enough information to tell whether the file has changed at its
+     * source.
+     */
     private static boolean isConclusive(ImageRecord kept, DesiredImage image, OfferedFile offer) {
       if (kept.source() != null && offer.checksum() != null) {
         return true;

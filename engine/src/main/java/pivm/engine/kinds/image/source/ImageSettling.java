@@ -19,7 +19,9 @@ import pivm.proxmox.Upid;
 import pivm.proxmox.json.Json;
 
 /**
- * Determines the outcome of an interrupted transfer. Another user may have created the file in the meantime, so PIVM only treats an existing file as its own if a task or the journal proves that PIVM created it.
+ * Determines the outcome of an interrupted transfer. Another user may have created the file in the
+ * meantime, so PIVM only treats an existing file as its own if a task or the journal proves that
+ * PIVM created it.
  */
 final class ImageSettling {
   private static final Duration ROUNDING = Duration.ofSeconds(2);
@@ -173,9 +175,10 @@ final class ImageSettling {
   }
 
   /**
-   * Finds the latest task that belongs to an operation, in case Proxmox's response was lost; null if there is no such task. An
-   * upload's task runs on the node that received the upload and copies the file to the target node
-   * (pve-storage, src/PVE/API2/Storage/Status.pm), so all nodes are searched.
+   * Finds the latest task that belongs to an operation, in case Proxmox's response was lost; null
+   * if there is no such task. An upload's task runs on the node that received the upload and copies
+   * the file to the target node (pve-storage, src/PVE/API2/Storage/Status.pm), so all nodes are
+   * searched.
    *
    * @param silent receives the nodes that could not be searched
    */

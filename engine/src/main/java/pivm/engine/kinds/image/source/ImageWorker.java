@@ -10,7 +10,8 @@ import pivm.engine.run.work.WorkEnd;
 
 /**
  * Uploads and deletes images. Never writes to a file name that is already in use: Proxmox
- * overwrites files without warning, and it would check a decompressed file against the checksum of the compressed one.
+ * overwrites files without warning, and it would check a decompressed file against the checksum of
+ * the compressed one.
  */
 public final class ImageWorker implements OperationWorker {
   private final ImageDeletion deletions;

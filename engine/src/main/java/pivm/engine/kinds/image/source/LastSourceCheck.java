@@ -16,7 +16,8 @@ import pivm.proxmox.json.Json;
  *
  * @param there number of files that are as declared
  * @param missing number of files to download or update
- * @param unknown a description of the first problem, or of the first state that couldn't be read; empty if there is neither
+ * @param unknown a description of the first problem, or of the first state that couldn't be read;
+ *     empty if there is neither
  * @param unknowns number of these problems
  */
 public record LastSourceCheck(Instant at, int there, int missing, int unknowns, String unknown) {

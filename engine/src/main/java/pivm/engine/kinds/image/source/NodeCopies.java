@@ -9,8 +9,9 @@ import pivm.engine.run.work.WorkEnd;
 import pivm.proxmox.command.NodeShell;
 
 /**
- * Copies files to a node by running shell commands on it. This is used if the connection to Proxmox doesn't support uploads. The file is written under a hidden name, verified by checksum and then renamed, so that
- * the final name always refers to a complete file.
+ * Copies files to a node by running shell commands on it. This is used if the connection to Proxmox
+ * doesn't support uploads. The file is written under a hidden name, verified by checksum and then
+ * renamed, so that the final name always refers to a complete file.
  */
 final class NodeCopies {
   private static final Duration LONGEST = Duration.ofHours(2);

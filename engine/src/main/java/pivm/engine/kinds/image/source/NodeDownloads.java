@@ -46,8 +46,9 @@ final class NodeDownloads {
   }
 
   /**
-   * Checks the URL from the node first, since the node retries a failing download, which takes a long time. If this check fails for any reason, PIVM transfers the file itself. That transfer also
-   * shows whether the node is reachable.
+   * Checks the URL from the node first, since the node retries a failing download, which takes a
+   * long time. If this check fails for any reason, PIVM transfers the file itself. That transfer
+   * also shows whether the node is reachable.
    */
   private static UrlCheck checkUrl(
       ImageOperation.Download download, String node, WorkContext context) {

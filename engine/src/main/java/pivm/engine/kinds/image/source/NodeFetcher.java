@@ -63,7 +63,8 @@ final class NodeFetcher {
   }
 
   /**
-   * Reports a download's progress by parsing the output of its task. If the download runs as a shell command, the progress lines appear both in the command's output and in the task log.
+   * Reports a download's progress by parsing the output of its task. If the download runs as a
+   * shell command, the progress lines appear both in the command's output and in the task log.
    */
   private static final class ProgressLog {
     private final WorkContext context;

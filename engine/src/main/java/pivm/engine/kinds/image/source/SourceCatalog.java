@@ -28,9 +28,15 @@ final class SourceCatalog {
   private final @Nullable String node;
   private final Map<String, List<Json.Obj>> lists = new ConcurrentHashMap<>();
 
-  /** Provides information about stored files. With this information, it may be unnecessary to query a file's source. */
+  /**
+   * Provides information about stored files. With this information, it may be unnecessary to query
+   * a file's source.
+   */
   interface Known {
-    /** True if the file is on every storage where it is declared, and its source doesn't have to be queried. */
+    /**
+     * True if the file is on every storage where it is declared, and its source doesn't have to be
+     * queried.
+     */
     boolean settled(DesiredImage image, OfferedFile offer);
   }
 

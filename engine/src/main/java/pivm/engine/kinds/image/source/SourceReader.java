@@ -12,7 +12,9 @@ import pivm.engine.model.manifest.Checksum;
 
 /** Finds files on the web. */
 final class SourceReader {
-  /** The maximum number of version folders to search for a matching file, starting with the newest. */
+  /**
+   * The maximum number of version folders to search for a matching file, starting with the newest.
+   */
   private static final int FOLDERS = 5;
 
   private final WebClient web;
@@ -29,7 +31,8 @@ final class SourceReader {
   private record Found(OfferedFile newest, List<OfferedFile> listed) {}
 
   /**
-   * Finds the latest matching file on a page. The result includes the file's checksum if one is published alongside the file.
+   * Finds the latest matching file on a page. The result includes the file's checksum if one is
+   * published alongside the file.
    *
    * @param page may contain {@code ${version}} as a folder
    * @param given the checksum in the manifest; null if not set
@@ -158,8 +161,8 @@ final class SourceReader {
   /**
    * Adds the size and the ETag or date reported by the server.
    *
-   * @throws WebException if the request fails, or if an HTTPS URL redirects to an unencrypted one and no checksum is
-   *     known, since a modified file would not be detected
+   * @throws WebException if the request fails, or if an HTTPS URL redirects to an unencrypted one
+   *     and no checksum is known, since a modified file would not be detected
    */
   OfferedFile described(OfferedFile file) throws WebException, InterruptedException {
     URI address = parsed(file.address());

@@ -18,7 +18,10 @@ import pivm.engine.model.manifest.Checksum;
 final class StreamHasher implements AutoCloseable {
   static final int BUFFER = 1 << 18;
 
-  /** There are enough buffers for reading to continue while the JVM is still compiling the hash function. */
+  /**
+   * There are enough buffers for reading to continue while the JVM is still compiling the hash
+   * function.
+   */
   private static final int BUFFERS = 64;
 
   private static final Piece LAST = new Piece(new byte[0], -1);

@@ -6,7 +6,8 @@ import pivm.engine.run.work.WorkEnd;
 import pivm.proxmox.ApiCall;
 
 /**
- * Downloads container templates that only a node can fetch: templates from Proxmox's template list, and images from OCI registries.
+ * Downloads container templates that only a node can fetch: templates from Proxmox's template list,
+ * and images from OCI registries.
  */
 final class TemplatePull {
   private final NodeFetcher nodes;

@@ -12,7 +12,8 @@ import pivm.engine.model.manifest.Checksum;
 
 /**
  * Decompresses files. Gzip is handled in Java. Other formats are handled by Debian's command-line
- * tools, which are faster than any Java library and always support the latest version of each format.
+ * tools, which are faster than any Java library and always support the latest version of each
+ * format.
  */
 final class Unpacker {
 

@@ -22,13 +22,19 @@ import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.image.WebAddresses;
 
-/** HTTP client for web pages and downloads, with limits on the time, the size and the number of redirects. */
+/**
+ * HTTP client for web pages and downloads, with limits on the time, the size and the number of
+ * redirects.
+ */
 public final class WebClient {
   private static final int REDIRECTS = 10;
   private static final int LARGEST_PAGE = 8 << 20;
   private static final int CONNECT_MILLIS = 5_000;
 
-  /** The time limit for loading a page or its headers, so that a slow source doesn't delay the other sources. */
+  /**
+   * The time limit for loading a page or its headers, so that a slow source doesn't delay the other
+   * sources.
+   */
   public static final Duration PATIENCE = Duration.ofSeconds(5);
 
   /** Maximum pause during a download. */

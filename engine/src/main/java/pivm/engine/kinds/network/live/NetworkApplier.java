@@ -135,7 +135,8 @@ final class NetworkApplier {
     context.log(node + " is reachable over a new connection");
     NodeNetwork now = networks.read(node);
     if (now.pending() != null || !now.sameAs(staged.interfaces())) {
-      return takenBack(node, "the active network configuration is not the one that PIVM applied", context);
+      return takenBack(
+          node, "the active network configuration is not the one that PIVM applied", context);
     }
     return apply.keep() ? confirmed(node, id) : awaitConfirmation(apply, id, context);
   }
@@ -251,7 +252,10 @@ final class NetworkApplier {
     }
     if (since != null) {
       return WorkEnd.unsettled(
-          node + " can't be reached (" + since + "), so PIVM can't tell whether its network has been reverted");
+          node
+              + " can't be reached ("
+              + since
+              + "), so PIVM can't tell whether its network has been reverted");
     }
     try {
       if (kept(back.status(node), id)) {

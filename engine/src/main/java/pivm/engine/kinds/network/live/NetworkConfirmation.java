@@ -2,7 +2,10 @@ package pivm.engine.kinds.network.live;
 
 import org.jspecify.annotations.Nullable;
 
-/** Lets the user at the terminal confirm or revert a network change that is waiting for confirmation. */
+/**
+ * Lets the user at the terminal confirm or revert a network change that is waiting for
+ * confirmation.
+ */
 public interface NetworkConfirmation {
   /** The user's answer. */
   enum Word {
@@ -24,7 +27,10 @@ public interface NetworkConfirmation {
         }
       };
 
-  /** Returns the instructions for answering at the terminal, which are shown before the equivalent commands; empty if there is no terminal. */
+  /**
+   * Returns the instructions for answering at the terminal, which are shown before the equivalent
+   * commands; empty if there is no terminal.
+   */
   String offer(String node);
 
   /** The user's answer for a node; null if not answered yet. Doesn't wait. */

@@ -33,7 +33,10 @@ import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.config.Subnet;
 import pivm.proxmox.json.Json;
 
-/** Reads the network configuration of each node that has a network declaration. A few nodes are read at a time. */
+/**
+ * Reads the network configuration of each node that has a network declaration. A few nodes are read
+ * at a time.
+ */
 public final class NetworkKind implements KindObserver {
   private static final int AT_ONCE = 4;
 

@@ -79,7 +79,8 @@ final class NetworkStaging {
   }
 
   /**
-   * Reverts any pending changes that PIVM made earlier, and returns the network configuration without them.
+   * Reverts any pending changes that PIVM made earlier, and returns the network configuration
+   * without them.
    */
   private NodeNetwork withoutOwnChanges(NetworkOperation.Stage stage)
       throws Wrong, InterruptedException {

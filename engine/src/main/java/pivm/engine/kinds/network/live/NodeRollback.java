@@ -30,7 +30,8 @@ public final class NodeRollback {
   /**
    * Saves the interfaces and starts the timer.
    *
-   * @throws Refused if the rollback could not be armed; in that case, nothing is left behind on the node
+   * @throws Refused if the rollback could not be armed; in that case, nothing is left behind on the
+   *     node
    */
   public NetworkRollback.Status arm(String node, int seconds, String id)
       throws Refused, InterruptedException {
@@ -65,7 +66,8 @@ public final class NodeRollback {
   /**
    * Returns the interfaces from before the last confirmed change, in Proxmox's format. Read-only.
    *
-   * @throws Refused if no earlier interfaces are stored, changes are pending, or the earlier interfaces are already active
+   * @throws Refused if no earlier interfaces are stored, changes are pending, or the earlier
+   *     interfaces are already active
    */
   NodeNetwork earlier(String node) throws Refused, InterruptedException {
     String listed = run(node, NetworkRollback.command("earlier"), SHORT);

@@ -11,7 +11,9 @@ import pivm.engine.store.Store;
 import pivm.proxmox.json.Json;
 
 /**
- * Records the pending changes that PIVM has written on each node. Without this record, PIVM couldn't distinguish its own changes from manual edits, and wouldn't know the active configuration while changes are pending.
+ * Records the pending changes that PIVM has written on each node. Without this record, PIVM
+ * couldn't distinguish its own changes from manual edits, and wouldn't know the active
+ * configuration while changes are pending.
  */
 public final class StagedStore {
   private static final String DOCUMENT = "network";

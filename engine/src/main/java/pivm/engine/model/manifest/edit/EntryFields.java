@@ -20,7 +20,9 @@ import pivm.proxmox.json.Json;
 import pivm.proxmox.schema.GuestKeys;
 
 /**
- * Applies field assignments in the form in which users type them: {@code memory=2048} sets a value, {@code memory=+256} adds to the declared value, {@code net0.tag=20} sets part of a value, and {@code memory=} removes the field.
+ * Applies field assignments in the form in which users type them: {@code memory=2048} sets a value,
+ * {@code memory=+256} adds to the declared value, {@code net0.tag=20} sets part of a value, and
+ * {@code memory=} removes the field.
  */
 public final class EntryFields {
 
@@ -173,8 +175,8 @@ public final class EntryFields {
   }
 
   /**
-   * Returns all field names: {@code memory}, {@code cloud_init.user}, {@code options.onboot}.
-   * A numbered field is listed only once, with its lowest number.
+   * Returns all field names: {@code memory}, {@code cloud_init.user}, {@code options.onboot}. A
+   * numbered field is listed only once, with its lowest number.
    */
   public static SortedSet<String> names() {
     var names = new TreeSet<String>();

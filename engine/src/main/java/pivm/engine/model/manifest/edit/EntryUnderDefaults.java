@@ -26,7 +26,8 @@ import pivm.proxmox.json.Json;
 import pivm.proxmox.json.JsonText;
 
 /**
- * Adapts entries to the defaults of a file: values that equal a default are omitted, and defaults that shouldn't apply to the guest are overridden.
+ * Adapts entries to the defaults of a file: values that equal a default are omitted, and defaults
+ * that shouldn't apply to the guest are overridden.
  */
 public final class EntryUnderDefaults {
 
@@ -114,7 +115,8 @@ public final class EntryUnderDefaults {
   }
 
   /**
-   * Each of these fields causes a cloud-init drive to be created. So does the {@code cloud_init} group itself, unless it is disabled.
+   * Each of these fields causes a cloud-init drive to be created. So does the {@code cloud_init}
+   * group itself, unless it is disabled.
    */
   private static void impliedDrive(Map<String, JsonTree.Member> fields) {
     JsonTree.Member group = fields.get("cloud_init");
@@ -151,7 +153,8 @@ public final class EntryUnderDefaults {
   }
 
   /**
-   * Collects all declared values. Values that have a config key are indexed by that key, because the same key can be declared in several places.
+   * Collects all declared values. Values that have a config key are indexed by that key, because
+   * the same key can be declared in several places.
    */
   private static Map<String, FieldValue> said(Iterable<JsonTree.Member> fields, GuestType type) {
     var said = new LinkedHashMap<String, FieldValue>();
@@ -226,7 +229,8 @@ public final class EntryUnderDefaults {
     }
 
     /**
-     * Sets the value at a path. Passing null removes the value, and also removes the enclosing group if that group becomes empty.
+     * Sets the value at a path. Passing null removes the value, and also removes the enclosing
+     * group if that group becomes empty.
      */
     void put(List<String> path, @Nullable Json value) {
       String name = path.getFirst();

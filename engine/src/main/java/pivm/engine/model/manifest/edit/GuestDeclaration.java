@@ -10,7 +10,8 @@ import pivm.engine.model.manifest.row.VmidRange;
 import pivm.engine.text.JsonTree;
 
 /**
- * The part of a manifest that declares a guest: either the guest's own entry, or its exception within a range of guests.
+ * The part of a manifest that declares a guest: either the guest's own entry, or its exception
+ * within a range of guests.
  *
  * @param index of the entry
  */

@@ -25,8 +25,8 @@ import pivm.proxmox.schema.GuestKey;
 import pivm.proxmox.schema.GuestKeys;
 
 /**
- * The fields for a new guest that is modelled on a declared guest. Data, passwords, values that must
- * be unique, and settings that give access to the node are not copied.
+ * The fields for a new guest that is modelled on a declared guest. Data, passwords, values that
+ * must be unique, and settings that give access to the node are not copied.
  */
 public final class GuestLikeness {
   private static final String FROM = "ssh_keys=from:";

@@ -9,8 +9,8 @@ import pivm.engine.text.JsonTreeReader;
 import pivm.engine.text.TextEdit;
 
 /**
- * Edits the text of an image manifest without touching the parts that don't change. All methods throw {@code
- * IllegalArgumentException} if the text or a field is invalid.
+ * Edits the text of an image manifest without touching the parts that don't change. All methods
+ * throw {@code IllegalArgumentException} if the text or a field is invalid.
  */
 public final class ImageEditor {
   private static final String NAME = "os";

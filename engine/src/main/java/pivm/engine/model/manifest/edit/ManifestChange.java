@@ -8,8 +8,8 @@ import java.util.TreeSet;
 import pivm.proxmox.json.Json;
 
 /**
- * Describes a change to the manifests. Commands, the web page, assistants and git proposals all use this
- * type, so that the same change always has the same result.
+ * Describes a change to the manifests. Commands, the web page, assistants and git proposals all use
+ * this type, so that the same change always has the same result.
  *
  * <p>Fields are written as users type them: {@code memory=2048} sets a value, {@code memory=}
  * removes it.
@@ -162,7 +162,8 @@ public sealed interface ManifestChange {
   }
 
   /**
-   * Sets fields of an object in a collection, adding an entry for the object if the manifest doesn't have one yet.
+   * Sets fields of an object in a collection, adding an entry for the object if the manifest
+   * doesn't have one yet.
    *
    * @param collection the collection's name: {@code storages}
    */

@@ -10,8 +10,9 @@ import pivm.engine.text.TextEdit;
 import pivm.proxmox.json.Json;
 
 /**
- * Edits the text of a manifest. Everything outside the edit is preserved exactly, including layout, comments, order and trailing
- * commas. A change to a single guest of a range becomes an exception in that range.
+ * Edits the text of a manifest. Everything outside the edit is preserved exactly, including layout,
+ * comments, order and trailing commas. A change to a single guest of a range becomes an exception
+ * in that range.
  *
  * <p>Removing a field also removes any comment on the same line; comments above the field are kept.
  */
@@ -124,7 +125,8 @@ public final class ManifestEditor {
   }
 
   /**
-   * Removes a field that is declared only for this guest. The guest then inherits the value from its range, its profiles or the defaults. If there is no such field, the text stays unchanged.
+   * Removes a field that is declared only for this guest. The guest then inherits the value from
+   * its range, its profiles or the defaults. If there is no such field, the text stays unchanged.
    *
    * @param path {@code [memory]} or {@code [options, onboot]}
    * @throws IllegalArgumentException if the text isn't a manifest, or doesn't declare the guest

@@ -13,7 +13,8 @@ import pivm.engine.text.TextEdit;
 import pivm.proxmox.json.Json;
 
 /**
- * Edits an object in any manifest except the guest manifest, and leaves the rest of the manifest's text unchanged.
+ * Edits an object in any manifest except the guest manifest, and leaves the rest of the manifest's
+ * text unchanged.
  *
  * @param fields the fields that the object can have
  */
@@ -94,7 +95,10 @@ record ObjectFields(SchemaFields fields) {
     };
   }
 
-  /** Finds the list entry in which a field has the given value; returns null if there is no such entry. */
+  /**
+   * Finds the list entry in which a field has the given value; returns null if there is no such
+   * entry.
+   */
   static @Nullable JsonTree entry(@Nullable JsonTree list, String field, String value) {
     if (list instanceof JsonTree.Arr entries) {
       for (JsonTree one : entries.elements()) {

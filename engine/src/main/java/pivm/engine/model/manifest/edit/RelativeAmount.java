@@ -71,7 +71,8 @@ record RelativeAmount(List<String> path, String amount) {
     try {
       number = new BigDecimal(size);
     } catch (NumberFormatException none) {
-      throw new IllegalArgumentException(this + " can't be added, because the amount is not a valid number", none);
+      throw new IllegalArgumentException(
+          this + " can't be added, because the amount is not a valid number", none);
     }
     var before = new BigDecimal(said.replace("current=", ""));
     BigDecimal sum = amount.startsWith("-") ? before.subtract(number) : before.add(number);

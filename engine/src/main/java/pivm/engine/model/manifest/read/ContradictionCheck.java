@@ -16,7 +16,8 @@ import pivm.proxmox.schema.GuestKey;
 import pivm.proxmox.schema.GuestKeys;
 
 /**
- * Finds settings of a guest that are valid individually but conflict when combined. With such a combination, Proxmox would reject the settings, the guest wouldn't start, or data would be lost.
+ * Finds settings of a guest that are valid individually but conflict when combined. With such a
+ * combination, Proxmox would reject the settings, the guest wouldn't start, or data would be lost.
  *
  * @param keys the conflicting config keys, the most important one first
  * @param message the problem and its solution, starting with that key

@@ -31,7 +31,9 @@ final class DeclaredSettings {
     return all;
   }
 
-  /** Adds a setting. If a key is declared in several places, the value from the highest layer wins. */
+  /**
+   * Adds a setting. If a key is declared in several places, the value from the highest layer wins.
+   */
   void put(String key, String shown, JsonTree value, Setting setting) {
     int height = layers.height(value);
     int before = heights.getOrDefault(key, -1);

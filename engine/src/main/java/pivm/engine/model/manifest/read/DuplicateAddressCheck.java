@@ -8,7 +8,8 @@ import pivm.engine.model.manifest.Setting;
 import pivm.proxmox.config.Subnet;
 
 /**
- * Finds MAC and IP addresses that two declared guests share. Proxmox accepts duplicate addresses, and a duplicate may be intentional if only one of the guests runs at a time.
+ * Finds MAC and IP addresses that two declared guests share. Proxmox accepts duplicate addresses,
+ * and a duplicate may be intentional if only one of the guests runs at a time.
  */
 final class DuplicateAddressCheck {
   private final Map<String, String> macs = new HashMap<>();

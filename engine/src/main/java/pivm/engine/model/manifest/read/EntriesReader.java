@@ -106,8 +106,8 @@ final class EntriesReader {
   }
 
   /**
-   * Returns those of an entry's guests that another entry has already declared. Each conflicting entry is
-   * reported once.
+   * Returns those of an entry's guests that another entry has already declared. Each conflicting
+   * entry is reported once.
    */
   private List<Integer> taken(EntryRow row, Findings found) {
     Place here = found.source().place(row.entry().start());

@@ -17,7 +17,8 @@ import pivm.proxmox.GuestType;
  *
  * @param start position in the text, inclusive
  * @param end position in the text, exclusive
- * @param shared true if several entries use it; in that case, fields for other guest types are ignored
+ * @param shared true if several entries use it; in that case, fields for other guest types are
+ *     ignored
  */
 public record EntryLayer(
     int start, int end, boolean shared, SequencedMap<String, JsonTree.Member> fields) {
@@ -34,7 +35,10 @@ public record EntryLayer(
     return start <= value.start() && value.end() <= end;
   }
 
-  /** Merges this layer's fields into those of a lower layer. Values are replaced, and groups are merged key by key. */
+  /**
+   * Merges this layer's fields into those of a lower layer. Values are replaced, and groups are
+   * merged key by key.
+   */
   SequencedMap<String, JsonTree.Member> over(SequencedMap<String, JsonTree.Member> lower) {
     if (lower.isEmpty() || fields.isEmpty()) {
       return fields.isEmpty() ? lower : fields;

@@ -13,7 +13,8 @@ import pivm.engine.text.JsonTree;
 import pivm.proxmox.GuestType;
 
 /**
- * The layers that define a guest: the defaults, its profiles in order, its entry and, if the guest is part of a range, its exception. Later layers override earlier ones.
+ * The layers that define a guest: the defaults, its profiles in order, its entry and, if the guest
+ * is part of a range, its exception. Later layers override earlier ones.
  *
  * @param entry the text of the entry
  * @param all from the lowest to the highest
@@ -72,7 +73,8 @@ public record EntryLayers(JsonTree.Obj entry, List<EntryLayer> all) {
   }
 
   /**
-   * True if null isn't a valid value for the field. In that case, null only cancels the value from a lower layer.
+   * True if null isn't a valid value for the field. In that case, null only cancels the value from
+   * a lower layer.
    */
   private static boolean onlyTakesBack(@Nullable SchemaField field, JsonTree.Member member) {
     return field != null && !field.nullable() && member.value() instanceof JsonTree.Nothing;

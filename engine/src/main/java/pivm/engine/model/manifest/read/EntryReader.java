@@ -155,7 +155,10 @@ final class EntryReader {
         || (vmid != null && keys.isThere(vmid.value().wholeNumber()));
   }
 
-  /** Returns the position of a config key's value in the text, or the start of the entry if the key is not declared. */
+  /**
+   * Returns the position of a config key's value in the text, or the start of the entry if the key
+   * is not declared.
+   */
   int place(String key) {
     return settings.place(key);
   }

@@ -15,7 +15,8 @@ record IgnoredFields(GuestType type, KnownKeys keys, Findings findings, FieldRea
   private static final Set<String> OTHERS = Set.of("hostname", "state", "node", "pool", "ha");
 
   /**
-   * Returns the names of the ignored fields. If a field has a config key, that key is used as its name.
+   * Returns the names of the ignored fields. If a field has a config key, that key is used as its
+   * name.
    *
    * @param member the list in the entry; null if it isn't declared
    */

@@ -17,7 +17,8 @@ final class ImageEntryReader {
   static final String VERSION = "${version}";
 
   /**
-   * Matches unencrypted HTTP URLs, except those that point to this machine, whose traffic can't be tampered with in transit.
+   * Matches unencrypted HTTP URLs, except those that point to this machine, whose traffic can't be
+   * tampered with in transit.
    */
   private static final Pattern PLAIN_HTTP =
       Pattern.compile("^http://(?!(?:localhost|127\\.[0-9.]+|\\[::1\\])(?:[:/]|$))");
@@ -199,7 +200,8 @@ final class ImageEntryReader {
   }
 
   /**
-   * Returns the regular expression with its version placeholder replaced, either by the pinned version or by a regex group.
+   * Returns the regular expression with its version placeholder replaced, either by the pinned
+   * version or by a regex group.
    */
   private @Nullable String pattern(JsonTree.Member member, @Nullable String version) {
     String text = reader.text(member);

@@ -25,7 +25,8 @@ final class InterfaceReader {
   private static final int LONGEST = 15;
 
   /**
-   * Additional fields that Proxmox returns when it lists interfaces. They are accepted because an entry may have been copied from that output.
+   * Additional fields that Proxmox returns when it lists interfaces. They are accepted because an
+   * entry may have been copied from that output.
    */
   private static final Set<String> LISTED =
       Set.of(
@@ -136,7 +137,8 @@ final class InterfaceReader {
   }
 
   /**
-   * Accepts separate address and netmask fields if they match the {@code cidr} field, because Proxmox prints both forms.
+   * Accepts separate address and netmask fields if they match the {@code cidr} field, because
+   * Proxmox prints both forms.
    */
   private void address(String suffix, String cidr) {
     JsonTree.Member member = members.get("address" + suffix);
@@ -330,8 +332,8 @@ final class InterfaceReader {
   }
 
   /**
-   * Proxmox lists this setting if the interfaces file contains it, but drops the setting when rewriting the
-   * file.
+   * Proxmox lists this setting if the interfaces file contains it, but drops the setting when
+   * rewriting the file.
    */
   private void idle(String name, String modes) {
     if (set.remove(name) != null) {
@@ -373,7 +375,8 @@ final class InterfaceReader {
   private void agrees(String field, String said) {
     String value = set.putIfAbsent(field, said);
     if (value != null && !value.equals(said)) {
-      findings.error(at(field), field + " is " + value + ", but the interface name implies " + said);
+      findings.error(
+          at(field), field + " is " + value + ", but the interface name implies " + said);
     }
     if (field.equals("vlan-id") && (said.length() > 4 || Integer.parseInt(said) > 4094)) {
       findings.error(

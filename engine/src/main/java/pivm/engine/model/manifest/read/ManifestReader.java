@@ -49,7 +49,8 @@ public final class ManifestReader {
   }
 
   /**
-   * Returns the findings that prevent an edited manifest from being saved: all errors, and all warnings about the edited fields.
+   * Returns the findings that prevent an edited manifest from being saved: all errors, and all
+   * warnings about the edited fields.
    */
   public static List<Finding> faults(
       ReadManifest<DesiredState> edited, ReadManifest<DesiredState> before) {

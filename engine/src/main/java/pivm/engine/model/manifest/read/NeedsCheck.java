@@ -16,7 +16,8 @@ import pivm.engine.model.manifest.schema.NearestName;
 /** Checks the {@code needs} of all entries together, since they may be in different files. */
 public final class NeedsCheck {
   /**
-   * Adds the findings only if the manifest has no other errors, because entries with errors are left out, which would make their guests appear to be undeclared.
+   * Adds the findings only if the manifest has no other errors, because entries with errors are
+   * left out, which would make their guests appear to be undeclared.
    */
   public static ReadManifest<DesiredState> add(ReadManifest<DesiredState> read) {
     if (read.hasErrors()) {

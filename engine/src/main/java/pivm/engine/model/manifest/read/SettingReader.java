@@ -99,7 +99,8 @@ public final class SettingReader {
   }
 
   /**
-   * Accepts any value for an existing guest, unless the value starts with a plus sign, which always denotes a relative amount.
+   * Accepts any value for an existing guest, unless the value starts with a plus sign, which always
+   * denotes a relative amount.
    */
   private @Nullable Setting amountAsFound(String key, String problem, JsonTree value, String text) {
     if (text.startsWith("+")) {
@@ -143,7 +144,9 @@ public final class SettingReader {
     return null;
   }
 
-  /** Returns the value of the object's {@code secret} member, provided that it is the only member. */
+  /**
+   * Returns the value of the object's {@code secret} member, provided that it is the only member.
+   */
   private static @Nullable JsonTree alone(JsonTree value) {
     if (!(value instanceof JsonTree.Obj object)) {
       return null;
@@ -172,7 +175,10 @@ public final class SettingReader {
     return String.join("\n", lines);
   }
 
-  /** True if each line is a public key. The configuration of an existing guest may contain lines that aren't public keys. */
+  /**
+   * True if each line is a public key. The configuration of an existing guest may contain lines
+   * that aren't public keys.
+   */
   private boolean publicKeys(String shown, String text, int start) {
     for (String line : text.lines().toList()) {
       String problem = PublicKey.problem(line);
@@ -199,7 +205,8 @@ public final class SettingReader {
   }
 
   /**
-   * Returns the disk in config format, with a volume name in place of the size, so that the disk's options can be validated.
+   * Returns the disk in config format, with a volume name in place of the size, so that the disk's
+   * options can be validated.
    */
   private static String checkable(DiskSetting disk) {
     String volume =

@@ -13,7 +13,8 @@ import pivm.engine.text.JsonTree;
 import pivm.proxmox.GuestType;
 
 /**
- * Fields that are shared by several guests in a file. The {@code defaults} apply to all entries, whereas {@code profiles} apply only to the entries that name them.
+ * Fields that are shared by several guests in a file. The {@code defaults} apply to all entries,
+ * whereas {@code profiles} apply only to the entries that name them.
  *
  * @param storage the storage for first disks, {@code STORAGE} or {@code STORAGE:SIZE}
  */

@@ -6,7 +6,8 @@ import java.util.function.BooleanSupplier;
 import pivm.engine.model.manifest.Finding;
 
 /**
- * Reports keys and values that are missing from PIVM's tables. Some of them are newer than the tables. Others are obsolete: Proxmox keeps them in existing configs but refuses to set them.
+ * Reports keys and values that are missing from PIVM's tables. Some of them are newer than the
+ * tables. Others are obsolete: Proxmox keeps them in existing configs but refuses to set them.
  *
  * <p>For a new guest, such values are errors. For an existing guest, a value is valid if the guest
  * already has exactly that value, which can only be checked during planning. Such values are never

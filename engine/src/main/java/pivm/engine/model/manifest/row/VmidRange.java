@@ -29,7 +29,10 @@ public record VmidRange(int first, int last) {
         : null;
   }
 
-  /** Returns the reason why the range is invalid, as a sentence fragment; null if the range is valid. */
+  /**
+   * Returns the reason why the range is invalid, as a sentence fragment; null if the range is
+   * valid.
+   */
   public @Nullable String problem() {
     if (last < first) {
       return "starts with the higher number; write " + last + "-" + first;

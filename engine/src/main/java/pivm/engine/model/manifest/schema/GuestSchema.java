@@ -8,7 +8,8 @@ import pivm.proxmox.schema.GuestKey;
 
 /**
  * The JSON Schema (2020-12) of guest manifests, for editors. It is generated from the table that
- * the manifest reader uses. The schema is stricter than the reader only in matters of format: numbers can't be written as strings, and names can't be repeated.
+ * the manifest reader uses. The schema is stricter than the reader only in matters of format:
+ * numbers can't be written as strings, and names can't be repeated.
  */
 public final class GuestSchema {
   private static final Json.Obj SECRET =
@@ -27,7 +28,10 @@ public final class GuestSchema {
           Json.object().build(),
           List.of("secret"));
 
-  /** Accepts any text with a VMID placeholder, because the schema can't know what the text will expand to. */
+  /**
+   * Accepts any text with a VMID placeholder, because the schema can't know what the text will
+   * expand to.
+   */
   private static final String FILLED = "\\{vmid";
 
   private final KnownKeys keys;
@@ -62,7 +66,8 @@ public final class GuestSchema {
         .put("$schema", "https://json-schema.org/draft/2020-12/schema")
         .put("title", "PIVM guest manifest")
         .put(
-            "description", "The guests of a Proxmox VE cluster, either as a list or as an object that contains the list and its defaults")
+            "description",
+            "The guests of a Proxmox VE cluster, either as a list or as an object that contains the list and its defaults")
         .put("type", Json.array(List.of(Json.of("array"), Json.of("object"))))
         .put(
             "items",
@@ -116,7 +121,8 @@ public final class GuestSchema {
   }
 
   /**
-   * Returns the restrictions for one guest type: only the options of that type are allowed, and fields that belong to the other type are rejected.
+   * Returns the restrictions for one guest type: only the options of that type are allowed, and
+   * fields that belong to the other type are rejected.
    */
   private static Json.Obj only(GuestType type) {
     var properties = Json.object();

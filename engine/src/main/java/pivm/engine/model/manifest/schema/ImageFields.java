@@ -12,7 +12,10 @@ public final class ImageFields {
   public static final SchemaFields SETTINGS =
       new SchemaFields()
           .plain(
-              "storage", storage(), false, "Storage to use if an entry doesn't specify a storage; default: local")
+              "storage",
+              storage(),
+              false,
+              "Storage to use if an entry doesn't specify a storage; default: local")
           .plain(
               "schedule",
               new FieldShape.Pattern("\\S.*", "a systemd calendar expression"),

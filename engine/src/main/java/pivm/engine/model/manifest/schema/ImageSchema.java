@@ -20,7 +20,9 @@ public final class ImageSchema {
     return Json.object()
         .put("$schema", "https://json-schema.org/draft/2020-12/schema")
         .put("title", "PIVM image manifest")
-        .put("description", "ISO images, templates and disk images, either as a list or as an object that contains the list and its settings")
+        .put(
+            "description",
+            "ISO images, templates and disk images, either as a list or as an object that contains the list and its settings")
         .put("type", Json.array(List.of(Json.of("array"), Json.of("object"))))
         .put("items", reference("entry"))
         .put("properties", properties.build())

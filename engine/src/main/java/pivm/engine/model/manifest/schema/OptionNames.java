@@ -38,7 +38,8 @@ public final class OptionNames {
   }
 
   /**
-   * Returns the reason why a key isn't allowed in {@code options} even though Proxmox may know the key; null if the key is allowed.
+   * Returns the reason why a key isn't allowed in {@code options} even though Proxmox may know the
+   * key; null if the key is allowed.
    */
   public @Nullable String misplaced(String name) {
     String refused = REFUSED.get(name);

@@ -10,7 +10,10 @@ import org.jspecify.annotations.Nullable;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.schema.KeyNumber;
 
-/** The fields of an object. These tables are used to read and write manifests, and to generate the published JSON Schema. */
+/**
+ * The fields of an object. These tables are used to read and write manifests, and to generate the
+ * published JSON Schema.
+ */
 public final class SchemaFields {
   private static final Set<GuestType> BOTH = EnumSet.allOf(GuestType.class);
   private static final Set<GuestType> VM = EnumSet.of(GuestType.QEMU);
@@ -37,7 +40,11 @@ public final class SchemaFields {
           .key("ipconfig[n]", "ipconfig[n]", VM, "IP configuration of a network device: ip=dhcp")
           .key("nameserver", "nameserver", VM, "DNS servers")
           .key("searchdomain", "searchdomain", VM, "DNS search domains")
-          .nullable("password", new FieldShape.Secret(), VM, "Password of the cloud-init user, given as a reference to a secret")
+          .nullable(
+              "password",
+              new FieldShape.Secret(),
+              VM,
+              "Password of the cloud-init user, given as a reference to a secret")
           .key("cicustom", "cicustom", VM, "Custom cloud-init files: user=STORAGE:snippets/FILE");
 
   /** The fields of {@code ha}. */

@@ -10,7 +10,11 @@ public final class UpdateFields {
 
   public static final SchemaFields CONTAINERS =
       new SchemaFields()
-          .plain("schedule", CALENDAR, false, "When the update timer runs, as a systemd calendar expression")
+          .plain(
+              "schedule",
+              CALENDAR,
+              false,
+              "When the update timer runs, as a systemd calendar expression")
           .plain(
               "include",
               new FieldShape.Names(),
@@ -93,7 +97,11 @@ public final class UpdateFields {
 
   public static final SchemaFields HOSTS =
       new SchemaFields()
-          .plain("schedule", CALENDAR, false, "When the update timer runs, as a systemd calendar expression")
+          .plain(
+              "schedule",
+              CALENDAR,
+              false,
+              "When the update timer runs, as a systemd calendar expression")
           .plain(
               "upgrade",
               new FieldShape.Choice(List.of("dist-upgrade", "security")),

@@ -212,7 +212,8 @@ final class GuestAdoptionTest {
     var adoption =
         new GuestAdoption(List.copyOf(inventory.guests().values()), inventory, Form.COMPLETE);
     assertThat(adoption.notes())
-        .containsExactly("vm 310 a b: its name 'a b' is not a valid DNS name, so the entry leaves the name out");
+        .containsExactly(
+            "vm 310 a b: its name 'a b' is not a valid DNS name, so the entry leaves the name out");
     assertThat(adoption.guests()).hasSize(1);
     String text = adoption.alone();
     assertThat(adoption.readBack(text, KEYS).differing()).isEmpty();
