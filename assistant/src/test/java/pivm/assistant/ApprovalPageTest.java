@@ -342,7 +342,7 @@ class ApprovalPageTest {
             "assistant-plans",
             before -> JsonText.read(JsonText.write(before).replace("OPEN", "RUNNING"))));
     assertThat(login(link, "root@pam", "simulated"))
-        .contains("but is no longer being applied")
+        .contains("but its run is no longer active")
         .doesNotContain("It is being applied");
   }
 
