@@ -42,7 +42,7 @@ public sealed interface JsonTree {
 
     /** Returns a copy with the value replaced. */
     public Member with(JsonTree other) {
-      return other.equals(value) ? this : new Member(start, nameEnd, name, other);
+      return new Member(start, nameEnd, name, other);
     }
 
     /** Returns true if the member is a comment: its name starts with two slashes. */

@@ -112,7 +112,7 @@ final class HostWorker implements OperationWorker {
                 id,
                 Integer.toString(LOCK_WAIT),
                 "",
-                GuestScript.TEXT,
+                GuestScript.upgradeText(),
                 upgrade.securityOnly() ? "security" : "dist-upgrade",
                 Integer.toString(upgrade.minFreeMib()),
                 String.join(" ", upgrade.hold()))

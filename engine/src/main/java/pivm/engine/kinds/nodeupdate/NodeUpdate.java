@@ -71,7 +71,8 @@ final class NodeUpdate {
    * idempotent.
    */
   String patch(String... words) throws IOException, InterruptedException {
-    return repeated(() -> script.other(node, LIMIT, GuestScript.TEXT, GuestScript.NAME, words));
+    return repeated(
+        () -> script.other(node, LIMIT, GuestScript.upgradeText(), GuestScript.NAME, words));
   }
 
   private interface Asking {

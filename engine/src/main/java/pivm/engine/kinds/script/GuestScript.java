@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -44,22 +45,29 @@ public final class GuestScript {
   static final List<String> SETUP_PARTS =
       List.of("common", "apt", "apk", "dnf", "pacman", "zypper", "work", "setup", "verbs");
 
-  /** The text of the upgrade script. */
-  public static final String TEXT = read(PARTS);
+  /** Holds the scripts' texts. They are read on first use, since most commands run no script. */
+  private static final class Texts {
+    static final String UPGRADE = read(PARTS);
+    static final String SETUP = read(SETUP_PARTS);
+  }
 
   private final NodeShell shell;
   private final @Nullable AgentShell agent;
   private final GuestType type;
   private final String name;
-  private final String text;
+  private final Supplier<String> text;
 
   /** Returns a script other than the upgrade or setup script. It runs through a node's shell. */
   public static GuestScript of(NodeShell shell, GuestType type, String name, String text) {
-    return new GuestScript(shell, null, type, name, text);
+    return new GuestScript(shell, null, type, name, () -> text);
   }
 
   private GuestScript(
-      NodeShell shell, @Nullable AgentShell agent, GuestType type, String name, String text) {
+      NodeShell shell,
+      @Nullable AgentShell agent,
+      GuestType type,
+      String name,
+      Supplier<String> text) {
     this.agent = agent;
     this.shell = shell;
     this.type = type;
@@ -68,17 +76,17 @@ public final class GuestScript {
   }
 
   public GuestScript(NodeShell shell) {
-    this(shell, null, GuestType.LXC, NAME, TEXT);
+    this(shell, null, GuestType.LXC, NAME, GuestScript::upgradeText);
   }
 
   /** Returns the upgrade script for VMs. It runs through the API, so it only needs an API token. */
   public static GuestScript throughAgent(AgentShell agent) {
-    return new GuestScript(NodeShell.none(), agent, GuestType.QEMU, NAME, TEXT);
+    return new GuestScript(NodeShell.none(), agent, GuestType.QEMU, NAME, GuestScript::upgradeText);
   }
 
   /** Returns the script that sets up a new system. */
   public static GuestScript ofSetup(NodeShell shell, GuestType type) {
-    return new GuestScript(shell, null, type, SETUP_NAME, read(SETUP_PARTS));
+    return new GuestScript(shell, null, type, SETUP_NAME, () -> Texts.SETUP);
   }
 
   GuestType type() {
@@ -86,7 +94,11 @@ public final class GuestScript {
   }
 
   public String text() {
-    return text;
+    return text.get();
+  }
+
+  public static String upgradeText() {
+    return Texts.UPGRADE;
   }
 
   /** Concatenates the parts. Each part can use the functions defined in earlier ones. */
@@ -118,7 +130,7 @@ public final class GuestScript {
       command.addAll(List.of("qm", "guest", "exec", guest, "--timeout", patience));
       command.addAll(typed ? List.of("--pass-stdin", "1") : List.of());
     }
-    command.addAll(List.of("--", "/bin/sh", "-c", text, name));
+    command.addAll(List.of("--", "/bin/sh", "-c", text(), name));
     command.addAll(List.of(words));
     return command;
   }
@@ -153,9 +165,9 @@ public final class GuestScript {
   public String forAgent(String... words) {
     var line = new StringBuilder("exec /bin/sh -c \"$script\" " + name);
     for (String word : words) {
-      line.append(' ').append(word.equals(text) ? "\"$script\"" : quoted(word));
+      line.append(' ').append(word.equals(text()) ? "\"$script\"" : quoted(word));
     }
-    return "script=" + quoted(text) + "\n" + line + " </dev/null\n";
+    return "script=" + quoted(text()) + "\n" + line + " </dev/null\n";
   }
 
   /**

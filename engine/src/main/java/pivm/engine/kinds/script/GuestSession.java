@@ -83,7 +83,8 @@ public final class GuestSession {
   public @Nullable String begin(String id, int lockWait, @Nullable String health)
       throws Silent, InterruptedException {
     String check = health == null ? "" : health;
-    String said = ask("begin", id, Integer.toString(lockWait), check, GuestScript.TEXT).strip();
+    String said =
+        ask("begin", id, Integer.toString(lockWait), check, GuestScript.upgradeText()).strip();
     return said.startsWith("busy ") ? said.substring(5) : null;
   }
 

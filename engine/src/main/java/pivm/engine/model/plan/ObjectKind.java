@@ -1,5 +1,7 @@
 package pivm.engine.model.plan;
 
+import org.jspecify.annotations.Nullable;
+
 /**
  * A kind of object that plans can change. Each kind is defined next to its operations, so that
  * plans, safety rails and reports don't need a list of kinds.
@@ -26,6 +28,17 @@ public record ObjectKind(String word, String noun, String entry, Made made, bool
   @Override
   public int compareTo(ObjectKind other) {
     return word.compareTo(other.word);
+  }
+
+  // Written out because linking a record's generated methods slows down the start of each command.
+  @Override
+  public boolean equals(@Nullable Object other) {
+    return other instanceof ObjectKind kind && word.equals(kind.word);
+  }
+
+  @Override
+  public int hashCode() {
+    return word.hashCode();
   }
 
   /** The word in JSON output. */

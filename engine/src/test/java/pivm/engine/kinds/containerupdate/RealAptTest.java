@@ -63,10 +63,12 @@ class RealAptTest {
   @Test
   void askedTwiceItRunsOnceAndASecondOneFindsItBusy() throws IOException, InterruptedException {
     system.publish("pivm-demo 3.0 sleep 3; echo once >>/root/count");
-    system.verb("begin", "same", "60", "", GuestScript.TEXT);
+    system.verb("begin", "same", "60", "", GuestScript.upgradeText());
     // Independent of the delay, and of whether the first upgrade is already running.
-    assertThat(system.verb("begin", "other", "60", "", GuestScript.TEXT)).startsWith("busy same");
-    assertThat(system.verb("begin", "same", "60", "", GuestScript.TEXT)).startsWith("begun same");
+    assertThat(system.verb("begin", "other", "60", "", GuestScript.upgradeText()))
+        .startsWith("busy same");
+    assertThat(system.verb("begin", "same", "60", "", GuestScript.upgradeText()))
+        .startsWith("begun same");
     ScriptAnswer answer = system.ended("same");
     assertThat(PatchResult.parse(answer.result()).good()).as(answer.toString()).isTrue();
     assertThat(system.run("cat", "/root/count")).isEqualTo("once\n");

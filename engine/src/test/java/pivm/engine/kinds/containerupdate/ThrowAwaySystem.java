@@ -122,7 +122,9 @@ public final class ThrowAwaySystem implements AutoCloseable {
   /** Runs an upgrade and waits for its end. */
   PatchResult upgrade(String id, int lockWait, String health)
       throws IOException, InterruptedException {
-    assertThat(verb("begin", id, Integer.toString(lockWait), health, GuestScript.TEXT).strip())
+    assertThat(
+            verb("begin", id, Integer.toString(lockWait), health, GuestScript.upgradeText())
+                .strip())
         .isEqualTo("begun " + id);
     return PatchResult.parse(ended(id).result());
   }

@@ -155,7 +155,7 @@ class VmPatchingTest {
   void aRealShellGetsTheWordsAsTheyAreAndTheScriptFitsIntoOneCall()
       throws IOException, InterruptedException {
     var script = new GuestScript(NodeShell.none());
-    assertThat(script.forAgent("begin", "1-1", "300", "x".repeat(1000), GuestScript.TEXT))
+    assertThat(script.forAgent("begin", "1-1", "300", "x".repeat(1000), GuestScript.upgradeText()))
         .hasSizeLessThan(50_000);
     Path input =
         Files.writeString(

@@ -57,7 +57,7 @@ class GuestScriptTest {
 
   private String joined() throws IOException {
     Path file = folder.resolve("joined.sh");
-    Files.writeString(file, GuestScript.TEXT);
+    Files.writeString(file, GuestScript.upgradeText());
     return file.toString();
   }
 
@@ -85,7 +85,7 @@ class GuestScriptTest {
   void everyFamilyHasWhatAnUpgradeTakes() {
     for (String family : List.of("apt", "apk", "dnf", "pacman", "zypper")) {
       for (String what : List.of("packages", "pending", "index", "upgrade", "install")) {
-        assertThat(GuestScript.TEXT).contains("\n" + family + "_" + what + "() {");
+        assertThat(GuestScript.upgradeText()).contains("\n" + family + "_" + what + "() {");
       }
     }
   }
@@ -97,14 +97,16 @@ class GuestScriptTest {
     Path endless = folder.resolve("os-release");
     assertThat(said("sh", "-c", made + " " + endless)).isEmpty();
     Path script = folder.resolve("probe.sh");
-    Files.writeString(script, GuestScript.TEXT.replace("/etc/os-release", endless.toString()));
+    Files.writeString(
+        script, GuestScript.upgradeText().replace("/etc/os-release", endless.toString()));
     assertThat(said("timeout", "20", "sh", script.toString(), "probe")).contains("manager none");
   }
 
   @Test
   void ofWhatAPackageManagerPrintsOnlyTheEndIsSearchedForReasons()
       throws IOException, InterruptedException {
-    String functions = GuestScript.TEXT.substring(0, GuestScript.TEXT.indexOf("\nverb=$1"));
+    String functions =
+        GuestScript.upgradeText().substring(0, GuestScript.upgradeText().indexOf("\nverb=$1"));
     Path script = folder.resolve("attempt.sh");
     Files.writeString(
         script,
@@ -122,8 +124,8 @@ class GuestScriptTest {
 
   @Test
   void joinedItIsAPosixScriptThatFitsIntoACommand() throws IOException, InterruptedException {
-    assertThat(GuestScript.TEXT).startsWith("#!/bin/sh\n");
-    assertThat(GuestScript.TEXT.length()).isLessThan(ONE_WORD / 2);
+    assertThat(GuestScript.upgradeText()).startsWith("#!/bin/sh\n");
+    assertThat(GuestScript.upgradeText().length()).isLessThan(ONE_WORD / 2);
     assertThat(said("sh", "-n", joined())).isEmpty();
     assumeTrue(Files.isExecutable(Path.of("/usr/bin/shellcheck")), "there is no shellcheck");
     assertThat(said("/usr/bin/shellcheck", "--shell=sh", joined())).isEmpty();
@@ -136,7 +138,7 @@ class GuestScriptTest {
     Path script = folder.resolve("begin.sh");
     Files.writeString(
         script,
-        GuestScript.TEXT
+        GuestScript.upgradeText()
             .replace("home=/var/lib/pivm-patch", "home=" + home)
             .replace("[ -d /run/systemd/system ] && has systemd-run", "false"));
     Path log = folder.resolve("log");
@@ -180,7 +182,8 @@ class GuestScriptTest {
     Path lock = Files.createFile(folder.resolve("lock-frontend"));
     Files.writeString(
         script,
-        GuestScript.TEXT.replaceFirst("(?s)\nverb=\\$1.*", "\nheld " + lock + " && echo held\n"));
+        GuestScript.upgradeText()
+            .replaceFirst("(?s)\nverb=\\$1.*", "\nheld " + lock + " && echo held\n"));
     assertThat(said("sh", script.toString())).startsWith("failed");
     try (var channel = FileChannel.open(lock, StandardOpenOption.WRITE);
         var held = channel.lock()) {

@@ -5,6 +5,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SequencedMap;
+import java.util.StringJoiner;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.manifest.DesiredGuest;
@@ -118,6 +119,9 @@ final class EntriesReader {
         others.computeIfAbsent(first, _ -> new ArrayList<>()).add(vmid);
       }
     }
+    if (others.isEmpty()) {
+      return List.of();
+    }
     JsonTree.Member member = row.fields().fields().get("vmid");
     int at = member == null ? row.entry().start() : member.start();
     others.forEach((first, same) ->
@@ -171,6 +175,12 @@ final class EntriesReader {
 
   /** Builds a name like {@code lxc 210 proxy-01} from whichever parts could be read. */
   private static String join(String... parts) {
-    return String.join(" ", List.of(parts).stream().filter(part -> !part.isEmpty()).toList());
+    var name = new StringJoiner(" ");
+    for (String part : parts) {
+      if (!part.isEmpty()) {
+        name.add(part);
+      }
+    }
+    return name.toString();
   }
 }

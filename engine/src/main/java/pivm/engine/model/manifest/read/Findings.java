@@ -109,6 +109,9 @@ public final class Findings implements VmidText.Listener {
 
   /** Returns all findings sorted by their position in the text. */
   List<Finding> all() {
+    if (found.isEmpty()) {
+      return List.of();
+    }
     return found.stream()
         .sorted(
             Comparator.comparingInt((Finding finding) -> finding.place().line())

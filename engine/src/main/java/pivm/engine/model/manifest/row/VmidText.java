@@ -45,16 +45,11 @@ public final class VmidText {
       case JsonTree.Obj object -> {
         List<JsonTree.Member> filled = new ArrayList<>(object.members());
         filled.replaceAll(member -> member.comment() ? member : member.with(fill(member.value())));
-        yield filled.equals(object.members())
-            ? object
-            : new JsonTree.Obj(object.start(), object.end(), filled);
+        yield new JsonTree.Obj(object.start(), object.end(), filled);
       }
-      case JsonTree.Arr list -> {
-        List<JsonTree> filled = list.elements().stream().map(this::fill).toList();
-        yield filled.equals(list.elements())
-            ? list
-            : new JsonTree.Arr(list.start(), list.end(), filled);
-      }
+      case JsonTree.Arr list ->
+          new JsonTree.Arr(
+              list.start(), list.end(), list.elements().stream().map(this::fill).toList());
       case JsonTree.Num _, JsonTree.Flag _, JsonTree.Nothing _ -> value;
     };
   }
