@@ -35,6 +35,8 @@
     <excludedGroups>long</excludedGroups>
     <!-- Only long tests repay the optimizing compiler (4); the others need a fifth less processor time without it. -->
     <test.jitLevel>1</test.jitLevel>
+    <!-- More than there are processors: many tests wait for a real timer or process. -->
+    <test.forks>4</test.forks>
 
     <jackson.version>3.2.4</jackson.version>
     <httpcore.version>5.4.3</httpcore.version>
@@ -183,8 +185,7 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <version>3.6.1</version>
         <configuration>
-          <!-- Tests that wait for a real timer or process leave the other processor to the rest. -->
-          <forkCount>2</forkCount>
+          <forkCount>${test.forks}</forkCount>
           <argLine>-Xmx1g -XX:+UseSerialGC -Xshare:auto -XX:TieredStopAtLevel=${test.jitLevel} -Dpivm.simulator.keyBits=1024</argLine>
           <trimStackTrace>true</trimStackTrace>
           <redirectTestOutputToFile>false</redirectTestOutputToFile>

@@ -28,9 +28,9 @@ cd -- "$(dirname -- "${BASH_SOURCE[0]}")"
 
 case ${1-} in
   "") goals=(verify) ;;
-  --e2e) goals=(verify -pl engine -am -Dspotless.check.skip '-Dtest=pivm.e2e.*Test,pivm.contract.*Test'
+  --e2e) goals=(verify -pl engine -am -Dspotless.check.skip -Dtest.forks=2 '-Dtest=pivm.e2e.*Test,pivm.contract.*Test'
     -Dsurefire.failIfNoSpecifiedTests=false) ;;
-  --long) goals=(verify -Dspotless.check.skip -DexcludedGroups= -Dgroups=long -Dtest.jitLevel=4) ;;
+  --long) goals=(verify -Dspotless.check.skip -DexcludedGroups= -Dgroups=long -Dtest.jitLevel=4 -Dtest.forks=2) ;;
   --user) goals=(verify -Dquick -Dgroups=user) ;;
   --random) goals=(verify -Dspotless.check.skip -Dgroups=random "-Dpivm.cases=${2:-100}") ;;
   --clients) goals=(verify -pl assistant -am -Dspotless.check.skip '-Dtest=GeminiCliTest,ClaudeCodeTest,ConformanceTest'

@@ -134,6 +134,10 @@
       <plugin>
         <artifactId>maven-failsafe-plugin</artifactId>
         <version>3.6.1</version>
+        <configuration>
+          <forkCount>${test.forks}</forkCount>
+          <argLine>-Xmx1g -XX:+UseSerialGC -XX:TieredStopAtLevel=${test.jitLevel} -Dpivm.simulator.keyBits=1024</argLine>
+        </configuration>
         <executions>
           <execution>
             <goals>

@@ -21,6 +21,6 @@ public record DesiredObjects(SortedMap<String, DesiredObject> objects, DesiredGu
 
   /** True if there is nothing to compare. */
   public boolean isEmpty() {
-    return equals(NONE);
+    return objects.isEmpty() && others == NONE.others;
   }
 }

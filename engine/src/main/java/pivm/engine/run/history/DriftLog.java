@@ -162,11 +162,12 @@ public final class DriftLog {
     document
         .asObject()
         .members()
-        .forEach((at, guests) ->
-            guests
-                .elements()
-                .forEach(one ->
-                    looks.put(Integer.valueOf(String.valueOf(one.asText())), Instant.parse(at))));
+        .forEach((at, guests) -> {
+          Instant time = Instant.parse(at);
+          guests
+              .elements()
+              .forEach(one -> looks.put(Integer.valueOf(String.valueOf(one.asText())), time));
+        });
     return looks;
   }
 
