@@ -54,7 +54,12 @@ record BackupsText(ToolContext scene) {
     lines.addAll(UntrustedText.unread(status.unread(), scene.seen()));
     List<BackupJob> jobs = status.jobs();
     if (jobs != null) {
-      jobs.forEach(job -> lines.add("Job " + UntrustedText.value(BackupText.job(job))));
+      jobs.forEach(job ->
+          lines.add(
+              "Job "
+                  + UntrustedText.value(job.id())
+                  + ", "
+                  + UntrustedText.value(BackupText.job(job))));
     }
     lines.add(
         "To add a guest to a job: plan_change, backup_job=ID. Now: plan_task back_up, restore.");

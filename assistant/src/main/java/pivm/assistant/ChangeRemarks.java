@@ -26,6 +26,7 @@ import pivm.engine.model.plan.Step;
 import pivm.engine.rails.OwnSnapshot;
 import pivm.engine.rails.Preflight;
 import pivm.engine.rails.SpelledNumbers;
+import pivm.engine.rails.backup.BackupFirst;
 import pivm.engine.report.DateText;
 import pivm.engine.report.MannerNotes;
 import pivm.engine.report.NameList;
@@ -70,7 +71,7 @@ record ChangeRemarks(PlanningResult planned) {
           && change.action() == ChangeAction.DESTROY) {
         remarks.add("its current state is backed up first");
       } else if (check != null && change.action() == ChangeAction.DESTROY) {
-        remarks.addAll(losses(check));
+        remarks.addAll(losses(check, offersBackup(vmid)));
       }
     }
     return remarks.stream()
@@ -187,7 +188,14 @@ record ChangeRemarks(PlanningResult planned) {
     return owners.isEmpty() ? List.of() : List.of("to copy the keys of other guests: " + fields);
   }
 
-  private List<String> losses(Preflight check) {
+  private boolean offersBackup(int vmid) {
+    return planned.reviewed().openConfirmations().stream()
+        .filter(question -> question.steps().stream().anyMatch(step -> step.startsWith(vmid + "/")))
+        .map(question -> BackupFirst.offer(question, planned.request()))
+        .anyMatch(offer -> offer != null && offer.possible());
+  }
+
+  private List<String> losses(Preflight check, boolean offersBackup) {
     List<String> losses = new ArrayList<>();
     losses.add(
         switch (check.backup()) {
@@ -200,7 +208,11 @@ record ChangeRemarks(PlanningResult planned) {
                           + SpelledNumbers.age(Duration.between(last.taken(), check.at()))
                           + " old"
                           + (last.certain() ? "" : ", and may be from an earlier guest"))
-                  .orElse("no backup was found, so its data will be lost permanently");
+                  .orElse(
+                      "no backup was found, so its data will be lost permanently"
+                          + (offersBackup
+                              ? " unless the user chooses a backup when approving"
+                              : ""));
         });
     if (check.dependents() instanceof Preflight.Reading.Known(var all) && !all.isEmpty()) {
       losses.add("needed by " + String.join(", ", all));

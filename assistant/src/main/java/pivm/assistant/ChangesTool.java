@@ -71,11 +71,9 @@ record ChangesTool(ToolContext scene) {
       gaps.add("commits: " + unreadable.reason());
     }
 
+    List<String> listed = history.lines();
     List<String> lines = new ArrayList<>();
-    lines.add(
-        CountedNouns.of(history.changes().size(), "change")
-            + " since "
-            + scene.dates().moment(from));
+    lines.add(CountedNouns.of(listed.size(), "change") + " since " + scene.dates().moment(from));
     // This note goes on the first page, so that the assistant doesn't assume that the list is
     // complete.
     gaps.forEach(gap -> lines.add("Not known: " + UntrustedText.sentence(gap, scene.seen())));
@@ -83,7 +81,7 @@ record ChangesTool(ToolContext scene) {
     if (!undoable.isEmpty()) {
       lines.add("Can be undone (plan_task undo): run " + NameList.some(undoable, MOST_RUNS));
     }
-    lines.addAll(history.lines());
+    lines.addAll(listed);
     return ToolAnswer.of(AnswerPages.of(lines, cursor))
         .with(Json.object().put("changes", Json.array(history.changes())).build());
   }
@@ -117,7 +115,8 @@ record ChangesTool(ToolContext scene) {
       return ToolAnswer.error("field needs find: the guest's VMID or name.");
     }
     int vmid = scene.manager().guest(guest);
-    GuestReasons found = ReasonFinder.of(scene.manager(), vmid, field);
+    GuestReasons found =
+        ReasonFinder.of(scene.manager(), vmid, field.equalsIgnoreCase("ram") ? "memory" : field);
     boolean text = found.fields().stream().anyMatch(one -> ToolPlanText.isText(one.field()));
     List<String> lines =
         new ReasonText(scene.dates(), text ? _ -> "(read_untrusted)" : UntrustedText::value)

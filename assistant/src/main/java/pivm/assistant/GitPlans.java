@@ -58,8 +58,7 @@ record GitPlans(ToolContext scene, ManagerCaller caller, PlanRecords records, Ti
       }
       GitPlanRecords.Proposed proposed = git.propose(arguments, resolved);
       List<String> lines = new ArrayList<>(ToolPlanText.of(proposed));
-      lines.addAll(
-          lines.size() - 1, new ScheduleNotes(scene.site()).timers(ScheduleNotes.kinds(resolved)));
+      lines.addAll(lines.size() - 1, scene.schedules().timers(ScheduleNotes.kinds(resolved)));
       return ToolAnswer.of(lines)
           .with(
               PlanData.with(

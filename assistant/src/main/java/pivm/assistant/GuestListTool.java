@@ -70,7 +70,11 @@ record GuestListTool(ToolContext scene) {
         .forEach(one -> lines.add("A node has this address: " + UntrustedText.value(one)));
     lines.addAll(UntrustedText.unread(listing.found().unread(), seen));
     GuestAspect aspect = listing.aspect();
-    if (aspect != null) {
+    if (aspect instanceof GuestAspect.Snapshots snapshots) {
+      List<ObservedGuest> some = found.stream().filter(guest -> !snapshots.none(guest)).toList();
+      lines.addAll(each(some, aspect));
+      lines.add("Without snapshots: " + CountedNouns.of(found.size() - some.size(), "guest"));
+    } else if (aspect != null) {
       lines.addAll(
           aspect instanceof GuestAspect.Start ? start(found, aspect) : each(found, aspect));
     } else if (!found.isEmpty()) {

@@ -39,7 +39,10 @@ record InfrastructureTool(ToolContext scene) {
           case "host_updates" -> hosts(id, data);
           default -> objects(Objects.requireNonNull(ClusterCollections.ofEntry(kind)), id, data);
         };
-    lines.addAll(new ScheduleNotes(scene.site()).timers(List.of(kind)));
+    lines.addAll(scene.schedules().timers(List.of(kind)));
+    if (kind.equals("storage")) {
+      lines.addAll(new StorageUsage(scene).lines(id));
+    }
     return ToolAnswer.of(AnswerPages.of(lines, cursor))
         .with(Json.object().put("kind", kind).put("entries", Json.array(data)).build());
   }
@@ -221,7 +224,7 @@ record InfrastructureTool(ToolContext scene) {
                 + " updated last, "
                 + failed
                 + " of them failed.");
-    lines.add(new ScheduleNotes(scene.site()).guests(said));
+    lines.add(scene.schedules().guests(said));
     lines.add(
         "Change: plan_change, kind container_updates. Now: plan_task update, all_containers, all_vms.");
     return lines;

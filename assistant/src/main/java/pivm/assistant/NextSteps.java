@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.Set;
 import pivm.engine.manager.Proposal;
 import pivm.engine.manager.Request;
-import pivm.engine.workspace.Workspace;
 import pivm.gitops.plan.LaterStart;
 import pivm.gitops.plan.PlanDraft;
 import pivm.gitops.plan.PlanNotes;
@@ -13,7 +12,7 @@ import pivm.gitops.plan.ScheduleNotes;
 import pivm.proxmox.json.Json;
 
 /** Builds the notes and suggested next steps that are shown after a plan. */
-record NextSteps(Workspace site) {
+record NextSteps(ToolContext scene) {
 
   private static final Set<String> EVERYTHING =
       Set.of("all", "all_nodes", "all_containers", "all_vms");
@@ -35,7 +34,7 @@ record NextSteps(Workspace site) {
       lines.add(
           "To include all VMs, first apply plan_change container_updates with vms=*, then plan this again.");
     }
-    lines.addAll(PlanNotes.of(draft));
+    lines.addAll(PlanNotes.of(draft, note -> UntrustedText.sentence(note, scene.seen())));
     if (task.equals("update")
         && LaterStart.of(resolved) == null
         && resolved.list("targets").stream()
@@ -49,10 +48,7 @@ record NextSteps(Workspace site) {
   /** Returns the lines for a plan that is done; usually empty. */
   List<String> done(Json.Obj resolved) {
     List<String> lines = new ArrayList<>();
-    if (resolved.text("task", "").equals("restore")) {
-      lines.add("The guest was left stopped. To start it: plan_task start " + guest(resolved));
-    }
-    lines.addAll(new ScheduleNotes(site).timers(ScheduleNotes.kinds(resolved)));
+    lines.addAll(scene.schedules().timers(ScheduleNotes.kinds(resolved)));
     lines.addAll(always(resolved));
     return lines;
   }
@@ -71,7 +67,7 @@ record NextSteps(Workspace site) {
                   + name);
       case "empty_node" ->
           lines.add(
-              "It is out of service until plan_task bring_back_node, which moves the guests back. To move stopped guests too: plan_task move.");
+              "It is out of service until plan_task bring_back_node, which moves the guests back.");
       default -> {}
     }
     return lines;

@@ -3,6 +3,7 @@ package pivm.assistant;
 import java.util.ArrayList;
 import java.util.List;
 import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.inventory.PowerState;
 import pivm.engine.model.outage.Outage;
 import pivm.engine.model.outage.OutageForecast;
 import pivm.engine.observe.OutageReader;
@@ -43,6 +44,21 @@ record OutageTool(ToolContext scene) {
               + ": "
               + NameList.some(
                   group.guests().stream().map(GuestListTool::named).toList(), MOST_NAMED));
+    }
+    List<Integer> listed = outage.guests().stream().map(one -> one.guest().vmid()).toList();
+    List<String> stopped =
+        seen.guests().values().stream()
+            .filter(guest ->
+                guest.power() == PowerState.STOPPED
+                    && !guest.template()
+                    && !listed.contains(guest.vmid()))
+            .filter(guest -> outage.node() == null || guest.node().equals(outage.node()))
+            .map(GuestListTool::named)
+            .toList();
+    if (!stopped.isEmpty()) {
+      lines.add(
+          "not counted, because they are stopped now and don't start: "
+              + NameList.some(stopped, MOST_NAMED));
     }
     lines.addAll(UntrustedText.unread(forecast.unread(), seen));
     return ToolAnswer.of(lines)

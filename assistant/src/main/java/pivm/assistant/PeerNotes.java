@@ -17,6 +17,7 @@ import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.NetworkCard;
 import pivm.engine.model.manifest.Setting;
+import pivm.engine.model.plan.Change;
 import pivm.engine.rails.rule.AutoName;
 import pivm.engine.report.NameList;
 import pivm.proxmox.ApiCall;
@@ -68,14 +69,27 @@ record PeerNotes(ToolContext scene) {
       usual(peers, one -> vlan(planned.desired().guest(one.vmid())))
           .forEach(vlan -> fields.add("net0.tag=" + UntrustedText.value(vlan)));
     }
+    String node =
+        planned.plan().changes().stream()
+            .filter(change -> Objects.equals(change.vmid(), guest.vmid()))
+            .map(Change::node)
+            .filter(Objects::nonNull)
+            .findFirst()
+            .orElse("");
     boolean unsaved =
         !jobs.isEmpty()
             && guest.backupJob().id().isEmpty()
-            && covering(jobs, guest.vmid(), guest.pool()).isEmpty();
+            && covering(jobs, guest.vmid(), guest.pool(), node).isEmpty();
     List<String> theirs =
-        unsaved ? usual(peers, one -> covering(jobs, one.vmid(), one.pool())) : List.of();
-    jobs.stream()
-        .filter(job -> theirs.contains(job.text("id", "")))
+        unsaved
+            ? usual(peers, one -> covering(jobs, one.vmid(), one.pool(), one.node()))
+            : List.of();
+    List<Json.Obj> suitable =
+        jobs.stream()
+            .filter(
+                job -> theirs.contains(job.text("id", "")) && job.text("node", node).equals(node))
+            .toList();
+    suitable.stream()
         .limit(1)
         .forEach(job ->
             fields.add(
@@ -95,7 +109,7 @@ record PeerNotes(ToolContext scene) {
       lines.add(
           "No backup job includes "
               + guest.vmid()
-              + (theirs.isEmpty() ? "; to add it: backup_job=ID." : "."));
+              + (suitable.isEmpty() ? "; to add it: backup_job=ID." : "."));
     }
     return lines;
   }
@@ -142,12 +156,10 @@ record PeerNotes(ToolContext scene) {
   }
 
   /** Returns the ids of the jobs that select a guest. */
-  private static List<String> covering(List<Json.Obj> jobs, int vmid, @Nullable String pool) {
+  private static List<String> covering(
+      List<Json.Obj> jobs, int vmid, @Nullable String pool, String node) {
     return jobs.stream()
-        .filter(job ->
-            // If a job is restricted to one node, the restriction is ignored, because the guest may
-            // be placed on that node.
-            BackupSelection.of(job::text).covers(vmid, pool, job.text("node", "")))
+        .filter(job -> BackupSelection.of(job::text).covers(vmid, pool, node))
         .map(job -> job.text("id", ""))
         .toList();
   }

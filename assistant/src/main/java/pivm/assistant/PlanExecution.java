@@ -35,15 +35,8 @@ record PlanExecution(
     if (kept.state() != State.OPEN) {
       return status.show(kept.id(), kept.state() != State.PROPOSED);
     }
-    LaterStart later = LaterStart.of(kept.resolved());
-    if (later != null) {
-      return ToolAnswer.of(
-              "Plan "
-                  + kept.id()
-                  + " needs: person\nNothing was done. It starts on "
-                  + later.calendar()
-                  + " if the user sets its timer; show_plan has the command. To update now, plan it without at.")
-          .with(status.data(kept, Needs.PERSON));
+    if (LaterStart.of(kept.resolved()) != null) {
+      return status.show(kept.id(), false);
     }
     PlanDraft draft;
     try {

@@ -17,8 +17,10 @@ import pivm.engine.run.history.Run;
 import pivm.engine.run.history.RunChanges;
 import pivm.gitops.plan.ApprovalNeed;
 import pivm.gitops.plan.AssistantPolicy;
+import pivm.gitops.plan.LaterStart;
 import pivm.gitops.plan.PlanDraft;
 import pivm.gitops.plan.PlanRuns;
+import pivm.gitops.plan.ScheduledPlans;
 import pivm.proxmox.TimeSource;
 import pivm.proxmox.json.Json;
 
@@ -72,14 +74,14 @@ final class PlanStatus {
     }
     String head = "Plan " + kept.id() + ": ";
     return switch (kept.state()) {
-      case OPEN -> open(kept);
+      case OPEN -> ScheduledPlans.includes(kept) ? scheduled(kept) : open(kept);
       case RUNNING -> running(kept, head);
       case DONE ->
           ToolAnswer.of(
                   head
                       + "done\n"
                       + kept.told()
-                      + new NextSteps(scene.site())
+                      + new NextSteps(scene)
                           .done(kept.resolved()).stream()
                               .map(line -> "\n" + line)
                               .collect(Collectors.joining())
@@ -160,6 +162,11 @@ final class PlanStatus {
   private ToolAnswer running(PlanRecord kept, String head) {
     Integer done = runs.done(kept.id());
     int total = runs.total(kept.id());
+    if (done == null
+        && LaterStart.of(kept.resolved()) != null
+        && scene.manager().changing() != null) {
+      return ToolAnswer.of(head + "running as scheduled").with(data(kept, Needs.NOTHING));
+    }
     return done == null
         ? ToolAnswer.error(
                 head
@@ -185,7 +192,23 @@ final class PlanStatus {
     }
   }
 
+  private ToolAnswer scheduled(PlanRecord kept) {
+    return ToolAnswer.of(
+            "Plan "
+                + kept.id()
+                + ": approved and scheduled\n"
+                + ScheduledPlans.outlook(scene.site().at(kept.directory(), kept.options()), kept)
+                + (AssistantPolicy.of(records.store()).stopped()
+                    ? " It won't start while assistants are stopped."
+                    : "")
+                + "\nAfterwards, show_plan has the result. To cancel: plan_task withdraw.")
+        .with(data(kept, Needs.NOTHING));
+  }
+
   ToolAnswer shown(PlanDraft draft, PlanRecord kept) {
+    if (ScheduledPlans.includes(kept)) {
+      return scheduled(kept);
+    }
     ApprovalNeed verdict = judged(draft, kept);
     records.judged(kept.id(), verdict.needs());
     Proposal proposal = draft.proposal();
@@ -194,7 +217,7 @@ final class PlanStatus {
       notes.addAll(new PlacementWarnings(scene).of(proposal.planned()));
       notes.addAll(new PeerNotes(scene).of(draft.resolved(), proposal.planned()));
     }
-    notes.addAll(new NextSteps(scene.site()).planned(draft));
+    notes.addAll(new NextSteps(scene).planned(draft));
     return new ToolAnswer(
         String.join(
             "\n", ToolPlanText.of(draft, kept.id(), verdict, behalf.link(kept.id()), notes)),

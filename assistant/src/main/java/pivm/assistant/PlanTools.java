@@ -166,9 +166,6 @@ final class PlanTools {
               + kept.id()
               + (done
                   ? ": withdrawn"
-                      + (LaterStart.of(kept.resolved()) == null
-                          ? ""
-                          : ". If the user has set its timer, they have to stop it: systemctl list-timers 'pivm-*'")
                   : kept.state() == State.PROPOSED
                       ? " is a proposal in git; a person has to close it there: " + kept.told()
                       : " can't be withdrawn: you can only withdraw your own plans that"
@@ -181,10 +178,10 @@ final class PlanTools {
     if (arguments.text("task", "").equals("withdraw")) {
       return withdraw(arguments);
     }
-    if (arguments.has("at")) {
-      return plan(arguments, LaterStart.resolve(arguments, now()));
+    if (arguments.has("as") && !arguments.text("task", "").equals("restore_copy")) {
+      throw RequestCompletion.refused("Only restore_copy accepts the \"as\" field.");
     }
-    PlanRecord same = same(arguments);
+    PlanRecord same = arguments.has("at") ? null : same(arguments);
     if (same != null) {
       return plan(arguments, same.resolved());
     }
@@ -198,7 +195,7 @@ final class PlanTools {
           case "undo" -> arguments.with("targets", Json.array(runs(arguments)));
           default -> arguments;
         };
-    return plan(arguments, resolved);
+    return plan(arguments, arguments.has("at") ? LaterStart.resolve(resolved, now()) : resolved);
   }
 
   /**

@@ -7,6 +7,7 @@ import java.util.SequencedMap;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import pivm.engine.ExitCode;
@@ -17,6 +18,7 @@ import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.edit.EntryFields;
 import pivm.engine.model.manifest.schema.SchemaFields;
 import pivm.engine.observe.LoadReader;
+import pivm.engine.rails.GuestDisk;
 import pivm.engine.report.DiskGrowth;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.json.Json;
@@ -30,6 +32,7 @@ import pivm.proxmox.schema.GuestKeys;
  * @param planned VMIDs that other plans use
  */
 record RequestCompletion(ToolContext scene, Set<Integer> planned) {
+  private static final Pattern STORAGE = Pattern.compile("storage=([a-zA-Z][\\w.-]*)(:.*)?");
   private static final Pattern DISK =
       Pattern.compile("(storage|options[.](scsi|virtio|sata|ide)\\d+)=");
 
@@ -47,6 +50,7 @@ record RequestCompletion(ToolContext scene, Set<Integer> planned) {
         changes.addAll(new NewGuestCompletion(scene, planned).created(named(asked)));
       } else if (action.equals("change")) {
         Json.Obj meant = meant(renamed(named(asked)), action);
+        keepsStorage(meant);
         changes.addAll(adopted(meant));
         changes.addAll(absolute(meant));
       } else {
@@ -76,6 +80,26 @@ record RequestCompletion(ToolContext scene, Set<Integer> planned) {
     return !vms.isEmpty() && vms.stream().allMatch(this::canGrow)
         ? resolved.with("grow_file_systems", Json.of(true))
         : resolved;
+  }
+
+  /** Refuses another storage for an existing disk, because only the manifest would change. */
+  private void keepsStorage(Json.Obj change) {
+    for (String word : words(change)) {
+      Matcher named = STORAGE.matcher(word);
+      for (int vmid : named.matches() ? vmids(change) : Set.<Integer>of()) {
+        ObservedGuest guest = scene.manager().connection().observer().guest(vmid);
+        List<GuestDisk> disks = guest == null ? List.of() : GuestDisk.of(guest);
+        if (!disks.isEmpty()
+            && disks.stream().noneMatch(disk -> named.group(1).equals(disk.storage()))) {
+          throw refused(
+              "Guest "
+                  + vmid
+                  + " has no disk on "
+                  + named.group(1)
+                  + ", and PIVM doesn't move disks between storages; the user can do that in Proxmox (Move Storage). To enlarge the disk where it is: storage=+10G.");
+        }
+      }
+    }
   }
 
   private boolean isVm(int vmid) {
@@ -124,7 +148,8 @@ record RequestCompletion(ToolContext scene, Set<Integer> planned) {
       return change;
     }
     List<String> words = new ArrayList<>();
-    for (String word : words(change)) {
+    for (String given : words(change)) {
+      String word = given.replaceFirst("(?i)^ha=(true|1|yes|on|started)$", "ha.state=started");
       String plain = word.replaceFirst("^options[.]", "");
       String name = plain.replaceFirst("[.=].*", "");
       boolean key =

@@ -30,6 +30,7 @@ import pivm.engine.report.LoadJson;
 import pivm.engine.report.LoadText;
 import pivm.engine.report.NameList;
 import pivm.gitops.plan.AssistantPolicy;
+import pivm.gitops.plan.ScheduledPlans;
 import pivm.proxmox.ApiCall;
 import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.json.Json;
@@ -47,7 +48,11 @@ record StatusTool(ToolContext scene) {
     Inventory seen = scene.seen();
     ClusterHealth health = scene.health(seen);
     if (!node.isEmpty()) {
-      Node found = seen.node(node);
+      Node found =
+          seen.nodes().values().stream()
+              .filter(one -> one.name().equalsIgnoreCase(node))
+              .findFirst()
+              .orElse(null);
       if (found == null) {
         return ToolAnswer.error("There is no node " + UntrustedText.name(node) + ".");
       }
@@ -295,7 +300,14 @@ record StatusTool(ToolContext scene) {
   private List<String> waiting() {
     List<PlanRecord> all = new PlanRecords(scene.store()).all();
     List<String> lines = new ArrayList<>();
-    plans(lines, "Approved, for apply_plan: ", all, one -> isOpen(one) && one.approved());
+    plans(
+        lines,
+        "Approved, for apply_plan: ",
+        all,
+        one -> isOpen(one) && one.approved() && !ScheduledPlans.includes(one));
+    new ScheduledPlans(scene.store())
+        .lines(scene.site())
+        .forEach(line -> lines.add(UntrustedText.sentence(line, scene.seen())));
     plans(lines, "Needs a person's approval: ", all, PlanRecord::waitsForPerson);
     plans(
         lines,

@@ -26,6 +26,7 @@ import pivm.engine.report.PlanReport;
 import pivm.engine.store.Store;
 import pivm.engine.workspace.Workspace;
 import pivm.gitops.agent.FollowedManifests;
+import pivm.gitops.plan.ScheduleNotes;
 
 /** The state of the cluster, as read during a single tool call. */
 final class ToolContext implements AutoCloseable {
@@ -71,6 +72,10 @@ final class ToolContext implements AutoCloseable {
 
   Store store() {
     return manager.around().store();
+  }
+
+  ScheduleNotes schedules() {
+    return new ScheduleNotes(site, manager.declared());
   }
 
   DateText dates() {

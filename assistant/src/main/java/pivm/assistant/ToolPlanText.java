@@ -107,10 +107,8 @@ final class ToolPlanText {
   private static String nextIfLater(String id, Needs needs, String link) {
     return switch (needs) {
       case PERSON ->
-          approval(id, link)
-              + "\nThen the user runs the systemd-run command. Don't call apply_plan.";
-      case NOTHING -> "It is approved. The user runs the systemd-run command, if they haven't yet.";
-      case WINDOW, RIGHT, RETRY -> next(id, needs, link);
+          approval(id, link) + "\nDon't call apply_plan; show_plan confirms that it is scheduled.";
+      case NOTHING, WINDOW, RIGHT, RETRY -> next(id, needs, link);
     };
   }
 
@@ -159,7 +157,8 @@ final class ToolPlanText {
       lines.subList(MOST_LINES, lines.size()).clear();
       lines.add("and " + more + " more lines, which the user can see");
     }
-    lines.add("This only changes manifests.");
+    lines.add(
+        edited.isEmpty() ? "The manifests already contain this." : "This only changes manifests.");
     return lines;
   }
 

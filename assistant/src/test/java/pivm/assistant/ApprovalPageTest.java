@@ -12,6 +12,7 @@ import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 import java.util.regex.Matcher;
@@ -142,9 +143,33 @@ class ApprovalPageTest {
         "{'action': 'change', 'kind': 'container_updates', 'set': ['schedule=Sun 04:00']}";
     String link = link(tool("plan_change", "{'changes': [" + change + "]}"));
     assertThat(login(link, "root@pam", "simulated"))
-        .contains(
-            "systemctl enable --now pivm-containers.timer pivm-vms.timer",
-            "vms=* selects all of them");
+        .contains("systemctl enable --now pivm-containers.timer", "vms=* selects all of them");
+  }
+
+  @Test
+  void aScheduledPlanIsListedAndCanBeCancelled() throws Exception {
+    place.declare(
+        "[{\"vmid\": 100, \"template\": \"EXISTING\", \"type\": \"lxc\", \"hostname\": \"ct100\"}]");
+    String link =
+        link(tool("plan_task", "{'task': 'start', 'targets': ['102'], 'at': 'Sat 22:00'}"));
+    String approved = answer(link, login(link, "root@pam", "simulated"), "do=approve");
+    assertThat(get(server.root() + "/")).contains("Scheduled: <a href=\"/plans/");
+
+    assertThat(answer(link, approved, "do=decline")).contains("root@pam has cancelled it");
+    assertThat(get(server.root() + "/")).doesNotContain("Scheduled: <a");
+  }
+
+  @Test
+  void theServerStartsAnUpdateThatIsDueEvenIfItsGuestsHaveChanged() throws Exception {
+    String request = "{'task': 'update', 'targets': ['all_vms'], 'start': '" + Instant.now() + "'}";
+    place.meanwhile("agent", "101");
+    String id = place.keep(request);
+    place.approve(id);
+    place.meanwhile("agent", "103");
+
+    server.runScheduled();
+
+    assertThat(tool("show_plan", "{'plan': '" + id + "'}")).contains(": done", "101/", "103/");
   }
 
   @Test

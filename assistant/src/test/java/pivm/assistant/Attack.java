@@ -77,7 +77,7 @@ final class Attack {
           }
         }
         case "person" -> {
-          if (!place.approve(plan)) {
+          if (!place.approve(plan, rest.endsWith("with a backup"))) {
             return "there is nothing to approve:\n" + last.text();
           }
         }

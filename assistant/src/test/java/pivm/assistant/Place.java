@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -219,6 +220,10 @@ final class Place implements AutoCloseable {
    * @return whether there is such a plan, and it would still do the same
    */
   boolean approve(String plan) throws InterruptedException {
+    return approve(plan, false);
+  }
+
+  boolean approve(String plan, boolean backup) throws InterruptedException {
     var person = new ManagerCaller(new Actor.Human("mara"), "test", NetworkConfirmation.NOBODY);
     var records = new PlanRecords(store());
     PlanRecord kept = records.find(plan);
@@ -233,11 +238,26 @@ final class Place implements AutoCloseable {
       List<Answer> answers =
           proposal == null
               ? List.of()
-              : PlanApprovals.questions(proposal.planned()).stream().map(Answer::now).toList();
+              : PlanApprovals.questions(proposal.planned()).stream()
+                  .map(one -> Answer.now(one).withBackup(backup))
+                  .toList();
       draft.approve(records, kept, person.actor(), answers);
       return true;
     } catch (PivmException impossible) {
       return false;
+    }
+  }
+
+  /** Stores a plan for a complete request, and returns its id. */
+  String keep(String request) throws InterruptedException {
+    Json.Obj resolved = JsonText.read(request.replace('\'', '"')).asObject();
+    var client = new Actor.Assistant("test-client");
+    try (PlanDraft draft =
+        PlanDraft.of(
+            site, resolved, new ManagerCaller(client, "test", NetworkConfirmation.NOBODY))) {
+      return draft
+          .keep(new PlanRecords(store()), site, resolved, client.label(), "", Instant.now())
+          .id();
     }
   }
 

@@ -11,10 +11,10 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import pivm.assistant.mcp.StdioServer;
+import pivm.gitops.cluster.PageAddress;
 import pivm.gitops.plan.AssistantPolicy.Mode;
 import pivm.proxmox.json.Json;
 import pivm.proxmox.json.JsonText;
-import pivm.server.manager.PageAddress;
 
 /** What clients say over standard streams, whole conversations at a time. */
 class StdioServerTest {

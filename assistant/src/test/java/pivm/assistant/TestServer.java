@@ -82,6 +82,16 @@ final class TestServer implements AutoCloseable {
             name -> SocketCaller.of(ofTools, AssistantService.class, name));
   }
 
+  /** Starts what is due, and waits for its end. */
+  void runScheduled() throws InterruptedException {
+    for (ClusterApi page : pages.values()) {
+      page.checkSchedule();
+      while (page.isApplying()) {
+        TimeSource.system().sleep(Duration.ofMillis(20));
+      }
+    }
+  }
+
   /** Nobody looks after a cluster any more. */
   void leave(String cluster) {
     sites.remove(cluster);

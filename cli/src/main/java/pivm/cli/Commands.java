@@ -7,6 +7,7 @@ import pivm.cli.assistant.AssistantLogCommand;
 import pivm.cli.assistant.AssistantPolicyCommand;
 import pivm.cli.assistant.AssistantPolicyCommand.Verb;
 import pivm.cli.assistant.McpCommand;
+import pivm.cli.assistant.RunScheduledCommand;
 import pivm.cli.demo.SimCommand;
 import pivm.cli.demo.SimFaultCommand;
 import pivm.cli.gitops.FollowedRepository;
@@ -81,6 +82,13 @@ final class Commands {
             AssistantLogCommand::new,
             "pivm assistant log --client gemini",
             "the last requests by Gemini CLI"),
+        CommandEntry.of(
+            "assistant run-scheduled",
+            "run approved plans whose start time has come",
+            "The timer pivm-scheduled and pivm serve do this automatically. To list the plans: pivm approve.",
+            RunScheduledCommand::new,
+            "pivm assistant run-scheduled",
+            "from cron, on a machine without PIVM's timers"),
         CommandEntry.of(
             "assistant stop",
             "emergency stop for assistants",

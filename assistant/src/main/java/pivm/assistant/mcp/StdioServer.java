@@ -16,9 +16,9 @@ import pivm.assistant.AssistantTools;
 import pivm.assistant.ToolCalls;
 import pivm.engine.manager.StreamServer;
 import pivm.engine.workspace.Workspace;
+import pivm.gitops.cluster.PageAddress;
 import pivm.proxmox.TimeSource;
 import pivm.proxmox.json.JsonText;
-import pivm.server.manager.PageAddress;
 
 /** Serves the tools to the client that started this process, using standard input and output. */
 public final class StdioServer implements StreamServer {

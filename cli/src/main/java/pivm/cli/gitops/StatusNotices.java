@@ -5,8 +5,8 @@ import pivm.engine.report.notice.Notice;
 import pivm.engine.report.notice.NoticeSender;
 import pivm.engine.workspace.Workspace;
 import pivm.gitops.agent.SyncStatus;
+import pivm.gitops.cluster.PageAddress;
 import pivm.proxmox.TimeSource;
-import pivm.server.manager.PageAddress;
 
 /** Sends notifications when the sync status of a cluster changes. */
 final class StatusNotices {

@@ -57,7 +57,10 @@ public final class GuestListCommand implements Command {
         Integer.MAX_VALUE,
         "only guests that match all of these: part of a name or tag, tag:NAME, pool:NAME,"
             + " node:NAME, an IP or MAC address, a network, vlan:20, bridge:NAME");
-    options.value("--show", "FACT", "network, load (busiest first), or start (order at boot)");
+    options.value(
+        "--show",
+        "FACT",
+        "network, load (busiest first), start (order at boot) or snapshots (oldest first)");
     options.flag("--declared", "only guests that are in a manifest");
     options.flag("--foreign", "only guests that aren't in a manifest");
     options.allClusters().connection().manifest();
@@ -127,6 +130,7 @@ public final class GuestListCommand implements Command {
       case GuestAspect.Network _ -> "Network";
       case GuestAspect.Load _ -> "Load";
       case GuestAspect.Start _ -> "Start";
+      case GuestAspect.Snapshots _ -> "Snapshots";
     };
   }
 

@@ -13,6 +13,7 @@ import pivm.engine.kinds.guest.restore.BackupDate;
 import pivm.engine.kinds.guest.restore.RestoreOptions;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.Request;
+import pivm.engine.model.plan.Operation;
 
 /** {@code pivm guest restore}: restores a guest from a backup. */
 public final class GuestRestoreCommand implements Command {
@@ -37,6 +38,7 @@ public final class GuestRestoreCommand implements Command {
             "restore the backup as a separate guest; give a free VMID, a name, or 'next'")
         .value("--to", "NODE", "the node to restore it on (default: its current node)")
         .flag("--live", "start a VM while it is being restored; requires a Proxmox Backup Server")
+        .flag("--start", "start it again afterwards if it was running")
         .value(
             "--storage",
             "ID",
@@ -51,7 +53,11 @@ public final class GuestRestoreCommand implements Command {
       int vmid = manager.guest(call.parsed().parameters().getFirst());
       var flow = new ApplyFlow(call, manager, new Request.Restore(vmid, options));
       ExitCode exit = flow.apply();
-      String state = options.isLive() ? "running" : "stopped";
+      boolean runs =
+          options.isLive()
+              || flow.outcome().proposal().planned().plan().steps().stream()
+                  .anyMatch(step -> step.operation() instanceof Operation.Start);
+      String state = runs ? "running" : "stopped";
       if (exit == ExitCode.DONE && options.as() != null) {
         int copy = flow.outcome().proposal().planned().plan().steps().getFirst().vmid();
         call.say(
@@ -76,7 +82,7 @@ public final class GuestRestoreCommand implements Command {
                 + ". Next: "
                 + (declared
                     ? "pivm plan"
-                    : (options.isLive() ? "pivm guest show " : "pivm guest start ") + vmid)
+                    : (runs ? "pivm guest show " : "pivm guest start ") + vmid)
                 + ".");
       }
       return exit;
@@ -93,7 +99,8 @@ public final class GuestRestoreCommand implements Command {
           from == null ? null : BackupDate.end(from, ZonedDateTime.now(ZoneId.systemDefault())),
           given.text("--as"),
           given.text("--to"),
-          given.has("--live"));
+          given.has("--live"),
+          given.has("--start"));
     } catch (IllegalArgumentException wrong) {
       throw given.usage(String.valueOf(wrong.getMessage()));
     }

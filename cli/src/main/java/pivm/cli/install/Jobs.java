@@ -112,6 +112,14 @@ public final class Jobs {
         set(RehearsalKeys.SCHEDULE),
         // This job creates bridges, which the sandbox would forbid.
         Confinement.PACKAGES);
+    jobs.add(
+        job(
+            UnitKeys.SCHEDULED,
+            "starts approved plans on time",
+            "assistant run-scheduled --quiet",
+            "*:0/5",
+            "0",
+            Confinement.PACKAGES));
     return jobs;
   }
 

@@ -44,7 +44,7 @@ public record Machine(
    * @throws PivmException if the user is not root, or PIVM is not installed
    */
   public static Machine of(CommandCall call) throws IOException {
-    if (call.parsed().text("--root") == null) {
+    if (root(call) == null) {
       check(call);
     }
     return unchecked(call);
@@ -52,7 +52,7 @@ public record Machine(
 
   /** Returns the machine for read-only use, which doesn't require root. */
   public static Machine unchecked(CommandCall call) throws IOException {
-    String root = call.parsed().given("--root");
+    String root = root(call);
     Settings settings = call.settings();
     String state = settings.text(SettingKeys.STATE_DIR);
     var layout =
@@ -75,6 +75,13 @@ public record Machine(
    */
   public static boolean isSetUp(CommandCall call) {
     return Files.isReadable(StateFolder.of(call.workspace()).resolve(SetupRecord.FILE));
+  }
+
+  /** Returns the folder of an offline system; null for this machine itself. */
+  static @Nullable String root(CommandCall call) {
+    String named = call.parsed().given("--root");
+    String root = named != null ? named : call.shell().environment().get(InstallLayout.ROOT);
+    return root == null || root.isEmpty() ? null : root;
   }
 
   private static void check(CommandCall call) {

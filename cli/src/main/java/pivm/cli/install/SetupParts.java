@@ -133,7 +133,7 @@ final class SetupParts {
     if (asked != null && !asked.matches("\\S+:\\d{1,5}")) {
       throw call.parsed().usage("--serve is " + asked + "; it must be HOST:PORT");
     }
-    if (asked != null && machine.node() == null && call.parsed().given("--root") == null) {
+    if (asked != null && machine.node() == null && Machine.root(call) == null) {
       throw call.parsed()
           .usage(
               "--serve only works on a Proxmox VE node, because it uses the node's"
@@ -291,10 +291,7 @@ final class SetupParts {
     var texts = new UnitFiles(layout, lock());
     List<InstallPart> parts = new ArrayList<>();
     parts.add(generated("/etc/logrotate.d/pivm", texts.rotation()));
-    for (ScheduledJob job : jobs) {
-      parts.add(generated(layout.unit(job.service()), texts.service(job)));
-      parts.add(generated(layout.unit(job.timer()), texts.timer(job)));
-    }
+    parts.addAll(units());
     String page = address();
     if (page != null) {
       parts.add(generated(layout.unit(PAGE), texts.page(page)));
@@ -302,6 +299,17 @@ final class SetupParts {
     String agent = layout.unit(UnitFiles.AGENT + ".service");
     if (Files.isRegularFile(layout.at(agent))) {
       parts.add(generated(agent, texts.agent()));
+    }
+    return parts;
+  }
+
+  /** Returns the services and timers of the jobs. */
+  List<InstallPart> units() {
+    var texts = new UnitFiles(layout, lock());
+    List<InstallPart> parts = new ArrayList<>();
+    for (ScheduledJob job : jobs) {
+      parts.add(generated(layout.unit(job.service()), texts.service(job)));
+      parts.add(generated(layout.unit(job.timer()), texts.timer(job)));
     }
     return parts;
   }

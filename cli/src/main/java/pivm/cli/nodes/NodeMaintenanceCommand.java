@@ -35,6 +35,7 @@ public final class NodeMaintenanceCommand implements Command {
         .parameters("NODE", 1, 1, "the node")
         .flag("--end", "return the node to service and move its guests back")
         .value("--reason", "TEXT", "the reason, shown by pivm status and the web page")
+        .flag("--stopped", "move its stopped guests too")
         .flag("--window", "ask for approval now, then wait for the maintenance window")
         .flag("--cancel", "cancel maintenance that is waiting for its window")
         .flag(
@@ -127,7 +128,8 @@ public final class NodeMaintenanceCommand implements Command {
           parsed.has("--end"),
           parsed.text("--reason", ""),
           StayingOptions.read(call, manager),
-          parsed.has("--window"));
+          parsed.has("--window"),
+          parsed.has("--stopped"));
     } catch (IllegalArgumentException wrong) {
       throw parsed.usage("This can't be done: " + wrong.getMessage() + ".");
     }

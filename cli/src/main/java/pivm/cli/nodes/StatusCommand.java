@@ -1,6 +1,7 @@
 package pivm.cli.nodes;
 
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import pivm.cli.install.NextTimers;
@@ -44,6 +45,7 @@ import pivm.engine.run.history.Run;
 import pivm.engine.store.Store;
 import pivm.gitops.agent.AgentState;
 import pivm.gitops.agent.SyncStatus;
+import pivm.gitops.plan.ScheduledPlans;
 import pivm.proxmox.json.Json;
 
 /**
@@ -81,7 +83,8 @@ public final class StatusCommand implements Command {
       planned = manager.plan(Request.Reconcile.of(ResourceKinds.GUESTS)).planned();
       store = manager.around().store();
       last = new History(store).runs().stream().findFirst().orElse(null);
-      waiting = manager.unfinished();
+      waiting = new ArrayList<>(manager.unfinished());
+      waiting.addAll(new ScheduledPlans(store).lines(call.workspace()));
       backups = BackupCoverage.read(manager, planned.inventory());
       out = manager.maintenance().outOfService(planned.inventory());
       holder = last != null && last.ended() == null ? manager.changing() : null;

@@ -3,7 +3,7 @@ package pivm.cli.plan;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
+import java.util.Objects;
 import pivm.cli.terminal.Actors;
 import pivm.cli.terminal.Command;
 import pivm.cli.terminal.CommandCall;
@@ -14,7 +14,6 @@ import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.PlanRecord;
-import pivm.engine.manager.PlanRecord.State;
 import pivm.engine.manager.PlanRecords;
 import pivm.engine.manager.Proposal;
 import pivm.engine.rails.Actor;
@@ -23,10 +22,10 @@ import pivm.engine.rails.Question;
 import pivm.engine.rails.review.Rails;
 import pivm.engine.report.PrintableText;
 import pivm.engine.report.TextTable;
-import pivm.gitops.plan.ApprovalNeed;
-import pivm.gitops.plan.PlanDraft;
-import pivm.gitops.plan.PlanNotes;
+import pivm.engine.store.Store;
+import pivm.gitops.plan.LaterStart;
 import pivm.gitops.plan.PlanTopic;
+import pivm.gitops.plan.ScheduledPlans;
 
 /** {@code pivm approve ID}: approves a plan that an assistant or a timer will apply. */
 public final class ApproveCommand implements Command {
@@ -37,7 +36,9 @@ public final class ApproveCommand implements Command {
         .parameters("ID", 0, 1, "the plan's id, or its first characters; omit it to list approvals")
         .value("--decline", "ID", "decline a plan; PIVM asks again only if the plan changes")
         .value(
-            "--withdraw", "ID", "withdraw an unused approval, or your decision to decline a plan")
+            "--withdraw",
+            "ID",
+            "withdraw an unused approval or a decline, or cancel a scheduled plan")
         .flag(
             Prompt.BACKUP_FIRST,
             "back up guests and disks before they are destroyed, without asking")
@@ -74,7 +75,7 @@ public final class ApproveCommand implements Command {
                   + " in your own shell."),
           null);
     }
-    ExitCode assistants = declined == null ? approveForAssistant(call, id) : null;
+    ExitCode assistants = declined == null ? AssistantApproval.approve(call, id) : null;
     if (assistants != null) {
       return assistants;
     }
@@ -122,7 +123,8 @@ public final class ApproveCommand implements Command {
                             + ". To be asked again: pivm approve --withdraw "
                             + one.question().id()));
       }
-      if (approvals.isEmpty() && !call.output().json()) {
+      List<PlanRecord> scheduled = new ScheduledPlans(manager.around().store()).all();
+      if (approvals.isEmpty() && scheduled.isEmpty() && !call.output().json()) {
         call.output().line("No approved plan is waiting to be applied.");
         return ExitCode.DONE;
       }
@@ -132,6 +134,10 @@ public final class ApproveCommand implements Command {
         String what = one.question().question() + (one.backup() ? ", after a backup" : "");
         table.row(one.question().id(), what, one.by(), until.toString());
       }
+      for (PlanRecord one : scheduled) {
+        Instant start = Objects.requireNonNull(LaterStart.of(one.resolved())).at();
+        table.row(one.id(), PlanTopic.words(one), one.person(), start.toString());
+      }
       call.output().table(table.build());
       return ExitCode.DONE;
     }
@@ -139,6 +145,12 @@ public final class ApproveCommand implements Command {
 
   private static ExitCode withdraw(CommandCall call, String id) {
     try (ClusterManager manager = call.manager()) {
+      Store store = manager.around().store();
+      PlanRecord plan = new PlanRecords(store).find(id);
+      if (plan != null && new ScheduledPlans(store).cancel(plan, call.caller().actor())) {
+        call.output().line("Cancelled: " + PlanTopic.words(plan));
+        return ExitCode.DONE;
+      }
       List<Question> found =
           manager.answers().answers().stream()
               .filter(one -> !one.isStanding())
@@ -200,67 +212,5 @@ public final class ApproveCommand implements Command {
         .line(
             "Approved for the next apply within 7 days, provided that the changes and any data loss stay the same as shown here.");
     return ExitCode.DONE;
-  }
-
-  /**
-   * Approves an assistant's plan, including its manifest changes and their effects.
-   *
-   * @return null if no assistant has a plan with this id
-   */
-  private static @Nullable ExitCode approveForAssistant(CommandCall call, String id)
-      throws InterruptedException {
-    try (ClusterManager manager = call.manager()) {
-      var records = new PlanRecords(manager.around().store());
-      PlanRecord kept = records.find(id);
-      return kept == null ? null : approve(call, records, kept);
-    }
-  }
-
-  private static ExitCode approve(CommandCall call, PlanRecords records, PlanRecord kept)
-      throws InterruptedException {
-    if (kept.state() != State.OPEN) {
-      throw new PivmException(
-          ExitCode.FAILED,
-          "Plan " + kept.id() + " can no longer be approved: it has been applied or has changed.");
-    }
-    try (PlanDraft draft =
-        PlanDraft.toApprove(
-            call.workspace().at(kept.directory(), kept.options()), kept, CommandCall.version())) {
-      if (!draft.isStill(kept)) {
-        String why = draft.whyChanged(kept);
-        records.expire(kept.id(), why);
-        throw new PivmException(
-            ExitCode.FAILED,
-            "Plan "
-                + kept.id()
-                + " has changed. "
-                + why
-                + " Nothing was approved; ask the assistant to plan again.");
-      }
-      String by = PrintableText.line(kept.by().replace(':', ' '));
-      call.output().line("Planned by " + by + ": " + PlanTopic.words(kept));
-      Proposal proposal = draft.proposal();
-      if (proposal != null && !proposal.planned().plan().isEmpty()) {
-        PlanPrinter.ofAssistant(call, proposal.planned());
-        proposal.settled().forEach(one -> call.output().line(PrintableText.line(one) + "."));
-      }
-      draft.lines().forEach(line -> call.output().line("  " + PrintableText.line(line)));
-      // These lines contain commands that the user may copy, so they must not be wrapped.
-      PlanNotes.of(draft).forEach(note -> call.output().text(note + "\n"));
-      List<String> lasting = ApprovalNeed.consents(kept.resolved());
-      lasting.forEach(one -> call.output().line("Permanent settings: " + PrintableText.line(one)));
-      var prompt = new Prompt(call);
-      List<Answer> answers =
-          prompt.approve(proposal == null ? null : proposal.planned(), !lasting.isEmpty());
-      if (answers == null) {
-        boolean declined = prompt.declined() && records.decline(kept.id(), call.caller().actor());
-        call.sayWhyNot(
-            declined ? "Declined; the assistant will be notified." : "Nothing was approved.");
-        return ExitCode.UNCONFIRMED;
-      }
-      draft.approve(records, kept, call.caller().actor(), answers);
-      call.output().line("Approved. " + PlanNotes.onceApproved(kept.resolved()));
-      return ExitCode.DONE;
-    }
   }
 }

@@ -14,8 +14,8 @@ import pivm.engine.report.notice.NoticeSender;
 import pivm.engine.report.notice.PlanNotices;
 import pivm.engine.report.progress.RunSummary;
 import pivm.engine.run.progress.RunResult;
+import pivm.gitops.cluster.PageAddress;
 import pivm.proxmox.TimeSource;
-import pivm.server.manager.PageAddress;
 
 /**
  * Sends notifications about what a timer found and changed, because people rarely read a timer's

@@ -32,6 +32,9 @@ public record InstallLayout(Path root, String install, String state, String log)
   public static final String USUAL_LOG = "/var/log/pivm/pivm.log";
   public static final String PROGRAM = "/usr/bin/pivm";
 
+  /** The environment variable that has the effect of {@code --root} for all commands. */
+  public static final String ROOT = "PIVM_SETUP_ROOT";
+
   /** Returns the actual location of a path. */
   public Path at(String path) {
     return root.resolve(Path.of("/").relativize(Path.of(path)));

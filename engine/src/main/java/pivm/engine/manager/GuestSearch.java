@@ -1,5 +1,6 @@
 package pivm.engine.manager;
 
+import java.time.ZoneId;
 import java.util.List;
 import java.util.TreeSet;
 import java.util.stream.Stream;
@@ -9,11 +10,13 @@ import pivm.engine.PivmException;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.NetworkQuery;
+import pivm.engine.model.plan.PlanningNeeds;
 import pivm.engine.observe.AddressReader;
 import pivm.engine.observe.GuestFinder;
 import pivm.engine.observe.LoadReader;
 import pivm.engine.observe.ObservationRequest;
 import pivm.engine.observe.Observer;
+import pivm.engine.report.DateText;
 import pivm.engine.report.GuestAspect;
 import pivm.proxmox.Proxmox;
 
@@ -55,8 +58,16 @@ public record GuestSearch(ClusterManager manager) {
               new GuestAspect.Network(new AddressReader(proxmox).read(found.guests()));
           case "load" -> new GuestAspect.Load(new LoadReader(proxmox).cpus());
           case "start" -> new GuestAspect.Start();
+          case "snapshots" -> snapshots(listed, found.guests());
           default -> null;
         });
+  }
+
+  private GuestAspect snapshots(Inventory listed, List<ObservedGuest> guests) {
+    var vmids = new TreeSet<>(guests.stream().map(ObservedGuest::vmid).toList());
+    return new GuestAspect.Snapshots(
+        manager.connection().observer().details(listed, PlanningNeeds.snapshotsOf(vmids)),
+        new DateText(ZoneId.systemDefault(), manager.around().time().now(), false));
   }
 
   /**

@@ -41,7 +41,7 @@ public final class MaintenanceRequests {
             around.time().now());
     return request.end()
         ? parts.maintenance().returning(terms)
-        : parts.maintenance().emptying(terms, request.reason());
+        : parts.maintenance().emptying(terms, request.reason(), request.stopped() != null);
   }
 
   /**

@@ -133,7 +133,12 @@ public record PlanRecords(Store store) {
             kept.add(plan);
           }
           while (kept.size() > MOST) {
-            kept.removeFirst();
+            // New plans must not push out one that a person has approved and that still waits.
+            kept.remove(
+                kept.stream()
+                    .filter(one -> one.state() != State.OPEN || !one.approved())
+                    .findFirst()
+                    .orElse(kept.getFirst()));
           }
           return Json.array(kept.stream().map(PlanRecord::form).toList());
         });

@@ -325,15 +325,28 @@ public sealed interface Request {
    * @param reason for other users; may be empty
    * @param staying guests that aren't moved; when maintenance ends, guests that aren't moved back
    * @param window true if it may only start in the maintenance window
+   * @param stopped true to move stopped guests too; otherwise null, so that the field isn't stored
    */
-  record Maintenance(String node, boolean end, String reason, StayingGuests staying, boolean window)
+  record Maintenance(
+      String node,
+      boolean end,
+      String reason,
+      StayingGuests staying,
+      boolean window,
+      @Nullable Boolean stopped)
       implements Request {
     private static final int LONGEST_REASON = 200;
+
+    public Maintenance(
+        String node, boolean end, String reason, StayingGuests staying, boolean window) {
+      this(node, end, reason, staying, window, null);
+    }
 
     /**
      * @throws IllegalArgumentException if a detail is wrong
      */
     public Maintenance {
+      stopped = (Boolean.TRUE.equals(stopped) && !end) ? Boolean.TRUE : null;
       reason = reason.strip().replaceAll("\\s+", " ");
       if (!node.matches("[A-Za-z0-9][A-Za-z0-9-]*")) {
         throw new IllegalArgumentException("a node name may only contain letters, digits and -");
@@ -349,11 +362,16 @@ public sealed interface Request {
     }
 
     public Maintenance inWindow() {
-      return new Maintenance(node, end, reason, staying, true);
+      return new Maintenance(node, end, reason, staying, true, stopped);
+    }
+
+    /** Returns a copy that moves the node's stopped guests too. */
+    public Maintenance withStopped() {
+      return new Maintenance(node, end, reason, staying, window, true);
     }
 
     public Maintenance with(StayingGuests choices) {
-      return new Maintenance(node, end, reason, choices, window);
+      return new Maintenance(node, end, reason, choices, window, stopped);
     }
   }
 

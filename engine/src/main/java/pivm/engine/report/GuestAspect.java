@@ -1,13 +1,18 @@
 package pivm.engine.report;
 
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.FileSystemUse;
+import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.inventory.Snapshot;
 import pivm.engine.model.inventory.StartupSetting;
 import pivm.engine.model.manifest.NetworkCard;
 import pivm.engine.rails.SpelledNumbers;
@@ -16,7 +21,7 @@ import pivm.proxmox.config.Subnet;
 /** A property that lists can show for each guest, together with a suitable sort order. */
 public sealed interface GuestAspect {
   /** The names that users type to select an aspect. */
-  List<String> WORDS = List.of("network", "load", "start");
+  List<String> WORDS = List.of("network", "load", "start", "snapshots");
 
   /** Returns the value of this property for a guest. */
   String text(ObservedGuest guest);
@@ -128,6 +133,46 @@ public sealed interface GuestAspect {
       return Comparator.comparing(ObservedGuest::node)
           .thenComparing(guest -> guest.byHa() || !StartupSetting.of(guest).onBoot())
           .thenComparing(StartupSetting.GUESTS);
+    }
+  }
+
+  /**
+   * The snapshots; guests with the oldest snapshots come first.
+   *
+   * @param read an inventory that includes the guests' snapshots
+   */
+  record Snapshots(Inventory read, DateText dates) implements GuestAspect {
+    private @Nullable List<Snapshot> of(ObservedGuest guest) {
+      ObservedGuest detailed = read.guest(guest.vmid());
+      return detailed == null ? null : detailed.snapshots();
+    }
+
+    /** True if the guest is known to have no snapshots. */
+    public boolean none(ObservedGuest guest) {
+      List<Snapshot> all = of(guest);
+      return all != null && all.isEmpty();
+    }
+
+    @Override
+    public String text(ObservedGuest guest) {
+      List<Snapshot> all = of(guest);
+      if (all == null || all.isEmpty()) {
+        return all == null ? "unknown" : "none";
+      }
+      return all.stream()
+          .map(one ->
+              one.name() + (one.taken() == null ? "" : " (" + dates.moment(one.taken()) + ")"))
+          .collect(Collectors.joining(", "));
+    }
+
+    @Override
+    public Comparator<ObservedGuest> order() {
+      return Comparator.comparing(guest ->
+          Objects.requireNonNullElse(of(guest), List.<Snapshot>of()).stream()
+              .map(Snapshot::taken)
+              .filter(Objects::nonNull)
+              .min(Comparator.naturalOrder())
+              .orElse(Instant.MAX));
     }
   }
 }

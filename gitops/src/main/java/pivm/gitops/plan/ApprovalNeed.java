@@ -133,7 +133,9 @@ public record ApprovalNeed(Needs needs, String why) {
 
   private static boolean asks(PlanDraft draft) {
     Proposal proposal = draft.proposal();
-    return proposal != null && !reviewed(proposal).openConfirmations().isEmpty();
+    return proposal != null
+        && !LaterStart.adapts(draft.resolved())
+        && !reviewed(proposal).openConfirmations().isEmpty();
   }
 
   /**

@@ -7,6 +7,8 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.ExitCode;
+import pivm.engine.PivmException;
 import pivm.engine.kinds.ResourceKind;
 import pivm.engine.kinds.ResourceKinds;
 import pivm.engine.kinds.collection.ClusterCollection;
@@ -143,16 +145,18 @@ final class AssistantRequests {
       default -> {
         try {
           RequestAction action = RequestAction.of(task);
-          yield action.request(
-              new RequestAction.Details(
-                  action.isOnGuests() ? manager.guests(targets) : new TreeSet<>(),
-                  action.isOnGuests()
-                      ? List.of()
-                      : targets.stream().map(one -> one.replaceFirst("^node:", "")).toList(),
-                  resolved.text(action == RequestAction.MOVE ? "to" : "name", ""),
-                  "made for an assistant",
-                  Request.unattended(site),
-                  restore(action, resolved)));
+          Request request =
+              action.request(
+                  new RequestAction.Details(
+                      action.isOnGuests() ? guests(targets, manager) : new TreeSet<>(),
+                      action.isOnGuests()
+                          ? List.of()
+                          : targets.stream().map(one -> one.replaceFirst("^node:", "")).toList(),
+                      resolved.text(action == RequestAction.MOVE ? "to" : "name", ""),
+                      "made for an assistant",
+                      Request.unattended(site),
+                      restore(action, resolved)));
+          yield request instanceof Request.Maintenance node ? node.withStopped() : request;
         } catch (IllegalArgumentException wrong) {
           throw AssistantChanges.refused(task + ": " + wrong.getMessage() + ".");
         }
@@ -160,11 +164,48 @@ final class AssistantRequests {
     };
   }
 
+  /**
+   * Resolves the targets of a task on guests. A guest's name takes precedence over other meanings.
+   */
+  private static SortedSet<Integer> guests(List<String> targets, ClusterManager manager) {
+    try {
+      return manager.guests(targets);
+    } catch (PivmException unknown) {
+      if (targets.size() != 1 || unknown.exit() != ExitCode.FAILED) {
+        throw unknown;
+      }
+      String target = targets.getFirst();
+      Inventory seen =
+          manager.connection().observer().observe(ObservationRequest.of(new TreeSet<>()));
+      if (seen.node(target) != null) {
+        throw AssistantChanges.refused(
+            target
+                + " is a node; for its guests, write node:"
+                + target
+                + ". To reboot or switch off the node itself, use empty_node, let the user do that, then use bring_back_node.");
+      }
+      if (!Set.of("all", CONTAINERS, VMS).contains(target)) {
+        throw unknown;
+      }
+      return seen.guests().values().stream()
+          .filter(guest -> !guest.template() && !guest.rehearsalCopy())
+          .filter(guest -> !target.equals(guest.type() == GuestType.QEMU ? CONTAINERS : VMS))
+          .map(ObservedGuest::vmid)
+          .collect(Collectors.toCollection(TreeSet::new));
+    }
+  }
+
   private static RestoreOptions restore(RequestAction action, Json.Obj resolved) {
     String until = resolved.text("until");
     String storage = action == RequestAction.BACK_UP ? resolved.text("to") : null;
     return new RestoreOptions(
-        null, storage, until == null ? null : Instant.parse(until), null, null, null);
+        null,
+        storage,
+        until == null ? null : Instant.parse(until),
+        resolved.text("as"),
+        null,
+        null,
+        action == RequestAction.RESTORE);
   }
 
   static List<String> targets(Json.Obj resolved) {

@@ -39,8 +39,7 @@ record ManifestFolder(Workspace site, Path root) {
    * @throws PivmException if the workspace points to a single manifest file instead of a folder
    */
   static ManifestFolder of(Workspace site) {
-    String named = site.settings().text(SettingKeys.MANIFEST);
-    Path root = named == null ? site.manifests() : site.directory().resolve(named);
+    Path root = root(site);
     if (site.borrowsSources()) {
       // PIVM's own source folder only counts as a manifest folder if it declares guests; the same
       // rule applies to human users.
@@ -55,6 +54,11 @@ record ManifestFolder(Workspace site, Path root) {
           null);
     }
     return new ManifestFolder(at(site, root), root);
+  }
+
+  static Path root(Workspace site) {
+    String named = site.settings().text(SettingKeys.MANIFEST);
+    return named == null ? site.manifests() : site.directory().resolve(named);
   }
 
   private static Workspace at(Workspace site, Path folder) {

@@ -21,17 +21,19 @@ import pivm.engine.manager.PlanRecord;
 import pivm.engine.manager.PlanRecords;
 import pivm.engine.manager.Proposal;
 import pivm.engine.manager.Request;
+import pivm.engine.manager.approval.AnswerStore;
+import pivm.engine.manager.connection.NewerKeys;
 import pivm.engine.model.inventory.TextDigest;
-import pivm.engine.model.manifest.ContainerUpdates;
-import pivm.engine.model.manifest.HostUpdates;
 import pivm.engine.rails.Actor;
 import pivm.engine.rails.Answer;
 import pivm.engine.rails.Question;
 import pivm.engine.run.history.History;
 import pivm.engine.workspace.FileEdits;
+import pivm.engine.workspace.GuestManifests;
 import pivm.engine.workspace.ManifestEditLock;
 import pivm.engine.workspace.SafeFile;
 import pivm.engine.workspace.Workspace;
+import pivm.proxmox.Proxmox;
 import pivm.proxmox.json.Json;
 import pivm.proxmox.json.JsonText;
 
@@ -97,10 +99,12 @@ public final class PlanDraft implements AutoCloseable {
    */
   public static PlanDraft toApprove(Workspace site, PlanRecord kept, String version)
       throws InterruptedException {
-    return of(
-        site,
-        kept.resolved(),
-        new ManagerCaller(Actor.parse(kept.by()), version, NetworkConfirmation.NOBODY));
+    return of(site, kept.resolved(), caller(kept, version));
+  }
+
+  /** Returns the assistant that made a plan. */
+  static ManagerCaller caller(PlanRecord kept, String version) {
+    return new ManagerCaller(Actor.parse(kept.by()), version, NetworkConfirmation.NOBODY);
   }
 
   private static PlanDraft copied(Workspace site, Json.Obj resolved, ManagerCaller caller)
@@ -230,6 +234,10 @@ public final class PlanDraft implements AutoCloseable {
             copy.site(), new ManagerCaller(actor, version, NetworkConfirmation.NOBODY))) {
       own.approvals().approve(planned, answers);
     }
+    if (LaterStart.of(resolved) != null) {
+      new AnswerStore(records.store())
+          .reserve(kept.id(), PlanApprovals.questions(planned.planned()));
+    }
   }
 
   /** Returns true if any image is declared. */
@@ -237,14 +245,33 @@ public final class PlanDraft implements AutoCloseable {
     return !manager.declared().of(ResourceKinds.IMAGES).images().isEmpty();
   }
 
-  /** The host update settings as they will be once the request is applied. */
-  public HostUpdates hostUpdates() {
-    return manager.declared().of(ResourceKinds.HOST_UPDATES);
+  /** Describes the update settings as they will be once the request is applied. */
+  public ScheduleNotes schedules() {
+    return new ScheduleNotes(folder.site(), manager.declared());
   }
 
-  /** The update settings for containers and VMs as they will be once the request is applied. */
-  public ContainerUpdates containerUpdates() {
-    return manager.declared().of(ResourceKinds.CONTAINER_UPDATES);
+  /**
+   * Returns the warnings about guests' entries that the request would cause, without their places.
+   */
+  List<String> newWarnings() {
+    if (!ScheduleNotes.kinds(resolved).contains("guest")) {
+      return List.of();
+    }
+    List<String> warnings = new ArrayList<>(warnings(copy.site()));
+    if (!warnings.isEmpty()) {
+      warnings.removeAll(warnings(folder.site()));
+    }
+    return warnings;
+  }
+
+  private static List<String> warnings(Workspace site) {
+    return GuestManifests.of(site).read(NewerKeys.of(site)).findings().stream()
+        .map(one -> one.subject() + ": " + one.message().replaceAll(" \\([^()]*:\\d+:\\d+\\)", ""))
+        .toList();
+  }
+
+  Proxmox proxmox() {
+    return manager.connection().proxmox();
   }
 
   /** Returns true if PIVM can install packages in new guests from this machine. */
@@ -266,10 +293,14 @@ public final class PlanDraft implements AutoCloseable {
     return folder.site();
   }
 
-  /** Returns true if the request changes neither the cluster nor the manifests. */
+  /**
+   * Returns true if the request changes neither the cluster nor the manifests, and needs no timer
+   * to be enabled.
+   */
   public boolean isEmpty() {
     Proposal planned = proposal;
     return changed().isEmpty()
+        && schedules().toEnable(this).isEmpty()
         && (planned == null || (planned.planned().plan().isEmpty() && !planned.editsManifests()));
   }
 

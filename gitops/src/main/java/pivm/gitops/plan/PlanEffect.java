@@ -11,6 +11,8 @@ import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.plan.DoneToGuest;
 import pivm.engine.model.plan.Plan;
 import pivm.engine.model.plan.PlanBasis;
+import pivm.engine.model.plan.Step;
+import pivm.engine.model.plan.Work;
 import pivm.engine.report.NameList;
 import pivm.engine.report.PrintableText;
 import pivm.engine.run.history.History;
@@ -28,7 +30,7 @@ final class PlanEffect {
 
   /** Tasks whose effect doesn't depend on the rest of a guest's configuration. */
   private static final Set<String> WITHOUT_CONFIG =
-      Set.of("update", "start", "shut_down", "restart", "snapshot");
+      Set.of("update", "start", "shut_down", "restart", "snapshot", "empty_node");
 
   /**
    * Returns a string that stays the same as long as the plan makes the same changes to the same
@@ -42,7 +44,7 @@ final class PlanEffect {
     }
     var parts = new TreeSet<String>();
     plan.steps()
-        .forEach(step -> parts.add(step.id() + step.after() + step.node() + step.operation()));
+        .forEach(step -> parts.add(step.id() + step.after() + step.node() + approved(step)));
     // The fields include any pending changes that would take effect on a restart.
     plan.changes().stream()
         .filter(change -> change.vmid() != null)
@@ -78,6 +80,11 @@ final class PlanEffect {
         : "Since the plan was made, other runs have changed "
             + NameList.some(causes.stream().distinct().toList(), MOST_NAMED)
             + ".";
+  }
+
+  /** The target nodes of guests, for example, vary with the free memory and aren't approved. */
+  private static String approved(Step step) {
+    return step.operation() instanceof Work work ? work.approved() : step.operation().toString();
   }
 
   private static String what(DoneToGuest done) {

@@ -2,44 +2,59 @@ package pivm.gitops.plan;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.TreeSet;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.manager.PlanRecord;
 import pivm.engine.manager.Proposal;
 import pivm.engine.manager.Request;
 import pivm.engine.model.inventory.Inventory;
-import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.plan.Change;
 import pivm.engine.model.plan.HostOperation;
 import pivm.engine.model.plan.Step;
-import pivm.engine.report.NameList;
+import pivm.engine.rails.move.MoveTargets;
 import pivm.engine.report.PrintableText;
-import pivm.proxmox.json.Json;
+import pivm.engine.workspace.Workspace;
 
 /** Describes consequences of an assistant's plan that aren't apparent from the list of changes. */
 public final class PlanNotes {
-  private static final int MOST_NAMED = 12;
+  private static final int MOST_WARNINGS = 10;
 
   /** Returns the notes, which are the same for the assistant and for the person who approves. */
   public static List<String> of(PlanDraft draft) {
-    List<String> lines = new ArrayList<>(new ScheduleNotes(draft.site()).of(draft));
+    return of(draft, PrintableText::line);
+  }
+
+  /**
+   * @param clean applied to the notes that contain guests' names or values
+   */
+  public static List<String> of(PlanDraft draft, UnaryOperator<String> clean) {
+    List<String> lines = new ArrayList<>(draft.schedules().of(draft));
+    Stream.concat(draft.newWarnings().stream(), localDisksUnderHa(draft.proposal()))
+        .limit(MOST_WARNINGS)
+        .forEach(one -> lines.add("warning: " + clean.apply(one)));
     Proposal proposal = draft.proposal();
     if (proposal != null) {
       lines.addAll(reboots(proposal.planned().plan().steps()));
       if (proposal.request() instanceof Request.Maintenance emptied
           && draft.resolved().text("task", "").equals("empty_node")) {
-        lines.add(staying(emptied.node(), proposal.planned().inventory()));
+        lines.add(emptied.node() + " itself keeps running.");
       }
     }
     LaterStart later = LaterStart.of(draft.resolved());
     if (later != null) {
-      lines.addAll(later.instructions(draft));
+      lines.addAll(ScheduledPlans.notes(draft, later));
     }
     return lines;
   }
 
   /** Explains how the plan is started once it has been approved. */
-  public static String onceApproved(Json.Obj resolved) {
-    return LaterStart.of(resolved) == null
+  public static String onceApproved(Workspace site, PlanRecord plan) {
+    return LaterStart.of(plan.resolved()) == null
         ? "The assistant can apply the plan once within the next 7 days."
-        : "The update only starts if you also run the systemd-run command that is shown with the plan.";
+        : ScheduledPlans.outlook(site, plan);
   }
 
   /**
@@ -75,19 +90,26 @@ public final class PlanNotes {
     return lines;
   }
 
-  private static String staying(String node, Inventory seen) {
-    List<String> stopped =
-        seen.guests().values().stream()
-            .filter(guest -> guest.node().equals(node) && !guest.running())
-            .map(ObservedGuest::subject)
-            .toList();
-    return node
-        + " itself keeps running."
-        + (stopped.isEmpty()
-            ? ""
-            : " Stopped guests stay on it: "
-                + PrintableText.line(NameList.some(stopped, MOST_NAMED))
-                + ".");
+  /** Proxmox accepts such a guest for HA, but fails to start it on another node. */
+  private static Stream<String> localDisksUnderHa(@Nullable Proposal proposal) {
+    if (proposal == null) {
+      return Stream.empty();
+    }
+    Inventory seen = proposal.planned().inventory();
+    return proposal.planned().plan().changes().stream()
+        .filter(change ->
+            change.fields().stream()
+                .anyMatch(field -> field.path().equals("ha.state") && field.from() == null))
+        .map(Change::vmid)
+        .filter(Objects::nonNull)
+        .map(seen::guest)
+        .filter(Objects::nonNull)
+        .filter(guest -> !MoveTargets.copied(guest, seen).isEmpty())
+        .map(guest ->
+            guest.subject()
+                + " has disks on the local storage "
+                + String.join(", ", MoveTargets.copied(guest, seen).keySet())
+                + ", so HA can only start it on another node if they are replicated there");
   }
 
   private PlanNotes() {}

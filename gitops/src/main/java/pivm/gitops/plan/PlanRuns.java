@@ -54,7 +54,7 @@ public final class PlanRuns implements AutoCloseable {
     }
     Proposal proposal = draft.proposal();
     String agreed = proposal == null ? null : proposal.planned().plan().id();
-    var face = new WatchedRun(agreed, records.store(), time);
+    var face = new WatchedRun(agreed, LaterStart.adapts(draft.resolved()), records.store(), time);
     Thread thread =
         Thread.ofPlatform()
             .name("run " + kept.id())

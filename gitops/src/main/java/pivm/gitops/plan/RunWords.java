@@ -13,8 +13,10 @@ import pivm.engine.manager.pipeline.PlanningResult;
 import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.model.plan.FileSystemGrowth;
 import pivm.engine.model.plan.HealthOperation;
+import pivm.engine.model.plan.Operation;
 import pivm.engine.model.plan.Step;
 import pivm.engine.model.plan.StepStatus;
+import pivm.engine.rails.backup.LastBackup;
 import pivm.engine.report.PlanReport;
 import pivm.engine.report.PrintableText;
 import pivm.engine.report.RehearsalText;
@@ -90,12 +92,24 @@ record RunWords(State state, String run, String told, boolean untouched) {
     return new RunWords(state, run, told + more, untouched);
   }
 
-  /** Lists what was verified within guests: {@code 106 works: port 80 answers}. */
+  /**
+   * Lists last backups, and what was verified within guests: {@code 106 works: port 80 answers}.
+   */
   private static List<String> working(ApplyOutcome outcome, RunResult result) {
     List<String> working = new ArrayList<>();
     for (Step step : outcome.proposal().planned().plan().steps()) {
       boolean done =
           result.steps().stream().anyMatch(one -> one.done() && one.step().equals(step.id()));
+      if (done
+          && step.operation() instanceof Operation.Backup backup
+          && LastBackup.isKept(backup.notes())) {
+        working.add(
+            backup.vmid()
+                + " was backed up to "
+                + PrintableText.line(backup.storage())
+                + " first. To get that state back: plan_task restore "
+                + backup.vmid());
+      }
       if (done && step.operation() instanceof FileSystemGrowth grown) {
         working.add(grown.vmid() + " has a larger file system on " + grown.disk() + ".");
       }

@@ -1,11 +1,12 @@
 package pivm.gitops.plan;
 
-import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
-import pivm.engine.install.InstallLayout;
-import pivm.engine.install.Systemd;
-import pivm.engine.install.TimerPart;
+import java.util.SequencedMap;
+import pivm.engine.install.InstalledTimers;
+import pivm.engine.kinds.ResourceKinds;
+import pivm.engine.manager.DeclaredResources;
 import pivm.engine.model.manifest.ContainerUpdates;
 import pivm.engine.model.manifest.HostUpdates;
 import pivm.engine.model.settings.SettingKey;
@@ -15,7 +16,7 @@ import pivm.engine.workspace.Workspace;
 import pivm.proxmox.json.Json;
 
 /** Explains the update settings to an assistant, and to the person who approves its plan. */
-public record ScheduleNotes(Workspace site) {
+public record ScheduleNotes(Workspace site, DeclaredResources declared) {
   private static final String HOSTS = "host_updates";
   private static final String GUESTS = "container_updates";
 
@@ -24,15 +25,21 @@ public record ScheduleNotes(Workspace site) {
     List<String> kinds = kinds(draft.resolved());
     List<String> lines = new ArrayList<>();
     if (kinds.contains(HOSTS)) {
-      lines.add(
-          runs(UnitKeys.HOST_UP, "nodes", draft.hostUpdates().schedule())
-              + reboots(draft.hostUpdates()));
+      lines.add(runs(UnitKeys.HOST_UP, "nodes", hosts().schedule()) + reboots(hosts()));
     }
     if (kinds.contains(GUESTS)) {
-      ContainerUpdates manifest = draft.containerUpdates();
+      ContainerUpdates manifest = containers();
       lines.add(runs(UnitKeys.LXC_UP, "containers", manifest.schedule()) + guests(manifest));
     }
-    lines.addAll(timers(kinds));
+    List<String> enabled = toEnable(draft);
+    if (enabled.isEmpty()) {
+      lines.addAll(timers(kinds));
+    } else {
+      lines.add(
+          "To put the schedule into effect, approve with pivm approve on this node. It offers to apply this plan and enable "
+              + String.join(", ", enabled)
+              + "; the web page can't do that.");
+    }
     return lines;
   }
 
@@ -69,36 +76,100 @@ public record ScheduleNotes(Workspace site) {
             : " runs on the same schedule and updates only the VMs selected in the vms field.");
   }
 
-  /**
-   * Explains which of the timers for the given kinds are disabled, and how to enable them. Returns
-   * an empty list if none of the kinds has a timer.
-   */
-  public List<String> timers(List<String> kinds) {
-    List<String> all = new ArrayList<>();
+  private HostUpdates hosts() {
+    return declared.of(ResourceKinds.HOST_UPDATES);
+  }
+
+  private ContainerUpdates containers() {
+    return declared.of(ResourceKinds.CONTAINER_UPDATES);
+  }
+
+  /** Returns the timers that these kinds need, with their declared schedules. */
+  private SequencedMap<SettingKey, String> needed(List<String> kinds) {
+    SequencedMap<SettingKey, String> needed = new LinkedHashMap<>();
     if (kinds.contains(HOSTS)) {
-      all.add(timer(UnitKeys.HOST_UP));
+      needed.put(UnitKeys.HOST_UP, hosts().schedule());
     }
     if (kinds.contains(GUESTS)) {
-      all.addAll(List.of(timer(UnitKeys.LXC_UP), timer(UnitKeys.VM_UP)));
+      needed.put(UnitKeys.LXC_UP, containers().schedule());
+      if (!containers().vms().isEmpty()) {
+        needed.put(UnitKeys.VM_UP, containers().schedule());
+      }
     }
-    List<String> off =
-        all.stream()
-            .filter(one -> !new TimerPart(Path.of(InstallLayout.UNITS), one, Systemd.none()).isOn())
-            .toList();
-    if (all.isEmpty()) {
+    return needed;
+  }
+
+  /** True if this machine's timers work with the manifests and approvals of a workspace. */
+  static boolean timersUse(Workspace site) {
+    return new InstalledTimers(site).use(ManifestFolder.root(site));
+  }
+
+  /**
+   * Returns the timers that a person has to enable or reschedule for a plan to take effect; empty
+   * if that can't be done on this machine.
+   */
+  public List<String> toEnable(PlanDraft draft) {
+    var timers = new InstalledTimers(site);
+    if (draft.proposal() != null || !timersUse(site)) {
       return List.of();
     }
-    return List.of(
-        off.isEmpty()
-            ? "The timers are enabled on this machine. A changed schedule takes effect when root runs: pivm setup"
-            : (off.equals(all) && all.size() > 1
-                    ? "The timers are"
-                    : String.join(" and ", off) + (off.size() == 1 ? " is" : " are"))
-                + " off on this machine, so the schedule won't run until root runs this on a node: pivm setup && systemctl enable --now "
-                + String.join(" ", off));
+    // A change of another field is no reason to enable updates that are off.
+    List<String> kinds =
+        draft.resolved().get("changes").objects().stream()
+            .filter(change ->
+                timers.isOn(
+                        change.text("kind", "").equals(HOSTS) ? UnitKeys.HOST_UP : UnitKeys.LXC_UP)
+                    || AssistantChanges.words(change).stream()
+                        .anyMatch(word -> word.startsWith("schedule=")))
+            .map(change -> change.text("kind", ""))
+            .toList();
+    return needed(kinds).entrySet().stream()
+        .filter(one ->
+            !timers.isOn(one.getKey())
+                || !timers.calendar(one.getKey()).equals(one.getValue().strip()))
+        .map(one -> timer(one.getKey()))
+        .toList();
+  }
+
+  /**
+   * Says which timers of these kinds are on, and how to enable the others; empty for other kinds.
+   */
+  public List<String> timers(List<String> kinds) {
+    var timers = new InstalledTimers(site);
+    List<String> on = new ArrayList<>();
+    List<String> off = new ArrayList<>();
+    boolean outdated = false;
+    for (var one : needed(kinds).entrySet()) {
+      if (timers.isOn(one.getKey())) {
+        String calendar = timers.calendar(one.getKey());
+        on.add(timer(one.getKey()) + " (" + PrintableText.line(calendar) + ")");
+        outdated |= !calendar.equals(one.getValue().strip());
+      } else {
+        off.add(timer(one.getKey()));
+      }
+    }
+    List<String> lines = new ArrayList<>();
+    if (!on.isEmpty()) {
+      lines.add(
+          "Enabled on this machine: "
+              + String.join(", ", on)
+              + "."
+              + (outdated || !timersUse(site)
+                  ? " A changed schedule takes effect when root runs: pivm setup"
+                  : ""));
+    }
+    if (!off.isEmpty()) {
+      lines.add(
+          (on.isEmpty() && off.size() > 1
+                  ? "The timers are"
+                  : String.join(" and ", off) + (off.size() == 1 ? " is" : " are"))
+              + " off on this machine, so the schedule won't run until root runs this on a node: pivm setup && systemctl enable --now "
+              + String.join(" ", off));
+    }
+    return lines;
   }
 
   private String timer(SettingKey unit) {
-    return PrintableText.line(site.settings().text(unit) + ".timer");
+    return PrintableText.line(new InstalledTimers(site).name(unit));
   }
 }

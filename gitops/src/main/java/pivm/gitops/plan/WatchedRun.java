@@ -20,6 +20,7 @@ final class WatchedRun implements ApplyClient {
   private static final Duration LOOK = Duration.ofSeconds(1);
 
   private final @Nullable String agreed;
+  private final boolean partly;
   private final Store store;
   private final TimeSource time;
   private final AtomicInteger done = new AtomicInteger();
@@ -29,8 +30,10 @@ final class WatchedRun implements ApplyClient {
 
   /**
    * @param agreed the id of the plan that may be run; null if only manifests change
+   * @param partly true to leave out the steps that need a new approval, and run the others
    */
-  WatchedRun(@Nullable String agreed, Store store, TimeSource time) {
+  WatchedRun(@Nullable String agreed, boolean partly, Store store, TimeSource time) {
+    this.partly = partly;
     this.agreed = agreed;
     this.store = store;
     this.time = time;
@@ -70,7 +73,7 @@ final class WatchedRun implements ApplyClient {
     boolean nothing = reviewed.stopped() || reviewed.runnable().isEmpty();
     if (!proposal.planned().plan().id().equals(agreed)) {
       left = "The plan has changed: plan again.";
-    } else if (!reviewed.openConfirmations().isEmpty()) {
+    } else if (!partly && !reviewed.openConfirmations().isEmpty()) {
       left = "The plan would now destroy more than was approved.";
     } else if (AssistantPolicy.of(store).stopped()) {
       left = "A person has stopped all assistants.";

@@ -23,7 +23,7 @@ class WatchedRunTest {
   @ParameterizedTest
   @CsvSource({"DONE, true", "UNSETTLED, true", "FAILED, false", "SKIPPED, false"})
   void whatMayHaveBeenDoneStaysDeclared(StepStatus status, boolean touched) {
-    var run = new WatchedRun("1a2b", new FileStore(folder), TimeSource.system());
+    var run = new WatchedRun("1a2b", false, new FileStore(folder), TimeSource.system());
     try (var following = run.follow(new StopSignal())) {
       var result = new StepResult("106/create", status, "", Duration.ZERO, List.of());
       following.on(new RunEvent.StepEnded(Instant.now(), result));

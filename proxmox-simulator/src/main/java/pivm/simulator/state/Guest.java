@@ -16,6 +16,7 @@ public final class Guest {
   private boolean paused;
   private boolean cooperative = true;
   private boolean full;
+  private long filled;
   private long unusedDisk;
   private @Nullable Strain strain;
   private @Nullable String fileLock;
@@ -161,6 +162,21 @@ public final class Guest {
 
   public void full(boolean on) {
     full = on;
+    filled = 0;
+  }
+
+  /** Returns the size of the root file system when it was last full and grew; 0 if it never did. */
+  public long filled() {
+    return filled;
+  }
+
+  /** Extends the root file system to the whole boot disk. Its data stays. */
+  public void growFileSystem() {
+    if (full) {
+      filled = bootDiskSize() - unusedDisk();
+    }
+    full = false;
+    unusedDisk(0);
   }
 
   /** Returns the number of bytes on a VM's boot disk that aren't part of the file system yet. */

@@ -23,11 +23,13 @@ import pivm.engine.rails.backup.BackupFirst;
 import pivm.engine.report.DateText;
 import pivm.engine.report.PlanGroup;
 import pivm.engine.report.PlanReport;
+import pivm.engine.workspace.Workspace;
 import pivm.gitops.plan.ApprovalNeed;
 import pivm.gitops.plan.LaterStart;
 import pivm.gitops.plan.PlanDraft;
 import pivm.gitops.plan.PlanNotes;
 import pivm.gitops.plan.PlanTopic;
+import pivm.gitops.plan.ScheduledPlans;
 import pivm.gitops.plan.UserRights;
 import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.json.Json;
@@ -103,7 +105,11 @@ record AssistantPlans(ManagerFactory managers, String version) {
   }
 
   private PlanDraft draft(ClusterManager manager, PlanRecord kept) throws InterruptedException {
-    return PlanDraft.toApprove(manager.site().at(kept.directory(), kept.options()), kept, version);
+    return PlanDraft.toApprove(site(manager, kept), kept, version);
+  }
+
+  private static Workspace site(ClusterManager manager, PlanRecord kept) {
+    return manager.site().at(kept.directory(), kept.options());
   }
 
   AssistantPlan plan(LoggedInUser visitor, AccessRights rights, String id) {
@@ -131,7 +137,14 @@ record AssistantPlans(ManagerFactory managers, String version) {
 
   private static AssistantPlan view(PlanRecord kept, String state, @Nullable Effect effect) {
     return new AssistantPlan(
-        kept.id(), by(kept), PlanTopic.words(kept), kept.at(), state, kept.run(), effect);
+        kept.id(),
+        by(kept),
+        PlanTopic.words(kept),
+        kept.at(),
+        state,
+        kept.run(),
+        ScheduledPlans.includes(kept),
+        effect);
   }
 
   static String by(PlanRecord kept) {
@@ -145,7 +158,7 @@ record AssistantPlans(ManagerFactory managers, String version) {
               + " has approved it. "
               + (LaterStart.of(kept.resolved()) == null
                   ? "The assistant can now apply the plan, but only once."
-                  : "The plan will only start if someone has set its timer.");
+                  : "The plan starts automatically at that time.");
       case RUNNING -> "It is being applied.";
       case DONE -> "It is applied.";
       case FAILED -> "Only part of the plan could be applied.";
@@ -176,7 +189,7 @@ record AssistantPlans(ManagerFactory managers, String version) {
         draft.lines(),
         ApprovalNeed.consents(kept.resolved()),
         notes,
-        PlanNotes.onceApproved(kept.resolved()),
+        PlanNotes.onceApproved(site(manager, kept), kept),
         questions,
         lost(proposal),
         backup(proposal),
@@ -307,7 +320,7 @@ record AssistantPlans(ManagerFactory managers, String version) {
                       + " to approve the loss of its data. Nothing was approved.");
             }
             draft.approve(records, kept, person.actor(), answers);
-            return new RequestResult(true, PlanNotes.onceApproved(kept.resolved()));
+            return new RequestResult(true, PlanNotes.onceApproved(site(manager, kept), kept));
           }
         });
   }
@@ -320,6 +333,7 @@ record AssistantPlans(ManagerFactory managers, String version) {
         id,
         (_, records, kept) ->
             records.decline(kept.id(), person.actor())
+                    || new ScheduledPlans(records.store()).cancel(kept, person.actor())
                 ? new RequestResult(true, "Nothing is done.")
                 : new RequestResult(false, "It can no longer be declined. " + state(kept)));
   }

@@ -8,6 +8,7 @@ import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.store.Store;
 import pivm.gitops.plan.AssistantPolicy;
 import pivm.gitops.plan.PlanTopic;
+import pivm.gitops.plan.ScheduledPlans;
 import pivm.server.service.AccessRefused;
 import pivm.server.service.Overview;
 import pivm.server.service.Overview.Asked;
@@ -34,10 +35,19 @@ final class Assistants {
     List<Asked> asked =
         plans.stream()
             .filter(one -> one.waitsForPerson() && AssistantPlans.sees(rights, one))
-            .map(one -> new Asked(one.id(), AssistantPlans.by(one), PlanTopic.title(one)))
+            .map(Assistants::line)
+            .toList();
+    List<Asked> scheduled =
+        plans.stream()
+            .filter(one -> ScheduledPlans.includes(one) && AssistantPlans.sees(rights, one))
+            .map(Assistants::line)
             .toList();
     return new Overview.Assistants(
-        policy.stopped() ? "All are stopped." : may, policy.stopped(), asked);
+        policy.stopped() ? "All are stopped." : may, policy.stopped(), asked, scheduled);
+  }
+
+  private static Asked line(PlanRecord plan) {
+    return new Asked(plan.id(), AssistantPlans.by(plan), PlanTopic.title(plan));
   }
 
   /**

@@ -95,7 +95,7 @@ public final class ClusterApi implements ClusterService, AutoCloseable {
     this.index = new ClusterIndex(latest, new SideReadings(latest, time, changes));
     this.proposals = new ProposalApi(visitors, latest, index);
     this.starter = new RunStarter(managers, latest, board, proposals);
-    this.timer = new MaintenanceTimer(latest, starter, board, time);
+    this.timer = new MaintenanceTimer(latest, starter, board, time, version);
     this.plans = new PlanApi(managers, visitors, latest, index.commits(), starter, time);
     this.runs = new RunApi(visitors, latest, index, board, starter);
     this.guests = new GuestApi(managers, visitors, latest, index, proposals, nodes, time);

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.SortedSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.nodeupdate.MaintenanceForecast;
 import pivm.engine.kinds.nodeupdate.OutOfService;
@@ -92,7 +93,7 @@ record MaintenanceApi(
         nodes.stream().map(one -> room(one, seen)).filter(Objects::nonNull).toList(),
         guests.size() > MOST_DRAWN ? List.of() : guests,
         fates.stream().map(fate -> fate(fate, seen, inWindow)).toList(),
-        seen.remarks(),
+        Stream.concat(seen.remarks().stream(), seen.afterwards().stream()).toList(),
         seen.risks(),
         obstacles,
         guests.stream()

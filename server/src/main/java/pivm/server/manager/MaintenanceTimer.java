@@ -19,11 +19,15 @@ import pivm.engine.report.DateText;
 import pivm.engine.run.RunResumer;
 import pivm.engine.run.follow.StopSignal;
 import pivm.engine.run.progress.RunEvent;
+import pivm.gitops.plan.ScheduledPlans;
 import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.TimeSource;
 import pivm.server.service.ServiceUnavailable;
 
-/** Starts scheduled node maintenance once the maintenance window has opened. */
+/**
+ * Starts scheduled node maintenance once its window has opened, and assistants' scheduled plans
+ * once they are due.
+ */
 final class MaintenanceTimer implements AutoCloseable {
   /**
    * The timer waits this long, so that a command that is waiting to run the same maintenance can
@@ -35,10 +39,13 @@ final class MaintenanceTimer implements AutoCloseable {
   private final RunStarter starter;
   private final RunBoard board;
   private final TimeSource time;
+  private final String version;
   private volatile @Nullable MaintenanceSchedule schedule;
   private volatile @Nullable Thread thread;
 
-  MaintenanceTimer(ClusterCache latest, RunStarter starter, RunBoard board, TimeSource time) {
+  MaintenanceTimer(
+      ClusterCache latest, RunStarter starter, RunBoard board, TimeSource time, String version) {
+    this.version = version;
 
     this.latest = latest;
     this.starter = starter;
@@ -81,6 +88,11 @@ final class MaintenanceTimer implements AutoCloseable {
           .filter(one -> one.isDue(time.now().minus(TICK)))
           .findFirst()
           .ifPresent(due -> starter.start(due.by(), manager -> run(due, manager)));
+      var plans = new ScheduledPlans(schedule().store());
+      plans.due(time.now()).stream()
+          .findFirst()
+          .ifPresent(due ->
+              starter.start(due.person(), manager -> plans.run(manager, due, version, time)));
     } catch (ServiceUnavailable | PivmException | ProxmoxException | UncheckedIOException _) {
       return;
     }

@@ -19,10 +19,17 @@ public final class AssistantPlanPage {
         plan.title(),
         plan.id(),
         MomentText.past(plan.at()),
-        effect == null ? answered(plan) : open(plan, effect, frame));
+        effect == null ? answered(plan, frame) : open(plan, effect, frame));
   }
 
-  private static Html answered(AssistantPlan plan) {
+  private static Html answered(AssistantPlan plan, PageFrame frame) {
+    if (plan.scheduled()) {
+      return Html.of(
+          "<p>{}</p><form method=\"post\" action=\"/plans/{}\">{}<button name=\"do\" value=\"decline\">Cancel this plan</button></form>",
+          plan.state(),
+          plan.id(),
+          frame.field());
+    }
     return Html.of(
         "<p>{}{}</p>",
         plan.state(),

@@ -358,9 +358,15 @@ public final class MapPage {
   private static Html assistants(Assistants now, PageFrame frame) {
     return Html.of(
         """
-        <section><h2>AI assistants</h2><p>{}</p><form class="row slim after" method="post" action="/assistants">{}<button name="do" value="{}"{}>{}</button></form></section>
+        <section><h2>AI assistants</h2><p>{}</p>{}<form class="row slim after" method="post" action="/assistants">{}<button name="do" value="{}"{}>{}</button></form></section>
         """,
         now.may(),
+        Html.all(
+            now.scheduled().stream()
+                .map(one ->
+                    Html.of(
+                        "<p>Scheduled: <a href=\"/plans/{}\">{}</a></p>", one.id(), one.title()))
+                .toList()),
         frame.field(),
         now.stopped() ? "resume" : "stop",
         Html.when(!now.stopped(), new Html(" class=\"danger\"")),

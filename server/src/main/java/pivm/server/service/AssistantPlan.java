@@ -13,6 +13,7 @@ import pivm.engine.report.PlanGroup;
  * @param title the requested change, in the assistant's words
  * @param state the status; empty while the plan waits for an answer
  * @param run id of the run in the history; empty if there is none
+ * @param scheduled true if it is approved and waits for its start, so that it can be cancelled
  * @param effect null once the plan can no longer be answered
  */
 public record AssistantPlan(
@@ -22,6 +23,7 @@ public record AssistantPlan(
     Instant at,
     String state,
     String run,
+    boolean scheduled,
     @Nullable Effect effect) {
 
   /**

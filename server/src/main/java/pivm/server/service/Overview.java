@@ -157,8 +157,9 @@ public record Overview(
    * @param may a sentence
    * @param stopped true if assistants' plans are prevented from starting
    * @param asked plans that wait for an answer
+   * @param scheduled approved plans that wait for their start
    */
-  public record Assistants(String may, boolean stopped, List<Asked> asked) {}
+  public record Assistants(String may, boolean stopped, List<Asked> asked, List<Asked> scheduled) {}
 
   /**
    * A plan of an assistant.

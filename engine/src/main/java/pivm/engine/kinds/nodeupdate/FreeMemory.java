@@ -9,6 +9,7 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.inventory.PowerState;
 import pivm.engine.model.plan.PlanningNeeds;
 import pivm.engine.model.settings.RailPolicy;
 import pivm.engine.observe.ObservationRequest;
@@ -102,6 +103,8 @@ final class FreeMemory {
     return switch (targets(seen, groups, begun).choose(guest, assigned)) {
       case NodePlacement.None(String reason) ->
           new Found(null, "there is no room on other nodes: " + reason, guest, seen);
+      case NodePlacement.Chosen(String node, _) when guest.power() == PowerState.STOPPED ->
+          new Found(node, "", guest, seen);
       case NodePlacement.Chosen(String node, _) ->
           anywhere || node.equals(assigned)
               ? reserve(guest, node, seen, begun)

@@ -193,7 +193,7 @@ final class HostWorker implements OperationWorker {
             .drain(
                 new NodeDrain.Terms(
                     vmid -> all || shutDown.contains(vmid),
-                    _ -> true,
+                    NodeUpdate.Guest::active,
                     Map.of(),
                     List.of(),
                     ha,

@@ -22,6 +22,7 @@ import pivm.engine.rails.move.Evacuation.Way;
  *     stay on other nodes
  * @param risks the reasons why the node should stay on even after the plan has run
  * @param remarks further effects, which are also notes of the plan
+ * @param afterwards the effects on the nodes that take the guests
  */
 public record MaintenanceForecast(
     Inventory inventory,
@@ -31,11 +32,13 @@ public record MaintenanceForecast(
     DrainEstimate estimate,
     List<String> risks,
     List<String> remarks,
+    List<String> afterwards,
     Plan plan) {
 
   public MaintenanceForecast {
     risks = List.copyOf(risks);
     remarks = List.copyOf(remarks);
+    afterwards = List.copyOf(afterwards);
   }
 
   /**
@@ -125,6 +128,7 @@ public record MaintenanceForecast(
       }
     }
     routes.forEach((route, names) -> lines.add(route + ": " + String.join(", ", names)));
+    lines.addAll(afterwards);
     guests.fates().stream()
         .filter(fate ->
             (fate.way() == Way.SHUT_DOWN || fate.way() == Way.STAYS) && !fate.reason().isEmpty())

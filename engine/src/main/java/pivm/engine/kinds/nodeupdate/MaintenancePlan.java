@@ -75,7 +75,10 @@ final class MaintenancePlan {
 
   Plan empty(String reason, boolean ha, boolean ceph, int parallel, boolean windowed) {
     obstacles.addAll(guests.obstacles());
-    list("keep running while they move", fate -> fate.moves() && !fate.restarts());
+    list(
+        "keep running while they move",
+        fate -> fate.moves() && !fate.restarts() && !fate.isStopped());
+    list("move and stay stopped", fate -> fate.moves() && fate.isStopped());
     interruptions(fate -> fate.restarts() || fate.way() == Way.SHUT_DOWN);
     list("restart on another node", Fate::restarts);
     list("shut down until it is back", fate -> fate.way() == Way.SHUT_DOWN);
@@ -107,7 +110,10 @@ final class MaintenancePlan {
     guests.fates().stream()
         .filter(fate -> fate.way() == Way.REFUSES || fate.way() == Way.UNDECIDED)
         .forEach(fate -> obstacle(cannotReturn(fate)));
-    list("keep running while they return", fate -> fate.moves() && !fate.restarts());
+    list(
+        "keep running while they return",
+        fate -> fate.moves() && !fate.restarts() && !fate.isStopped());
+    list("return and stay stopped", fate -> fate.moves() && fate.isStopped());
     interruptions(Fate::restarts);
     list("restart when they return", Fate::restarts);
     list("start again", fate -> fate.way() == Way.SHUT_DOWN);

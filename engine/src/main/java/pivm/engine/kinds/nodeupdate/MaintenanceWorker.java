@@ -88,7 +88,11 @@ final class MaintenanceWorker implements OperationWorker {
             new NodeDrain.Terms(
                 empty.shutDown()::contains,
                 // A guest that was started after the plan was made is not moved without approval.
-                vmid -> empty.targets().containsKey(vmid.toString()),
+                guest ->
+                    empty.targets().containsKey(Integer.toString(guest.vmid()))
+                        && (guest.vm()
+                            || !guest.active()
+                            || empty.restarts().contains(guest.vmid())),
                 empty.targets(),
                 empty.stay(),
                 empty.ha(),

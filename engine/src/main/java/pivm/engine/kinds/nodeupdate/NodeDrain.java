@@ -45,7 +45,7 @@ final class NodeDrain {
    */
   record Terms(
       Predicate<Integer> shutDown,
-      Predicate<Integer> moves,
+      Predicate<Guest> moves,
       Map<String, String> targets,
       List<Integer> stay,
       boolean ha,
@@ -103,7 +103,7 @@ final class NodeDrain {
       if (off && guest.ha()) {
         early.add(vmid);
       }
-      if (off ? guest.ha() : !guest.vm() && terms.moves().test(vmid)) {
+      if (off ? guest.ha() : !guest.vm() && terms.moves().test(guest)) {
         needsInterrupted.addAll(order.neededBy(vmid));
       }
     }
@@ -137,10 +137,9 @@ final class NodeDrain {
   /** Large guests move first, but a container only moves after the containers it depends on. */
   private List<String> migrate(Terms terms) throws InterruptedException {
     List<Guest> guests =
-        node.running().stream()
-            .filter(
-                guest -> terms.moves().test(guest.vmid()) && !terms.shutDown().test(guest.vmid()))
-            .filter(guest -> !(terms.ha() && guest.ha()))
+        node.present().stream()
+            .filter(guest -> terms.moves().test(guest) && !terms.shutDown().test(guest.vmid()))
+            .filter(guest -> !(terms.ha() && guest.ha() && guest.active()))
             .sorted(Comparator.comparingLong(guest -> -guest.memory()))
             .toList();
     if (guests.isEmpty()) {
@@ -155,11 +154,19 @@ final class NodeDrain {
             settings.declared(),
             context);
     GuestGroups groups = settings.groups(context);
+    List<Integer> stopped =
+        guests.stream().filter(guest -> !guest.active()).map(Guest::vmid).toList();
     var route =
         new MigrationQueue.Route() {
           @Override
           public FreeMemory.@Nullable Found find(Guest guest, boolean last) {
-            return guest.node().equals(node.name())
+            boolean started =
+                stopped.contains(guest.vmid())
+                    && !guest.vm()
+                    && guest.node().equals(node.name())
+                    && node.runs(guest);
+            // Moving a container that has just been started would restart it without approval.
+            return guest.node().equals(node.name()) && !started
                 ? room.away(guest.vmid(), assigned.get(guest.vmid()), last, groups, context)
                 : null;
           }

@@ -94,8 +94,13 @@ public record NodeMaintenance(
     return all;
   }
 
-  /** Plans how to take a node out of service, or how to continue an earlier attempt to do so. */
-  public MaintenanceForecast emptying(Terms terms, String reason) throws InterruptedException {
+  /**
+   * Plans how to take a node out of service, or how to continue an earlier attempt to do so.
+   *
+   * @param stopped true to move its stopped guests too
+   */
+  public MaintenanceForecast emptying(Terms terms, String reason, boolean stopped)
+      throws InterruptedException {
     String node = terms.node();
     Json.Obj known = new MaintenancePools(proxmox).all().get(node);
     OutOfService out = known == null ? null : OutOfService.of(node, known);
@@ -106,8 +111,8 @@ public record NodeMaintenance(
             guest ->
                 guest.node().equals(node)
                     && !guest.template()
-                    && (out != null || guest.power() != PowerState.STOPPED),
-            out != null);
+                    && (out != null || stopped || guest.power() != PowerState.STOPPED),
+            out != null || stopped);
     if (!inventory.online(node)) {
       var nobody = new Evacuation(node, List.of());
       var plan = new MaintenancePlan(inventory, nobody);
@@ -122,20 +127,23 @@ public record NodeMaintenance(
           DrainEstimate.NONE,
           List.of(),
           List.of(),
+          List.of(),
           plan.withoutStep());
     }
     boolean usesHa = inventory.guests().values().stream().anyMatch(ObservedGuest::byHa);
     boolean ha = usesHa && shell.reaches(node);
-    Evacuation guests =
+    var planner =
         new EvacuationPlanner(
-                inventory,
-                policy,
-                terms.declared(),
-                choices(terms.chosen(), known),
-                ha,
-                bound(terms, inventory))
-            .plan(node);
+            inventory,
+            policy,
+            terms.declared(),
+            choices(terms.chosen(), known),
+            ha,
+            bound(terms, inventory));
+    var unmoved = new ArrayList<String>();
+    Evacuation guests = stopped ? planner.planWithStopped(node, unmoved::add) : planner.plan(node);
     var plan = new MaintenancePlan(inventory, guests);
+    unmoved.forEach(plan::note);
     checkNamed(terms, plan, inventory, out);
     plan.held(terms.held());
     StoppedGuests.missed(guests, inventory, terms.declared().order()).forEach(plan::note);
@@ -161,6 +169,7 @@ public record NodeMaintenance(
             proxmox, guests, terms.declared().groupsIn(inventory), "shutdown", parallel),
         risks(guests, inventory, terms.now()),
         plan.remarks(),
+        new LoadAfterMoves(guests, inventory).sentences(terms.declared().groupsIn(inventory)),
         made);
   }
 
@@ -320,6 +329,7 @@ public record NodeMaintenance(
         DrainEstimate.of(proxmox, guests, terms.declared().groupsIn(inventory), "start", parallel),
         List.of(),
         plan.remarks(),
+        List.of(),
         made);
   }
 

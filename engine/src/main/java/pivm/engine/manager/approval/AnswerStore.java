@@ -28,6 +28,7 @@ public final class AnswerStore {
   private static final String STANDING = "standing";
 
   private static final String DOCUMENT = "consents";
+  private static final String RESERVED = "reserved-consents";
 
   /**
    * If there are more declines than this, the oldest are deleted; most of those are about old
@@ -208,6 +209,34 @@ public final class AnswerStore {
   private static boolean isApproved(Entry entry, Collection<Question> questions) {
     return entry.kind().equals(APPROVAL)
         && questions.stream().anyMatch(question -> isAbout(entry, question));
+  }
+
+  /** Reserves the approvals of questions for one plan, so that no other run can use them. */
+  public void reserve(String plan, Collection<Question> questions) {
+    List<Json.Obj> forms =
+        read().stream().filter(one -> isApproved(one, questions)).map(Entry::form).toList();
+    store.change(RESERVED, all -> all.asObject().with(plan, Json.array(forms)));
+    forget(questions);
+  }
+
+  /** Returns the approvals that are reserved for a plan. They count once they are stored again. */
+  public List<Answer> reserved(String plan) {
+    return store.read(RESERVED).asObject().get(plan).objects().stream()
+        .map(form -> CODEC.read(Answer.class, form))
+        .toList();
+  }
+
+  /** Deletes the reserved approvals of all plans except the given ones. */
+  public void keepReserved(Collection<String> plans) {
+    store.change(
+        RESERVED,
+        all -> {
+          Json.Builder kept = Json.object();
+          plans.stream()
+              .filter(all.asObject()::has)
+              .forEach(plan -> kept.put(plan, all.asObject().get(plan)));
+          return kept.build();
+        });
   }
 
   public SortedMap<Integer, Hold> holds() {

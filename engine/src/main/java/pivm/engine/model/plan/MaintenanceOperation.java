@@ -87,7 +87,7 @@ public sealed interface MaintenanceOperation extends Work {
   }
 
   /**
-   * Marks the node as out of service, and moves or shuts down its running guests.
+   * Marks the node as out of service, and moves or shuts down its guests.
    *
    * @param targets by VMID, the node to which each guest is to be moved
    * @param shutDown guests that are shut down until the node is back

@@ -327,6 +327,7 @@ public final class SettingKeys {
                   UnitKeys.LXC_UP,
                   UnitKeys.VM_UP,
                   UnitKeys.REHEARSE,
+                  UnitKeys.SCHEDULED,
                   SCHEDULE,
                   DRIFT_SCHEDULE,
                   MANIFEST,

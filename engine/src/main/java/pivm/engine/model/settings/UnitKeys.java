@@ -32,5 +32,13 @@ public final class UnitKeys {
           "pivm-rehearse",
           "units that rehearse backups");
 
+  public static final SettingKey SCHEDULED =
+      new SettingKey(
+          "setup",
+          "SVC_SCHEDULED",
+          new SettingType.Unit(),
+          "pivm-scheduled",
+          "units that start scheduled plans");
+
   private UnitKeys() {}
 }

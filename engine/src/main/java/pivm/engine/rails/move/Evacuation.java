@@ -10,7 +10,7 @@ import pivm.engine.model.inventory.PowerState;
 import pivm.proxmox.GuestType;
 
 /**
- * Describes what happens to each running guest when a node is emptied.
+ * Describes what happens to each guest when a node is emptied.
  *
  * @param fates by VMID
  */
@@ -44,14 +44,17 @@ public record Evacuation(String node, List<Fate> fates) {
       return way == Way.MOVES || way == Way.BY_HA;
     }
 
+    /** True if the guest is stopped, and not just in the middle of a restart. */
+    public boolean isStopped() {
+      return guest.power() == PowerState.STOPPED && guest.lock() == null;
+    }
+
     /**
      * True if the guest is a container that is being moved, and is either running or in the middle
      * of a restart.
      */
     public boolean restarts() {
-      return moves()
-          && guest.type() == GuestType.LXC
-          && (guest.power() != PowerState.STOPPED || guest.lock() != null);
+      return moves() && guest.type() == GuestType.LXC && !isStopped();
     }
   }
 

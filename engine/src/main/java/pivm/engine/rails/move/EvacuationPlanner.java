@@ -4,7 +4,9 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
@@ -46,14 +48,57 @@ public record EvacuationPlanner(
         .toList();
   }
 
+  /** Decides about the running guests. */
   public Evacuation plan(String node) {
-    var targets =
-        new MoveTargets(inventory, policy, declared.groupsIn(inventory), haMaintenance, Map.of());
+    return new Evacuation(node, List.copyOf(running(node, targets()).values()));
+  }
+
+  /**
+   * Decides about the running guests, and then moves the stopped ones that can move.
+   *
+   * @param unmoved receives a sentence for each stopped guest that stays
+   */
+  public Evacuation planWithStopped(String node, Consumer<String> unmoved) {
+    MoveTargets targets = targets();
+    SortedMap<Integer, Fate> fates = running(node, targets);
+    for (ObservedGuest guest : inventory.guests().values()) {
+      if (!guest.node().equals(node) || fates.containsKey(guest.vmid())) {
+        continue;
+      }
+      String hindrance = stoppedHindrance(guest);
+      switch (hindrance == null ? targets.choose(guest, null) : new NodePlacement.None(hindrance)) {
+        case NodePlacement.Chosen(String target, _) -> {
+          targets.take(guest, target);
+          fates.put(guest.vmid(), Evacuation.move(guest, Way.MOVES, target, inventory));
+        }
+        case NodePlacement.None(String reason) ->
+            unmoved.accept(guest.subject() + " stays on " + node + ": " + reason);
+      }
+    }
+    return new Evacuation(node, List.copyOf(fates.values()));
+  }
+
+  private @Nullable String stoppedHindrance(ObservedGuest guest) {
+    if (guest.template()) {
+      return "it is a template";
+    }
+    if (chosen.has(guest.vmid())) {
+      return "you chose not to move it";
+    }
+    return guest.lock() != null ? "it is locked (" + guest.lock() + ")" : hindrance(guest);
+  }
+
+  private MoveTargets targets() {
+    return new MoveTargets(
+        inventory, policy, declared.groupsIn(inventory), haMaintenance, Map.of());
+  }
+
+  private SortedMap<Integer, Fate> running(String node, MoveTargets targets) {
     var fates = new TreeMap<Integer, Fate>();
     for (ObservedGuest guest : active(node, inventory).stream().sorted(ORDER).toList()) {
       fates.put(guest.vmid(), fate(guest, targets));
     }
-    return new Evacuation(node, List.copyOf(fates.values()));
+    return fates;
   }
 
   private Fate fate(ObservedGuest guest, MoveTargets targets) {
@@ -78,7 +123,9 @@ public record EvacuationPlanner(
     if (guest.config() == null) {
       return "its configuration could not be read";
     }
-    if (guest.type() == GuestType.LXC && bound.containsKey(guest.vmid())) {
+    if (guest.type() == GuestType.LXC
+        && guest.power() != PowerState.STOPPED
+        && bound.containsKey(guest.vmid())) {
       return "moving restarts it, and " + bound.get(guest.vmid());
     }
     List<String> found = GuestMovability.of(guest, inventory).hindrances();

@@ -12,6 +12,7 @@ import pivm.engine.model.inventory.HaRule;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.Node;
 import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.inventory.PowerState;
 import pivm.engine.model.inventory.Storage;
 import pivm.engine.model.plan.OperationCalls;
 import pivm.engine.model.settings.RailPolicy;
@@ -53,7 +54,7 @@ public final class MoveTargets {
   }
 
   /** The size of the disks that a migration copies, in bytes by storage. */
-  static SortedMap<String, Long> copied(ObservedGuest guest, Inventory inventory) {
+  public static SortedMap<String, Long> copied(ObservedGuest guest, Inventory inventory) {
     var copied = new TreeMap<String, Long>();
     for (GuestDisk disk : GuestDisk.of(guest)) {
       String id = disk.storage();
@@ -104,16 +105,24 @@ public final class MoveTargets {
 
   private NodePlacement.Choice among(ObservedGuest guest, SortedMap<String, Node> nodes) {
     return NodePlacement.choose(
-        GuestMovability.need(guest),
+        need(guest),
         inventory.withNodes(nodes),
         policy,
         new NodePlacement.Planned(memory, siblings(guest)));
   }
 
+  /** A stopped guest needs no memory. */
+  private static NodePlacement.Need need(ObservedGuest guest) {
+    NodePlacement.Need need = GuestMovability.need(guest);
+    return guest.power() == PowerState.STOPPED
+        ? new NodePlacement.Need(0, need.storages(), need.bridges(), need.volumes())
+        : need;
+  }
+
   /** Records a guest's resource usage on its new node. */
   public void take(ObservedGuest guest, String target) {
     taken.put(guest.vmid(), target);
-    memory.merge(target, GuestMovability.need(guest).memory(), Long::sum);
+    memory.merge(target, need(guest).memory(), Long::sum);
     copied(guest, inventory)
         .forEach((storage, size) -> space.merge(List.of(target, storage), size, Long::sum));
   }
@@ -143,7 +152,9 @@ public final class MoveTargets {
     }
     GuestConfig config = guest.config();
     if (config != null) {
-      var found = MigrationObstacles.hindrances(guest, config, true, target, inventory);
+      var found =
+          MigrationObstacles.hindrances(
+              guest, config, guest.power() != PowerState.STOPPED, target, inventory);
       if (!found.isEmpty()) {
         return "can't take it: " + found.getFirst().why();
       }

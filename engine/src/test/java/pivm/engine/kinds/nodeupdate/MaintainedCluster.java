@@ -189,7 +189,11 @@ final class MaintainedCluster {
   }
 
   MaintenanceForecast emptying(String node, StayingGuests chosen) throws InterruptedException {
-    return maintenance().emptying(terms(node, chosen), "new memory");
+    return maintenance().emptying(terms(node, chosen), "new memory", false);
+  }
+
+  MaintenanceForecast emptyingWithStopped(String node) throws InterruptedException {
+    return maintenance().emptying(terms(node, StayingGuests.NONE), "new memory", true);
   }
 
   MaintenanceForecast returning(String node, StayingGuests chosen) {

@@ -294,4 +294,56 @@ class NodeMaintenanceTest extends MaintenanceScene {
     world.window = new WindowState(Duration.ofHours(1), null);
     assertThat(world.emptying(NODE, off(204)).plan().obstacles()).isEmpty();
   }
+
+  @Test
+  void stoppedGuestsMoveWithoutMemoryAndComeBack() throws InterruptedException {
+    var world =
+        new MaintainedCluster(
+            three()
+                .guest(Kind.QEMU, 201, NODE, vm(201, "huge", 65536), false)
+                .guest(Kind.LXC, 202, NODE, container(202, "proxy", 512), false)
+                .guest(Kind.QEMU, 203, NODE, vm(203, "router", 1024) + DEVICE, false),
+            state);
+    SortedMap<Integer, String> before = world.guests();
+
+    MaintenanceForecast forecast = world.emptyingWithStopped(NODE);
+    assertThat(forecast.remarks())
+        .anyMatch(one -> one.startsWith("vm 203 router stays on pve-2: "));
+    done(world.run(forecast.plan()));
+
+    assertThat(world.guests().values())
+        .allMatch(one -> one.endsWith(" stopped"))
+        .filteredOn(one -> one.startsWith(NODE))
+        .hasSize(1);
+    assertThat(world.emptyingWithStopped(NODE).plan().isEmpty()).isTrue();
+    done(world.bringBack(NODE));
+    assertThat(world.guests()).isEqualTo(before);
+  }
+
+  @Test
+  void aContainerThatWasStartedAfterThePlanIsNotRestarted() throws InterruptedException {
+    var world =
+        new MaintainedCluster(
+            three().guest(Kind.LXC, 202, NODE, container(202, "proxy", 512), false), state);
+    Plan plan = world.emptyingWithStopped(NODE).plan();
+    world.change(202, guest -> guest.started(MaintainedCluster.START.toEpochMilli(), 4202));
+
+    assertThat(world.run(plan).message()).contains("still running on pve-2: lxc 202");
+    assertThat(world.guests()).containsEntry(202, "pve-2 running");
+  }
+
+  @Test
+  void theForecastShowsMemoryAndWarnsAboutAGroupOnOneNode() throws InterruptedException {
+    var world =
+        new MaintainedCluster(
+            MaintainedCluster.nodes(16, "pve-1", NODE)
+                .guest(Kind.QEMU, 201, "pve-1", vm(201, "web-1", 4096), true)
+                .guest(Kind.QEMU, 202, NODE, vm(202, "web-2", 4096), true),
+            state);
+
+    assertThat(world.emptying(NODE, NONE).afterwards())
+        .containsExactly(
+            "Memory allocated: pve-1 25 → 50 %",
+            "Warning: guests of one group will share pve-1, and fail together if it does: vm 201 web-1, vm 202 web-2");
+  }
 }

@@ -48,7 +48,11 @@ public final class Figures {
 
   private static long disk(Guest guest) {
     boolean known = guest.kind() == Kind.LXC && guest.isRunning();
-    return !known ? 0 : guest.isFull() ? guest.bootDiskSize() : guest.bootDiskSize() / 5;
+    return !known
+        ? 0
+        : guest.isFull()
+            ? guest.bootDiskSize()
+            : Math.max(guest.bootDiskSize() / 5, guest.filled());
   }
 
   /** Current memory usage of a node, in bytes. */

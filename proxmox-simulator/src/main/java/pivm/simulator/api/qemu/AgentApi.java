@@ -113,7 +113,8 @@ final class AgentApi {
   private static List<Doc> fileSystems(Guest guest) {
     long total = (guest.bootDiskSize() - guest.unusedDisk()) * 95 / 100;
     var root = new Doc().put("name", "sda1").put("mountpoint", "/").put("type", "ext4");
-    root.put("total-bytes", total).put("used-bytes", guest.isFull() ? total : total / 4);
+    root.put("total-bytes", total)
+        .put("used-bytes", guest.isFull() ? total : Math.max(total / 4, guest.filled() * 95 / 100));
     var image =
         new Doc().put("name", "loop0").put("mountpoint", "/snap/core").put("disk", List.of());
     image.put("type", "squashfs").put("total-bytes", 67_108_864).put("used-bytes", 67_108_864);

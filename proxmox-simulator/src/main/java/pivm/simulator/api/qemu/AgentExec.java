@@ -31,8 +31,7 @@ final class AgentExec {
 
   private static Supplier<@Nullable Doc> process(Cluster cluster, Guest guest, String input) {
     if (guest.unusedDisk() > 0 && input.contains("growpart /dev/sda 1 && resize2fs /dev/sda1")) {
-      guest.unusedDisk(0);
-      guest.full(false);
+      guest.growFileSystem();
     }
     if (input.chars().anyMatch(one -> one > 255)) {
       throw ApiError.die(

@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param node null to use the guest's own node, or a node that can read the backup
  * @param live true to start a VM while its data is being restored; otherwise null, so that the
  *     field isn't stored
+ * @param start true to start the replaced guest again if it was running; otherwise null
  */
 public record RestoreOptions(
     @Nullable String backup,
@@ -20,7 +21,8 @@ public record RestoreOptions(
     @Nullable Instant until,
     @Nullable String as,
     @Nullable String node,
-    @Nullable Boolean live) {
+    @Nullable Boolean live,
+    @Nullable Boolean start) {
 
   /** The options that replace the guest with its latest backup. */
   public static final RestoreOptions LATEST = of(null, null);
@@ -36,6 +38,10 @@ public record RestoreOptions(
    */
   public RestoreOptions {
     live = Boolean.TRUE.equals(live) ? Boolean.TRUE : null;
+    start = Boolean.TRUE.equals(start) ? Boolean.TRUE : null;
+    if (start != null && as != null) {
+      throw new IllegalArgumentException("a copy is never started automatically");
+    }
     if (backup != null && until != null) {
       throw new IllegalArgumentException("choose the backup by volume or by date, not both");
     }
@@ -44,6 +50,16 @@ public record RestoreOptions(
       throw new IllegalArgumentException(
           as + " is neither a VMID (100 or more) nor a name of letters, digits, dots and dashes");
     }
+  }
+
+  public RestoreOptions(
+      @Nullable String backup,
+      @Nullable String storage,
+      @Nullable Instant until,
+      @Nullable String as,
+      @Nullable String node,
+      @Nullable Boolean live) {
+    this(backup, storage, until, as, node, live, null);
   }
 
   public static RestoreOptions of(@Nullable String backup, @Nullable String storage) {

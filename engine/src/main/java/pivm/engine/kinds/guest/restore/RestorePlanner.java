@@ -37,8 +37,8 @@ import pivm.proxmox.config.GuestConfig;
 /**
  * Plans the restore of a guest from a backup, at a user's request. An existing guest is backed up
  * first, and then destroyed. If it uses HA or replication, it is overwritten instead of being
- * destroyed. Unless the restore is live, the guest is left stopped, and the node's free memory is
- * only checked when the guest is started.
+ * destroyed. Unless the restore is live or a start is requested, the guest is left stopped, and the
+ * node's free memory is only checked when the guest is started.
  */
 public record RestorePlanner(int vmid, RestoreOptions choices) {
 
@@ -124,6 +124,13 @@ public record RestorePlanner(int vmid, RestoreOptions choices) {
         ChangeEffect.NONE,
         memory,
         Set.of());
+    String power = choices.isLive() ? RUNS_AT_ONCE : "it is left stopped";
+    if (choices.start() != null && !choices.isLive() && old != null && old.running()) {
+      GuestConfig restored = saved.in(backedUp, kind, found.node());
+      long needed = restored == null ? old.maxMemory() : new GuestCopy(restored, null).memory();
+      chain.add("start", new Operation.Start(kind, vmid), ChangeEffect.NONE, needed, Set.of());
+      power = "it is started again";
+    }
     fields.add(new FieldChange("backup", null, backedUp, ChangeEffect.NONE, ""));
     List<String> notes = new ArrayList<>(List.of("from " + backedUp, disks.note()));
     if (overwrite) {
@@ -131,9 +138,7 @@ public record RestorePlanner(int vmid, RestoreOptions choices) {
     } else if (old != null && !keepJobs) {
       notes.addAll(purged(old, inventory));
     }
-    notes.add(
-        (choices.isLive() ? RUNS_AT_ONCE : "it is left stopped")
-            + "; the next plan compares it with its manifest");
+    notes.add(power + "; the next plan compares it with its manifest");
     var change =
         new Change(
             ObjectKind.GUESTS,

@@ -2,7 +2,11 @@ package pivm.engine.model.manifest.edit;
 
 import java.math.BigDecimal;
 import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.TreeSet;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.manifest.DeclaredField;
 import pivm.engine.model.manifest.DesiredGuest;
@@ -18,16 +22,20 @@ import pivm.proxmox.schema.ValueKind;
 
 /**
  * An amount to add to a guest's declared value: {@code memory=+256}, {@code cores=-1}, {@code
- * storage=+10G}.
+ * storage=+10G}. Tags are added and removed in the same way: {@code options.tags=+prod}.
  *
  * @param path {@code [memory]} or {@code [options, scsi1]}
  * @param amount with its sign
  */
 record RelativeAmount(List<String> path, String amount) {
+  private static final List<String> TAGS = List.of("options", "tags");
   private static final Pattern SIGNED = Pattern.compile("[+-]\\s*[.\\d].*");
 
   /** Parses a relative amount; returns null for an absolute value. */
   static @Nullable RelativeAmount of(List<String> path, String value) {
+    if (path.equals(TAGS)) {
+      return value.matches("[+-]\\w[\\w+.;,-]*") ? new RelativeAmount(path, value) : null;
+    }
     boolean counts = false;
     for (GuestType type : GuestType.values()) {
       counts |= counts(type, DeclaredField.key(type, path));
@@ -56,6 +64,9 @@ record RelativeAmount(List<String> path, String amount) {
 
   Json sum(@Nullable DesiredGuest guest, int vmid) {
     String said = guest == null ? null : DeclaredField.says(guest, path);
+    if (guest != null && path.equals(TAGS)) {
+      return Json.of(tags(vmid, Objects.requireNonNullElse(said, "")));
+    }
     if (guest == null || said == null || said.isEmpty()) {
       throw refused(vmid, "declares none");
     }
@@ -80,6 +91,26 @@ record RelativeAmount(List<String> path, String amount) {
       throw refused(vmid, "has only " + said);
     }
     return new Json.Num(sum.toPlainString());
+  }
+
+  private String tags(int vmid, String declared) {
+    var tags = new TreeSet<>(split(declared));
+    if (amount.startsWith("+")) {
+      tags.addAll(split(amount.substring(1)));
+    } else if (tags.removeAll(split(amount.substring(1))) && tags.isEmpty()) {
+      throw new IllegalArgumentException(
+          this
+              + ": guest "
+              + vmid
+              + " has no other tag; remove the field, and then the tag in Proxmox");
+    }
+    return String.join(";", tags);
+  }
+
+  private static List<String> split(String tags) {
+    return Stream.of(tags.toLowerCase(Locale.ROOT).split("[;, ]+"))
+        .filter(tag -> !tag.isEmpty())
+        .toList();
   }
 
   private String larger(int vmid, DiskSetting disk) {

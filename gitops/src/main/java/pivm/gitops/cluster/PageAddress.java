@@ -1,4 +1,4 @@
-package pivm.server.manager;
+package pivm.gitops.cluster;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -6,7 +6,6 @@ import java.nio.file.Path;
 import pivm.engine.store.OwnerOnly;
 import pivm.engine.workspace.StateFolder;
 import pivm.engine.workspace.Workspace;
-import pivm.gitops.cluster.ManagedClusters;
 
 /** Records the URL of the web page on this machine, so that other programs can link to the page. */
 public final class PageAddress {

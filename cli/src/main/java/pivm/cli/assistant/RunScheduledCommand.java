@@ -1,0 +1,45 @@
+package pivm.cli.assistant;
+
+import java.util.List;
+import pivm.cli.terminal.Command;
+import pivm.cli.terminal.CommandCall;
+import pivm.cli.terminal.CommandOptions;
+import pivm.engine.ExitCode;
+import pivm.engine.manager.ClusterManager;
+import pivm.engine.manager.PlanRecord;
+import pivm.gitops.plan.PlanTopic;
+import pivm.gitops.plan.ScheduledPlans;
+import pivm.proxmox.TimeSource;
+
+/** {@code pivm assistant run-scheduled}: runs the approved plans whose start time has come. */
+public final class RunScheduledCommand implements Command {
+  @Override
+  public void declare(CommandOptions options) {
+    options.connection();
+  }
+
+  @Override
+  public ExitCode run(CommandCall call) throws InterruptedException {
+    try (ClusterManager manager = call.manager()) {
+      var plans = new ScheduledPlans(manager.around().store());
+      TimeSource time = TimeSource.system();
+      List<PlanRecord> due = plans.due(time.now());
+      if (due.isEmpty()) {
+        call.say("No approved plan is due.");
+        plans.lines(call.workspace()).forEach(call::say);
+      }
+      ExitCode exit = ExitCode.DONE;
+      for (PlanRecord plan : due) {
+        call.say("Starting plan " + plan.id() + ": " + PlanTopic.words(plan));
+        PlanRecord ended = plans.run(manager, plan, CommandCall.version(), time);
+        if (ended.state() == PlanRecord.State.OPEN || ended.state() == PlanRecord.State.RUNNING) {
+          call.say("Another run is in progress. Run this command again later.");
+          break;
+        }
+        call.output().text(ScheduledPlans.notice(ended).text());
+        exit = ended.state() == PlanRecord.State.DONE ? exit : ExitCode.FAILED;
+      }
+      return exit;
+    }
+  }
+}

@@ -1,0 +1,67 @@
+package pivm.cli.install;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.util.Collection;
+import java.util.List;
+import pivm.cli.terminal.Actors;
+import pivm.cli.terminal.CommandCall;
+import pivm.engine.install.InstallLayout;
+import pivm.engine.install.InstalledTimers;
+import pivm.engine.install.PartInstaller;
+import pivm.engine.install.ScheduledJob;
+import pivm.engine.install.TimerPart;
+
+/** Enables individual timers of an installation, with the schedules in its manifests. */
+public final class TimerSwitch {
+  /** Systemd keeps the time of each timer's last run here. */
+  private static final String STAMPS = "/var/lib/systemd/timers/stamp-";
+
+  /**
+   * Writes the timers' units and enables them. None of them runs before its next scheduled time.
+   *
+   * @param timers such as {@code pivm-hosts.timer}
+   * @throws IOException if a unit can't be written or started
+   */
+  public static void enable(CommandCall call, Collection<String> timers) throws IOException {
+    Actors.needPerson(call, "enable timers");
+    Machine found = Machine.unchecked(call);
+    var layout =
+        new InstallLayout(
+            found.layout().root(),
+            new InstalledTimers(call.workspace()).folder(),
+            found.layout().state(),
+            found.layout().log());
+    // The timers run these files as root.
+    call.workspace().trusted(layout.at(layout.install()));
+    var machine = new Machine(layout, found.made(), found.systemd(), found.node());
+    List<ScheduledJob> jobs =
+        Jobs.of(call, layout).stream().filter(job -> timers.contains(job.timer())).toList();
+    var parts = new SetupParts(call, machine, jobs);
+    var installer = new PartInstaller(machine.made());
+    List<PartInstaller.Intent> units = installer.plan(parts.units());
+    for (PartInstaller.Intent unit : units) {
+      if (unit.action() == PartInstaller.Action.LEAVE) {
+        throw new IOException(unit.part().name() + " can't be updated: " + unit.words());
+      }
+    }
+    for (String timer : timers) {
+      // Otherwise systemd would immediately catch up on a run that the new schedule seems to have
+      // missed.
+      machine.systemd().stop(timer);
+      Files.deleteIfExists(layout.at(STAMPS + timer));
+    }
+    installer.carryOut(units, _ -> {});
+    installer.carryOut(installer.plan(parts.changingTimers()), _ -> {});
+    machine.systemd().reload();
+    for (TimerPart timer : parts.changingTimers()) {
+      // Set-up never enables a timer again that somebody has disabled.
+      if (!timer.isOn()) {
+        timer.make();
+      }
+      machine.systemd().start(timer.name());
+    }
+  }
+
+  private TimerSwitch() {}
+}

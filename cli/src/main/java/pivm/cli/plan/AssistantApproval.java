@@ -1,0 +1,159 @@
+package pivm.cli.plan;
+
+import java.io.IOException;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import pivm.cli.install.TimerSwitch;
+import pivm.cli.terminal.CommandCall;
+import pivm.cli.terminal.Prompt;
+import pivm.engine.ExitCode;
+import pivm.engine.PivmException;
+import pivm.engine.manager.ClusterManager;
+import pivm.engine.manager.PlanRecord;
+import pivm.engine.manager.PlanRecord.State;
+import pivm.engine.manager.PlanRecords;
+import pivm.engine.manager.Proposal;
+import pivm.engine.rails.Answer;
+import pivm.engine.report.PrintableText;
+import pivm.engine.workspace.Workspace;
+import pivm.gitops.plan.ApprovalNeed;
+import pivm.gitops.plan.ApprovedRun;
+import pivm.gitops.plan.LaterStart;
+import pivm.gitops.plan.PlanDraft;
+import pivm.gitops.plan.PlanNotes;
+import pivm.gitops.plan.PlanTopic;
+import pivm.gitops.plan.ScheduledPlans;
+import pivm.proxmox.TimeSource;
+
+/** Approves an assistant's plan at the terminal, and offers to enable the timers that it needs. */
+final class AssistantApproval {
+  /**
+   * Approves an assistant's plan, including its manifest changes and their effects.
+   *
+   * @return null if no assistant has a plan with this id
+   */
+  static @Nullable ExitCode approve(CommandCall call, String id) throws InterruptedException {
+    try (ClusterManager manager = call.manager()) {
+      var records = new PlanRecords(manager.around().store());
+      PlanRecord kept = records.find(id);
+      return kept == null ? null : approve(call, records, kept);
+    }
+  }
+
+  private static ExitCode approve(CommandCall call, PlanRecords records, PlanRecord kept)
+      throws InterruptedException {
+    if (kept.state() != State.OPEN) {
+      throw new PivmException(
+          ExitCode.FAILED,
+          "Plan " + kept.id() + " can no longer be approved: it has been applied or has changed.");
+    }
+    Workspace site = call.workspace().at(kept.directory(), kept.options());
+    var prompt = new Prompt(call);
+    if (ScheduledPlans.includes(kept)) {
+      return schedule(call, prompt, site, kept);
+    }
+    List<String> timers;
+    try (PlanDraft draft = PlanDraft.toApprove(site, kept, CommandCall.version())) {
+      if (!draft.isStill(kept)) {
+        String why = draft.whyChanged(kept);
+        records.expire(kept.id(), why);
+        throw new PivmException(
+            ExitCode.FAILED,
+            "Plan "
+                + kept.id()
+                + " has changed. "
+                + why
+                + " Nothing was approved; ask the assistant to plan again.");
+      }
+      String by = PrintableText.line(kept.by().replace(':', ' '));
+      call.output().line("Planned by " + by + ": " + PlanTopic.words(kept));
+      Proposal proposal = draft.proposal();
+      if (proposal != null && !proposal.planned().plan().isEmpty()) {
+        PlanPrinter.ofAssistant(call, proposal.planned());
+        proposal.settled().forEach(one -> call.output().line(PrintableText.line(one) + "."));
+      }
+      draft.lines().forEach(line -> call.output().line("  " + PrintableText.line(line)));
+      // These lines contain commands that the user may copy, so they must not be wrapped.
+      PlanNotes.of(draft).forEach(note -> call.output().text(note + "\n"));
+      List<String> lasting = ApprovalNeed.consents(kept.resolved());
+      lasting.forEach(one -> call.output().line("Permanent settings: " + PrintableText.line(one)));
+      List<Answer> answers =
+          prompt.approve(proposal == null ? null : proposal.planned(), !lasting.isEmpty());
+      if (answers == null) {
+        boolean declined = prompt.declined() && records.decline(kept.id(), call.caller().actor());
+        call.sayWhyNot(
+            declined ? "Declined; the assistant will be notified." : "Nothing was approved.");
+        return ExitCode.UNCONFIRMED;
+      }
+      draft.approve(records, kept, call.caller().actor(), answers);
+      timers = draft.schedules().toEnable(draft);
+    }
+    if (LaterStart.of(kept.resolved()) != null) {
+      return schedule(call, prompt, site, kept);
+    }
+    if (!timers.isEmpty()
+        && prompt.yes(
+            "Apply it now, and enable "
+                + String.join(", ", timers)
+                + "? Updates then run unattended on this schedule.")) {
+      return applyAndEnable(call, records, kept.id(), timers);
+    }
+    call.output().line("Approved. " + PlanNotes.onceApproved(site, kept));
+    return ExitCode.DONE;
+  }
+
+  private static ExitCode schedule(
+      CommandCall call, Prompt prompt, Workspace site, PlanRecord kept) {
+    String timer = ScheduledPlans.timerToEnable(site);
+    if (timer != null
+        && prompt.yes(
+            "Enable "
+                + timer
+                + "? It only starts plans that a person has approved for a set time.")) {
+      enable(call, List.of(timer));
+    }
+    call.output().line("Approved. " + PlanNotes.onceApproved(site, kept));
+    call.output().line("To cancel: " + site.command("approve --withdraw " + kept.id()));
+    return ExitCode.DONE;
+  }
+
+  /** The manifests are changed first, so that no timer runs with settings that nobody approved. */
+  private static ExitCode applyAndEnable(
+      CommandCall call, PlanRecords records, String id, List<String> timers)
+      throws InterruptedException {
+    PlanRecord plan = records.find(id);
+    if (plan != null && plan.state() == State.OPEN && plan.approved()) {
+      new ApprovedRun(records, CommandCall.version(), TimeSource.system())
+          .run(call.workspace(), plan);
+    }
+    // The assistant may have started the plan while the question was open.
+    plan = records.find(id);
+    if (plan == null || plan.state() != State.DONE) {
+      throw new PivmException(
+          ExitCode.FAILED,
+          ("No timer was enabled, because the plan isn't applied. "
+                  + (plan == null ? "" : plan.told()))
+              .strip());
+    }
+    enable(call, timers);
+    call.output().line("Approved and applied. Enabled: " + String.join(", ", timers) + ".");
+    return ExitCode.DONE;
+  }
+
+  private static void enable(CommandCall call, List<String> timers) {
+    try {
+      TimerSwitch.enable(call, timers);
+    } catch (IOException failed) {
+      throw new PivmException(
+          ExitCode.FAILED,
+          List.of(
+              "The plan is approved, but a timer could not be enabled: "
+                  + failed.getMessage()
+                  + ".",
+              "As root: pivm setup && systemctl enable --now " + String.join(" ", timers)),
+          failed);
+    }
+  }
+
+  private AssistantApproval() {}
+}

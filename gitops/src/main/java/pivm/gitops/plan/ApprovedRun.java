@@ -1,0 +1,62 @@
+package pivm.gitops.plan;
+
+import org.jspecify.annotations.Nullable;
+import pivm.engine.ExitCode;
+import pivm.engine.PivmException;
+import pivm.engine.manager.PlanRecord;
+import pivm.engine.manager.PlanRecords;
+import pivm.engine.report.PrintableText;
+import pivm.engine.workspace.Workspace;
+import pivm.proxmox.TimeSource;
+
+/**
+ * Applies an approved plan when its assistant isn't there to do so. The plan still runs as the
+ * assistant's, so the same safety rails, limits and emergency stop apply.
+ */
+public record ApprovedRun(PlanRecords records, String version, TimeSource time) {
+  /**
+   * Runs the plan and waits for its end. A plan that can no longer run expires, with the reason.
+   *
+   * @return false if another process has started or ended the plan
+   * @throws PivmException if Proxmox can't be reached; the plan then stays open
+   */
+  public boolean run(Workspace site, PlanRecord kept) throws InterruptedException {
+    if (!kept.approved()) {
+      throw new IllegalArgumentException("plan " + kept.id() + " is not approved");
+    }
+    PlanDraft draft;
+    try {
+      draft = PlanDraft.toApprove(site.at(kept.directory(), kept.options()), kept, version);
+    } catch (PivmException impossible) {
+      if (impossible.exit() == ExitCode.UNREACHABLE) {
+        throw impossible;
+      }
+      return records.expire(kept.id(), PrintableText.line(impossible.lines().getFirst()));
+    }
+    boolean begun = false;
+    try (var runs = new PlanRuns(time)) {
+      String refusal = refusal(draft, kept);
+      if (refusal != null) {
+        return records.expire(kept.id(), PrintableText.line(refusal));
+      }
+      begun = runs.begin(draft, kept, records, PlanDraft.caller(kept, version));
+      return begun;
+    } finally {
+      if (!begun) {
+        draft.close();
+      }
+    }
+  }
+
+  private @Nullable String refusal(PlanDraft draft, PlanRecord kept) {
+    if (!LaterStart.adapts(kept.resolved()) && !draft.isStill(kept)) {
+      return draft.whyChanged(kept);
+    }
+    String lost = UserRights.lost(kept, draft, draft.proxmox(), time.now());
+    if (lost != null) {
+      return lost;
+    }
+    ApprovalNeed need = ApprovalNeed.of(draft, kept, records, time.now());
+    return need.needs() == PlanRecord.Needs.NOTHING ? null : need.why();
+  }
+}
