@@ -1,7 +1,7 @@
 #!/bin/bash
 # Takes the pictures of the web page again, from pivm demo --serve.
 # Needs Chromium, Node with playwright-core, and pngquant.
-# Usage: take.sh [ADDRESS]    with the address of a demo that already runs
+# Usage: take.sh [ADDRESS]    with the address of a demo that nobody has logged in to yet
 set -e
 here=$(cd "$(dirname "$0")" && pwd)
 work=$(mktemp -d)
@@ -27,16 +27,22 @@ const { chromium } = require("playwright-core");
   await page.fill("#u", "root@pam");
   await page.fill("#p", "simulated");
   await page.click("button.main");
+  const take = (name, height) =>
+    page.screenshot({ path: name + ".png", fullPage: true, clip: { x: 0, y: 0, width: 1400, height } });
   // The demo applies a commit after the first login.
-  await page.waitForSelector("text=/Newest commit.*More memory/");
+  await page.waitForSelector(".recent g:has(.b-works):has-text('growing')");
+  // Let the step last long enough for its label to fit.
+  await page.waitForTimeout(3000);
+  await page.reload();
+  await take("map", 750);
+  await page.waitForSelector("text=/Newest commit.*More room/");
   for (const [name, path, ready, height] of [
-    ["map", "", "text=After a power cut", 840],
-    ["plan", "plan", ".item >> text=Retire the old wiki", 1020],
-    ["guest", "guests/114", ".why >> text=More memory", 1060],
+    ["plan", "plan", ".item >> text=More memory for reports", 1040],
+    ["guest", "guests/100", ".why >> text=More memory", 1060],
   ]) {
     await page.goto(base + path);
     await page.waitForSelector(ready);
-    await page.screenshot({ path: name + ".png", fullPage: true, clip: { x: 0, y: 0, width: 1400, height } });
+    await take(name, height);
   }
   await browser.close();
 })();

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import pivm.engine.kinds.rehearsal.RehearsalRecords;
@@ -19,6 +20,7 @@ import pivm.engine.model.backup.RehearsedCopy;
 import pivm.engine.model.inventory.GuestIdentity;
 import pivm.engine.workspace.Workspace;
 import pivm.simulator.Simulation;
+import pivm.simulator.api.call.SimResponse;
 import pivm.simulator.state.Access;
 
 /** The backups page, and objects of collections on the plan's page. */
@@ -155,6 +157,30 @@ class BackupsPageTest {
       assertThat(begun.statusCode()).as(begun.body()).isEqualTo(303);
       site.await(() ->
           site.simulation.cluster().with(cluster -> cluster.storages().find("vault") != null));
+    }
+  }
+
+  @Test
+  void aStorageThatThePlanCouldNotReadIsNotCalledInSync() throws Exception {
+    try (Site site = site()) {
+      site.write(
+          "cluster/storages.json",
+          "{\"storages\": [{\"id\": \"local-lvm\", \"type\": \"lvmthin\"}]}");
+      var refused = new AtomicBoolean(true);
+      site.simulation
+          .cluster()
+          .intercept((request, answer) ->
+              refused.get() && request.path().equals("/storage")
+                  ? SimResponse.empty(500, "got timeout")
+                  : answer.apply(request));
+      site.lookAnew();
+      Visitor root = site.root();
+      root.get("/plan");
+      refused.set(false);
+      assertThat(root.get("/datacenter").body()).contains("not checked").doesNotContain("in sync");
+
+      site.lookAnew();
+      assertThat(root.get("/datacenter").body()).contains("in sync").doesNotContain("not checked");
     }
   }
 }

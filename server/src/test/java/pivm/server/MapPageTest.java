@@ -3,9 +3,11 @@ package pivm.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import pivm.engine.rails.Actor;
 import pivm.simulator.Simulation;
 import pivm.simulator.config.Kind;
 import pivm.simulator.state.Access;
@@ -53,7 +55,8 @@ class MapPageTest {
 
       assertThat(root.get("/").body())
           .contains("<h1>1 change needs your approval: ct100 stops.</h1>")
-          .containsPattern("ct100 stops</small></div><span[^>]*>since ")
+          .containsOnlyOnce("1 change needs your approval")
+          .containsPattern(">ct100 stops</a> <small[^>]*>[^<]*</small></div><span[^>]*>since ")
           .containsPattern("href=\"/guests/100\">lxc 100 ct100</a>: its disk is 100 % full")
           .containsPattern(
               "href=\"/outages#pve-\\d\">If pve-\\d fails</a>: \\d guests? stays? down")
@@ -77,6 +80,44 @@ class MapPageTest {
       String form = root.form("/") + "&what=set&of=100&f.storage=local-lvm:10";
       assertThat(root.post("/guests/100/edit", form).body())
           .contains("pivm guest set 100 storage=local-lvm:10");
+    }
+  }
+
+  @Test
+  void aRunThatOnlyLeftOutAnUnapprovedChangeIsDoneAndStaysOnTheMapForAWhile() throws Exception {
+    String grown =
+        "{\"type\": \"lxc\", \"vmid\": 104, \"template\": \"EXISTING\", \"memory\": 640}";
+    try (var site = new Site(folder, STOPPED + "," + grown)) {
+      Visitor root = site.root();
+      site.applyUnattended(new Actor.Timer("test"));
+
+      assertThat(root.get("/").body())
+          .containsPattern(
+              "<h2>Last run</h2><p><a [^>]*>[^<]*</a>: done<br><span[^>]*>ct104: memory 512 → 640 MiB; 1 left for approval")
+          .containsOnlyOnce("Last run")
+          .containsPattern("class=\"lane\"[^>]*>ct104</text>")
+          .contains("<title>ct104 taking a snapshot");
+      site.later(Duration.ofMinutes(11));
+      assertThat(root.get("/").body())
+          .contains("1 left for approval")
+          .doesNotContain("Steps over time");
+    }
+  }
+
+  @Test
+  void theChangesOfACommitThatIsNotRecordedYetAreNotCalledManualChanges() throws Exception {
+    String entry = "{\"type\": \"lxc\", \"vmid\": 104, \"template\": \"EXISTING\", \"memory\": %d}";
+    try (var site = new Site(folder, entry.formatted(640))) {
+      site.applyUnattended(new Actor.Commit("9c41e7a"));
+      site.declare(entry.formatted(512));
+      site.lookAnew();
+      Visitor root = site.root();
+      assertThat(root.get("/").body())
+          .contains("Scheduled <b>1</b>")
+          .doesNotContain("Reset to git", "differs from git");
+
+      site.later(Duration.ofMinutes(1));
+      assertThat(root.get("/").body()).contains("1 guest differs from git");
     }
   }
 }

@@ -131,6 +131,10 @@ class RunOriginTest {
       assertThat(site.value(100, "memory")).isEqualTo("512");
       assertThat(folder.resolve(MANIFEST)).content().contains("\"memory\": 512");
       assertThat(root.get(undo).body()).contains("This run has no changes left to undo");
+      String first = "/run/" + undo.replaceFirst(".*of=([^&]+).*", "$1");
+      assertThat(root.get(first).body())
+          .contains("Undone by <a href=\"/run/")
+          .doesNotContain(">Undo<");
     }
   }
 
@@ -188,13 +192,47 @@ class RunOriginTest {
       String form = root.form("/") + "&what=place&with=";
       assertThat(root.post("/propose", form + "pve-9&of=300").body())
           .contains("There is no such node.");
-      assertThat(root.post("/propose", form + "pve-3&of=100").body())
-          .contains("waiting to be created");
+      assertThat(root.post("/propose", form + "pve-3&of=999").body())
+          .contains("There is no guest 999");
       assertThat(root.post("/propose", form + "pve-3&of=300").statusCode()).isEqualTo(303);
       String branch =
           git(repository, "jonas", "for-each-ref", "--format=%(refname)", "refs/heads/pivm");
       assertThat(git(repository, "jonas", "show", branch + ":" + MANIFEST))
           .contains("\"node\": \"pve-3\"");
+    }
+  }
+
+  @Test
+  void aGuestThatOutgrowsItsNodeCanBeProposedForAnotherOne() throws Exception {
+    Path repository = folder.resolve("work");
+    String entry =
+        "{\"type\": \"vm\", \"vmid\": 101, \"template\": \"EXISTING\", \"memory\": 32768, \"restart\": \"allowed\"}";
+    String commit = merge(repository, entry);
+    Path copy = Files.createDirectories(folder.resolve(commit));
+    try (var site =
+        new Site(
+            copy,
+            entry,
+            Simulation.Options.standard(),
+            false,
+            Map.of("PIVM_GITOPS_URL", repository.toString()))) {
+      site.simulation.cluster().addGuest(Kind.QEMU, 201, "pve-1", "memory: 32768\n", true);
+      site.simulation.cluster().addGuest(Kind.QEMU, 202, "pve-2", "memory: 32768\n", true);
+      site.follow(repository, commit);
+      site.schedule(101);
+      Visitor root = site.root();
+      assertThat(root.get("/plan").body())
+          .containsPattern(
+              "Move it to pve-3</button><small>opens a proposal that pins it there; 4\\d % of pve-3");
+
+      assertThat(
+              root.post("/propose", root.form("/") + "&what=place&with=pve-3&of=101").statusCode())
+          .isEqualTo(303);
+      String branch =
+          git(repository, "jonas", "for-each-ref", "--format=%(refname)", "refs/heads/pivm");
+      site.write(MANIFEST, git(repository, "jonas", "show", branch + ":" + MANIFEST));
+      site.lookAnew();
+      assertThat(root.get("/plan").body()).contains("pve-2 → pve-3").doesNotContain("is blocked");
     }
   }
 
@@ -244,6 +282,20 @@ class RunOriginTest {
       assertThat(git(repository, "jonas", "show", branch + ":" + MANIFEST))
           .contains("\"memory\": 512");
       assertThat(root.get("/guests/100").body()).contains("ct100: held", "undone by root@pam");
+    }
+  }
+
+  @Test
+  void aGuestsPageLeadsToThePlanForACommitsQuestion() throws Exception {
+    Path repository = folder.resolve("work");
+    String entry = ENTRY.formatted(512, "stopped");
+    String commit = merge(repository, entry);
+    try (var site = new Site(Files.createDirectories(folder.resolve(commit)), entry)) {
+      site.follow(repository, commit);
+      site.schedule(100);
+      assertThat(site.root().get("/guests/100").body())
+          .contains("href=\"/plan\">Review</a>")
+          .doesNotContain("Update git");
     }
   }
 }

@@ -41,7 +41,7 @@ class ScheduledPageTest {
       assertThat(root.get("/guests/101").body())
           .contains("it could not start again")
           .doesNotContain(">Apply now<", "Scheduled for");
-      assertThat(root.get("/guests?q=zzz").body()).contains("No guest fits “zzz”");
+      assertThat(root.get("/guests?q=zzz").body()).contains("No guest matches “zzz”");
 
       String form = root.answers();
       assertThat(root.post("/apply", form + "&when=window").headers().firstValue("Location"))

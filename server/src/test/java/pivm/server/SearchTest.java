@@ -28,7 +28,8 @@ class SearchTest {
       Visitor root = site.root();
       assertThat(root.post("/apply", root.answers()).statusCode()).isEqualTo(303);
       site.await(() -> root.get("/guests?q=ct100").body().contains("<h2>Runs</h2>"));
-      assertThat(root.get("/guests?q=ct100").body()).contains("ct100: memory 512", "1 guest fits");
+      assertThat(root.get("/guests?q=ct100").body())
+          .contains("ct100: memory 512", "1 guest matches");
       assertThat(root.get("/guests?q=101").body()).contains(">vm101<").doesNotContain(">ct100<");
       assertThat(root.get("/guests?q=tag:web").body())
           .contains(">vm101<")
@@ -41,11 +42,11 @@ class SearchTest {
               .body()
               .replaceFirst("(?s).*?running for [^,]*, ([0-9.]+).*", "$1");
       assertThat(address).matches("\\d+\\.\\d+\\.\\d+\\.\\d+");
-      assertThat(root.get("/guests?q=" + address).body()).contains("1 guest fits", ">ct100<");
+      assertThat(root.get("/guests?q=" + address).body()).contains("1 guest matches", ">ct100<");
       assertThat(root.get("/guests?q=pve-2").body()).contains("1 node");
       assertThat(root.get("/guests?q=tag:web").body()).contains("1 guest has the tag web");
       String map = root.get("/guests?q=ct").body();
-      assertThat(map).contains("3 guests fit", "class=\"cells\"", "class=\"t hit\"");
+      assertThat(map).contains("3 guests match", "class=\"cells\"", "class=\"t hit\"");
       // One of them is stopped, and counts.
       assertThat(map.split("</b><span>1</span></span></a>", -1)).hasSize(4);
       String run = root.get("/history").body().replaceFirst("(?s).*?\"(/run/[^\"]+)\".*", "$1");

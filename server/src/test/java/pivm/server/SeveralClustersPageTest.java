@@ -36,6 +36,7 @@ import pivm.server.socket.ServiceSocket;
 import pivm.server.socket.SocketCaller;
 import pivm.server.web.PageServer;
 import pivm.simulator.Simulation;
+import pivm.simulator.config.Kind;
 import pivm.simulator.state.Access;
 import pivm.simulator.state.Cluster;
 import pivm.simulator.state.HaResource;
@@ -65,6 +66,10 @@ class SeveralClustersPageTest {
       declareNothing(folder.resolve(name));
       one.cluster()
           .change(cluster -> {
+            cluster
+                .guest(Kind.LXC, "pve-1", 100)
+                .config()
+                .put("net0", "name=eth0,bridge=vmbr0,ip=10.0.0.7/24,ip6=auto");
             cluster.access().addUser(MARA).password("mara");
             String path = name.equals("berlin") ? "/" : "/vms/101";
             cluster.access().grant(new Access.Entry(path, "user", MARA, "PVEAuditor", true));
@@ -246,6 +251,11 @@ class SeveralClustersPageTest {
 
   @Test
   void oneSearchFindsWhatAPersonMaySeeInEachCluster() throws Exception {
+    Files.writeString(
+        folder.resolve("berlin/compute/guest/proxmox_dsc_state.json"),
+        "[{\"type\": \"lxc\", \"vmid\": 100, \"template\": \"EXISTING\"}]");
+    keep("other", "other");
+    keep("corp", "corp");
     assertThat(get("/clusters?q=ct100"))
         .contains("you are not logged in to them: berlin, hamburg")
         .doesNotContain("guests/100");
@@ -257,6 +267,7 @@ class SeveralClustersPageTest {
             "2 guests in 2 clusters match",
             "/clusters/berlin/guests/101",
             "/clusters/hamburg/guests/101");
+    assertThat(get("/clusters?q=ct100")).contains("<td>pve-1</td><td>10.0.0.7</td>");
     assertThat(get("/clusters?q="))
         .contains("7 guests in 2 clusters")
         .doesNotContain("/clusters/hamburg/guests/100");

@@ -19,13 +19,19 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import pivm.engine.kinds.network.live.NetworkConfirmation;
+import pivm.engine.manager.ApplyClient;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.GitSource;
 import pivm.engine.manager.ManagerCaller;
+import pivm.engine.manager.PlanDecision;
 import pivm.engine.manager.PlanRecords;
+import pivm.engine.manager.Proposal;
+import pivm.engine.manager.Request;
 import pivm.engine.manager.connection.ConfiguredEndpoints;
 import pivm.engine.rails.Actor;
 import pivm.engine.rails.Answer;
+import pivm.engine.run.RunResumer;
+import pivm.engine.run.follow.StopSignal;
 import pivm.engine.run.history.DriftLog;
 import pivm.engine.run.history.History;
 import pivm.engine.run.history.JournalRecord;
@@ -280,6 +286,37 @@ final class Site implements AutoCloseable {
   /** Lets time pass for the manager. */
   void later(Duration time) {
     passed = passed.plus(time);
+  }
+
+  /** Applies the changes that need no approval, as the git agent does. */
+  void applyUnattended(Actor by) throws InterruptedException {
+    try (ClusterManager manager = managers.open(by)) {
+      manager.apply(
+          Request.Reconcile.usual(),
+          List.of(),
+          new ApplyClient() {
+            @Override
+            public void settled(List<RunResumer.Report> reports) {}
+
+            @Override
+            public PlanDecision decide(Proposal proposal) {
+              return new PlanDecision.Run();
+            }
+
+            @Override
+            public Following follow(StopSignal stop) {
+              return new Following() {
+                @Override
+                public void on(RunEvent event) {
+                  hears(event);
+                }
+
+                @Override
+                public void close() {}
+              };
+            }
+          });
+    }
   }
 
   /** Tells the page of a run in its manager's process. */

@@ -16,7 +16,7 @@ import pivm.simulator.state.Strain;
  */
 final class DemoCluster {
   static final int POSTGRES = 100;
-  static final int OLD_WIKI = 107;
+
   static final int PAPERLESS = 123;
   static final int JELLYFIN = 112;
   static final List<Integer> WEB = List.of(104, 114, 124);
@@ -44,7 +44,7 @@ final class DemoCluster {
           new Service(104, "web-1", Kind.LXC, 1, 2, "web", Start.ON_BOOT),
           new Service(105, "traefik", Kind.LXC, 1, 1, "web", Start.HA),
           new Service(106, "staging", Kind.LXC, 1, 2, "dev", Start.STOPPED),
-          new Service(OLD_WIKI, "old-wiki", Kind.QEMU, 1, 8, "office", Start.ON_BOOT),
+          new Service(107, "wiki", Kind.QEMU, 1, 4, "office", Start.ON_BOOT),
           new Service(110, "forgejo", Kind.QEMU, 2, 8, "dev", Start.HA),
           new Service(111, "runner", Kind.QEMU, 2, 8, "dev", Start.ON_BOOT),
           new Service(JELLYFIN, "jellyfin", Kind.LXC, 2, 4, "media", Start.ON_BOOT),

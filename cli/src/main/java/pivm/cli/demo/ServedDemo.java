@@ -7,7 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
-import java.util.function.UnaryOperator;
+import java.util.function.Function;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.model.manifest.edit.ManifestEditor;
@@ -82,20 +82,22 @@ final class ServedDemo {
     SafeFile.write(stage.manifest(), "[]\n");
     Files.writeString(stage.folder().resolve(".gitignore"), "state\n");
     stage.silently(ExitCode.DONE, "import");
+
     git("Anna", "init", "-q", "-b", "main");
     git("Anna", "add", "-A");
     git("Anna", "commit", "-q", "-m", "Import what runs today");
     stage.silently(ExitCode.DONE, "gitops", "enable", stage.folder().toString(), "--yes");
 
-    stage.show("  Anna gives the monitoring server more cores\n");
-    commit("Anna", "More cores for monitoring", set(DemoCluster.MONITORING, "cores", Json.of(4)));
+    stage.show("  Anna gives the monitoring servers more cores.\n");
+    merge("Anna", "More cores for monitoring", set(DemoCluster.MONITORING, "cores", Json.of(4)));
     stage.silently(ExitCode.DONE, "gitops", "run", "--once");
 
-    stage.show("  and retires the old wiki, which needs your approval.\n");
-    commit(
-        "Anna",
-        "Retire the old wiki",
-        set(List.of(DemoCluster.OLD_WIKI), "state", Json.of("absent")));
+    stage.show("  Priya gives postgres more memory. Its restart needs your approval.\n");
+    merge(
+        "Priya",
+        "More memory for reports",
+        set(List.of(DemoCluster.POSTGRES), "memory", Json.of(16_384))
+            .andThen(set(List.of(DemoCluster.POSTGRES), "restart", Json.of("allowed"))));
     stage.show("  Somebody changes jellyfin manually.\n");
     stage.changeManually(DemoCluster.JELLYFIN, 6144);
     stage.silently(ExitCode.UNCONFIRMED, "gitops", "run", "--once");
@@ -120,8 +122,9 @@ final class ServedDemo {
         stage.pace(SLOW);
         commit(
             "Anna",
-            "More memory for the web servers",
-            set(DemoCluster.WEB, "memory", Json.of(3072)));
+            "More room for the web servers",
+            set(DemoCluster.WEB, "memory", Json.of(3072))
+                .andThen(set(DemoCluster.WEB, "storage", Json.of("local-lvm:24"))));
         Thread.sleep(SLOW_FOR);
       }
     } catch (IOException | InterruptedException | RuntimeException changed) {
@@ -131,14 +134,23 @@ final class ServedDemo {
     }
   }
 
-  private static UnaryOperator<String> set(List<Integer> vmids, String key, Json value) {
+  private static Function<String, String> set(List<Integer> vmids, String key, Json value) {
     return text -> ManifestEditor.set(text, Set.copyOf(vmids), List.of(key), value);
   }
 
-  private void commit(String author, String subject, UnaryOperator<String> edit)
+  private void commit(String author, String subject, Function<String, String> edit)
       throws IOException, InterruptedException {
     SafeFile.write(stage.manifest(), edit.apply(Files.readString(stage.manifest())));
     git(author, "commit", "-q", "-a", "-m", subject);
+  }
+
+  /** Commits on a branch, which Jonas then merges. */
+  private void merge(String author, String subject, Function<String, String> edit)
+      throws IOException, InterruptedException {
+    git(author, "switch", "-q", "-C", "change");
+    commit(author, subject, edit);
+    git("Jonas", "switch", "-q", "main");
+    git("Jonas", "merge", "-q", "--no-ff", "-m", "Merge branch 'change'", "change");
   }
 
   private String git(String author, String... words) throws InterruptedException {

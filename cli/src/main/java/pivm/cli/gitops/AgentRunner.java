@@ -1,5 +1,6 @@
 package pivm.cli.gitops;
 
+import java.util.function.Consumer;
 import java.util.function.Function;
 import pivm.cli.terminal.CommandCall;
 import pivm.engine.report.PrintableText;
@@ -30,14 +31,20 @@ public final class AgentRunner {
    * Starts the agents of all clusters that follow git, including clusters that are added later.
    *
    * @param heard returns the listener for the runs on a cluster
+   * @param reported is called when the status of a cluster has changed
    */
   public static AgentRunner start(
-      CommandCall call, Function<ManagedCluster, RunEventListener> heard) {
+      CommandCall call,
+      Function<ManagedCluster, RunEventListener> heard,
+      Consumer<ManagedCluster> reported) {
     return new AgentRunner(
         AgentReporter.agents(
             call,
             new AgentReporter(
-                (one, status) -> call.say(PrintableText.line(one.sentence(status.sentence()))),
+                (one, status) -> {
+                  reported.accept(one);
+                  call.say(PrintableText.line(one.sentence(status.sentence())));
+                },
                 heard)));
   }
 

@@ -118,12 +118,13 @@ public final class HistoryCommand implements Command {
         TextTable.of("Run", "When", "By", "Result").whole("Run", "When").spare("By");
     for (Run run : runs) {
       JournalRecord.RunStarted start = run.started();
-      String what = CompletedWork.of(run, changes(run, guest));
+      List<String> changes = changes(run, guest);
+      String what = CompletedWork.of(run, changes);
       table.row(
           shortId(run, all),
           start == null ? "" : call.output().dates().moment(start.at()),
           start == null ? "" : by(start),
-          result(run) + (what.isEmpty() ? "" : ": " + what));
+          outcome(run, changes) + (what.isEmpty() ? "" : ": " + what));
     }
     return table.build();
   }
@@ -170,7 +171,7 @@ public final class HistoryCommand implements Command {
     String what = CompletedWork.of(run, changes(run, null));
     return (start == null ? run.id() : call.output().dates().moment(start.at()))
         + ", "
-        + result(run)
+        + outcome(run, changes(run, null))
         + (what.isEmpty() ? "" : ": " + what);
   }
 
@@ -185,6 +186,10 @@ public final class HistoryCommand implements Command {
           start == null ? "" : String.join(", ", start.changes()));
     }
     return table.build();
+  }
+
+  private static String outcome(Run run, List<String> changes) {
+    return CompletedWork.isDoneExceptUnapproved(run, changes) ? "done" : result(run);
   }
 
   public static String result(Run run) {

@@ -129,7 +129,13 @@ public final class ServeCommand implements Command {
                   if (desk != null) {
                     desk.events().on(event);
                   }
-                });
+                },
+            cluster -> {
+              ClusterApi desk = desks.desk(cluster.name());
+              if (desk != null) {
+                desk.agentReported();
+              }
+            });
     Runtime.getRuntime()
         .addShutdownHook(
             Thread.ofPlatform()

@@ -41,7 +41,7 @@ class ServedDemoTest {
     }
     assertThat(screen.toString(StandardCharsets.UTF_8))
         .containsPattern("done: .*grafana")
-        .containsPattern("old-wiki .* needs approval")
+        .containsPattern("postgres .* needs approval")
         .containsPattern("jellyfin .* differs");
   }
 }

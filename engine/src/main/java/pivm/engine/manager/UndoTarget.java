@@ -23,12 +23,12 @@ import pivm.engine.run.history.RunChanges;
 import pivm.engine.store.Store;
 
 /** Finds the run to undo, and determines which of its changes can't be undone. */
-final class UndoTarget {
+public final class UndoTarget {
   private final History history;
   private final PlanRecords plans;
   private final OpenUndo open;
 
-  UndoTarget(Store store) {
+  public UndoTarget(Store store) {
     this.history = new History(store);
     this.plans = new PlanRecords(store);
     this.open = new OpenUndo(store);
@@ -113,7 +113,7 @@ final class UndoTarget {
   /**
    * Returns the runs that were fully undone since a given time, each with the run that undid it.
    */
-  SortedMap<String, String> undoneSince(Instant since) {
+  public SortedMap<String, String> undoneSince(Instant since) {
     var undone = new TreeMap<String, String>();
     for (Run run : history.latestFirst()) {
       JournalRecord.RunStarted start = run.started();

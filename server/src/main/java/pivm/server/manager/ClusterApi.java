@@ -92,7 +92,7 @@ public final class ClusterApi implements ClusterService, AutoCloseable {
     this.board = new RunBoard(changes, time);
     this.latest = new ClusterCache(managers, time, changes);
     this.visitors = new UserLookup(nodes, time, neighbours, managers, latest);
-    this.index = new ClusterIndex(latest, new SideReadings(latest, time, changes));
+    this.index = new ClusterIndex(latest, new SideReadings(latest, time, changes), board);
     this.proposals = new ProposalApi(visitors, latest, index);
     this.starter = new RunStarter(managers, latest, board, proposals);
     this.timer = new MaintenanceTimer(latest, starter, board, time, version);
@@ -250,7 +250,7 @@ public final class ClusterApi implements ClusterService, AutoCloseable {
             proposals.open(rights),
             index.commits(),
             facts,
-            runs.going(rights));
+            runs.recent(rights));
   }
 
   @Override
@@ -276,6 +276,11 @@ public final class ClusterApi implements ClusterService, AutoCloseable {
         latest.forget(board.guests());
       }
     };
+  }
+
+  /** Updates open pages after the agent's status has changed. */
+  public void agentReported() {
+    changes.note();
   }
 
   @Override

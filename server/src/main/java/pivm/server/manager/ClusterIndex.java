@@ -1,5 +1,6 @@
 package pivm.server.manager;
 
+import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
@@ -7,15 +8,20 @@ import pivm.server.service.PastMoment;
 
 /** The guests, commits and past runs of a cluster, prepared once for all pages. */
 final class ClusterIndex {
+  /** The agent records a commit as applied within this time after the end of its run. */
+  private static final Duration RECORDING = Duration.ofSeconds(30);
+
   private final ClusterCache latest;
+  private final RunBoard board;
   private final Map<Integer, String> names = new ConcurrentHashMap<>();
   private final SideReadings side;
   private final CommitIndex commits;
   private volatile @Nullable GuestOverview guests;
   private volatile RunIndex runs = RunIndex.NONE;
 
-  ClusterIndex(ClusterCache latest, SideReadings side) {
+  ClusterIndex(ClusterCache latest, SideReadings side, RunBoard board) {
     this.latest = latest;
+    this.board = board;
     this.side = side;
     this.commits = new CommitIndex(side);
   }
@@ -25,6 +31,20 @@ final class ClusterIndex {
   }
 
   GuestOverview guests() {
+    GuestOverview known = compared();
+    return isAhead(known.view()) ? known.changing(board.started(), board.isGoing()) : known;
+  }
+
+  /**
+   * True if the last run applies a newer commit than the one that the guests were compared with.
+   * The run's changes would then look like manual changes.
+   */
+  private boolean isAhead(ClusterCache.View view) {
+    String commit = board.isRecent(RECORDING) ? board.commit(view.store()) : "";
+    return !view.commit().startsWith(commit);
+  }
+
+  private GuestOverview compared() {
     ClusterCache.View view = latest.view();
     GuestOverview known = guests;
     if (known == null || !known.view().dates().equals(view.dates())) {
@@ -51,7 +71,7 @@ final class ClusterIndex {
 
   /** Also finds the names of guests that have been destroyed. */
   String name(int vmid) {
-    guests();
+    compared();
     return names.getOrDefault(vmid, "guest " + vmid);
   }
 }

@@ -37,7 +37,8 @@ final class ClusterSearch {
   private static final Pattern ADDRESS =
       Pattern.compile("(?=.*[.:])[0-9a-f]*[.:][0-9a-f.:]*", Pattern.CASE_INSENSITIVE);
 
-  private static final Pattern SET = Pattern.compile("\\bip6?=([0-9A-Fa-f][0-9A-Fa-f.:]*)");
+  private static final Pattern NETWORK = Pattern.compile("(net|ipconfig)\\d+");
+  private static final Pattern SET = Pattern.compile("\\bip6?=([0-9A-Fa-f]*[.:][0-9A-Fa-f.:]*)");
 
   /** Guests that need attention come first. */
   static final List<GuestState> ORDER =
@@ -73,13 +74,16 @@ final class ClusterSearch {
             .toList();
     int pages = Math.max(1, (found.size() + SearchResult.ROWS - 1) / SearchResult.ROWS);
     int page = Math.clamp(search.page(), 1, pages);
+    List<GuestLine> shown =
+        found.stream().skip((page - 1L) * SearchResult.ROWS).limit(SearchResult.ROWS).toList();
     return new SearchResult(
         search,
         states(fitting),
         found.size(),
         page,
         pages,
-        found.stream().skip((page - 1L) * SearchResult.ROWS).limit(SearchResult.ROWS).toList(),
+        shown,
+        declared(fleet, shown),
         words.isEmpty() ? List.of() : nodes(fleet, rights, words),
         page > 1 || words.isEmpty() || found.isEmpty() ? List.of() : map(fleet, rights, found),
         words.isEmpty() || search.state() != null ? List.of() : runs(past, rights, words),
@@ -181,6 +185,17 @@ final class ClusterSearch {
     return both;
   }
 
+  private static List<SearchResult.Address> declared(GuestOverview fleet, List<GuestLine> lines) {
+    List<SearchResult.Address> addresses = new ArrayList<>();
+    for (GuestLine line : lines) {
+      ObservedGuest guest = fleet.view().planned().inventory().guest(line.vmid());
+      if (guest != null) {
+        declared(guest).forEach(one -> addresses.add(new SearchResult.Address(line.vmid(), one)));
+      }
+    }
+    return addresses;
+  }
+
   private static List<String> declared(ObservedGuest guest) {
     List<String> addresses = new ArrayList<>();
     if (guest.config() != null) {
@@ -188,7 +203,7 @@ final class ClusterSearch {
           .config()
           .values()
           .forEach((key, value) -> {
-            if (key.matches("(net|ipconfig)\\d+")) {
+            if (NETWORK.matcher(key).matches()) {
               SET.matcher(value).results().forEach(one -> addresses.add(one.group(1)));
             }
           });

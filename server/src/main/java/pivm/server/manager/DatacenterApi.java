@@ -134,7 +134,11 @@ record DatacenterApi(ClusterCache latest) {
       boolean differs =
           planned.plan().changes().stream().anyMatch(one -> one.subject().equals(subject))
               || planned.plan().obstacles().stream().anyMatch(one -> one.subject().equals(subject));
-      state = differs ? ObjectState.DIFFERS : ObjectState.IN_SYNC;
+      boolean unread =
+          planned.plan().unknown().stream()
+              .anyMatch(
+                  one -> one.subject().equals(subject) || one.subject().equals(row.kind().word()));
+      state = differs ? ObjectState.DIFFERS : unread ? ObjectState.UNCHECKED : ObjectState.IN_SYNC;
     }
     return new ObjectLine(
         id,

@@ -5,6 +5,7 @@ import java.util.List;
 import pivm.engine.PivmException;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.model.inventory.AccessRights;
+import pivm.engine.run.history.Run;
 import pivm.gitops.reason.GuestReasons;
 import pivm.gitops.reason.GuestReasons.Declared;
 import pivm.gitops.reason.GuestReasons.Manual;
@@ -77,7 +78,8 @@ final class FieldReasons {
             : commits.line(declared.commit(), sight),
         run == null
             ? null
-            : new ReasonsView.Setter(run.run(), run.at(), run.by(), run.approvedBy()),
+            : new ReasonsView.Setter(
+                run.run(), Run.shortId(run.run()), run.at(), run.by(), run.approvedBy()),
         manual == null ? null : new ReasonsView.Editor(manual.at(), manual.by()));
   }
 

@@ -26,6 +26,10 @@ final class GuestFields {
   private static final Set<String> HIDDEN =
       Set.of("cipassword", "sshkeys", "digest", "vmgenid", "parent", "snaptime");
 
+  /** The fields that people look for most often, without their numbers. */
+  private static final List<String> FIRST =
+      List.of("memory", "cores", "rootfs", "mp", "scsi", "virtio", "sata", "net", "state");
+
   private final @Nullable GuestConfig config;
   private final SequencedMap<String, Field> fields = new TreeMap<>();
 
@@ -55,8 +59,15 @@ final class GuestFields {
       all.fields.replaceAll((name, one) -> new Field(name, one.git(), "not known", false));
     }
     List<Field> sorted = new ArrayList<>(all.fields.values());
-    sorted.sort(Comparator.comparing(field -> !field.differs()));
+    sorted.sort(
+        Comparator.comparing((Field field) -> !field.differs())
+            .thenComparingInt(GuestFields::rank));
     return sorted;
+  }
+
+  private static int rank(Field field) {
+    int rank = FIRST.indexOf(field.name().replaceFirst("\\d+$", ""));
+    return rank < 0 ? FIRST.size() : rank;
   }
 
   private void everything() {

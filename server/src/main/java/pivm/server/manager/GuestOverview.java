@@ -4,6 +4,7 @@ import java.io.UncheckedIOException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -145,6 +146,27 @@ record GuestOverview(
         outages,
         last,
         memory);
+  }
+
+  /**
+   * Shows guests as scheduled while a commit is applied to them.
+   *
+   * @param going false once the run has ended, so that guests that are in sync stay so
+   */
+  GuestOverview changing(Set<Integer> vmids, boolean going) {
+    Set<GuestState> replaced = EnumSet.of(GuestState.DIFFERS, GuestState.BLOCKED);
+    if (going) {
+      replaced.add(GuestState.SYNC);
+    }
+    List<GuestLine> guests =
+        all.stream()
+            .map(one ->
+                vmids.contains(one.vmid()) && replaced.contains(one.state())
+                    ? one.in(GuestState.SCHEDULED, "is being changed")
+                    : one)
+            .sorted(URGENT_FIRST)
+            .toList();
+    return new GuestOverview(view, guests, planned, since, by, outages, last, memory);
   }
 
   private static Map<Integer, String> by(ClusterCache.View view) {

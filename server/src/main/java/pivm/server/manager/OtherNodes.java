@@ -9,20 +9,26 @@ import pivm.engine.kinds.guest.create.OtherNode;
 import pivm.engine.manager.pipeline.PlanningResult;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.Inventory;
+import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.plan.Operation;
 import pivm.engine.model.plan.Step;
 import pivm.engine.model.settings.RailPolicy;
 import pivm.engine.rails.NodeMemory;
 import pivm.engine.rails.SpelledNumbers;
+import pivm.engine.rails.move.GuestGroups;
+import pivm.engine.rails.move.GuestRelations;
+import pivm.engine.rails.move.MoveTargets;
+import pivm.engine.rails.move.NodePlacement;
 import pivm.engine.report.BlockCause;
 import pivm.engine.report.PlanReport;
+import pivm.proxmox.GuestType;
+import pivm.server.service.AccessRefused;
+import pivm.server.service.EntryEditRequest;
+import pivm.server.service.GuestLine;
 import pivm.server.service.PlanView.Move;
 
-/**
- * Suggests alternative nodes for new guests that can't be created because their node doesn't have
- * enough memory.
- */
+/** Finds other nodes for the guests of a plan that are blocked for lack of memory. */
 record OtherNodes(PlanSheet sheet, AccessRights rights) {
   private static final int MOST = 20;
 
@@ -44,7 +50,7 @@ record OtherNodes(PlanSheet sheet, AccessRights rights) {
     }
     List<Move> moves = new ArrayList<>();
     for (int vmid : blocked.subList(0, Math.min(MOST, blocked.size()))) {
-      Move move = move(vmid, promised, follows && ProposalApi.mayCreate(rights, vmid));
+      Move move = move(vmid, promised, follows);
       if (move != null) {
         moves.add(move);
       }
@@ -56,7 +62,7 @@ record OtherNodes(PlanSheet sheet, AccessRights rights) {
    * Counts the guest's memory as reserved on the target node, so that all suggested moves fit at
    * the same time.
    */
-  private @Nullable Move move(int vmid, Map<String, Long> promised, boolean proposes) {
+  private @Nullable Move move(int vmid, Map<String, Long> promised, boolean follows) {
     PlanningResult planned = sheet.planned();
     Inventory seen = planned.inventory();
     RailPolicy policy = planned.request().policy();
@@ -69,11 +75,18 @@ record OtherNodes(PlanSheet sheet, AccessRights rights) {
             .map(Operation.Create.class::cast)
             .findFirst()
             .orElse(null);
-    if (entry == null || create == null || seen.guest(vmid) != null) {
+    ObservedGuest guest = seen.guest(vmid);
+    if (entry == null) {
       return null;
     }
     long memory = steps.stream().mapToLong(Step::memory).sum();
-    String node = OtherNode.of(entry, create, memory, seen, policy, promised);
+    String node = null;
+    if (guest != null && canFollow(entry, guest, steps)) {
+      node = target(guest, memory, promised);
+      memory += guest.maxMemory();
+    } else if (guest == null && create != null) {
+      node = OtherNode.of(entry, create, memory, seen, policy, promised);
+    }
     NodeMemory.Known there =
         node != null && rights.has("/nodes/" + node, "Sys.Audit")
             ? NodeMemory.of(seen, node).known()
@@ -87,6 +100,64 @@ record OtherNodes(PlanSheet sheet, AccessRights rights) {
         vmid,
         there.node(),
         (int) SpelledNumbers.percent(there.total() - taken, there.total()),
-        proposes);
+        guest != null,
+        follows && mayPlace(rights, vmid, guest != null));
+  }
+
+  /** Proposing a node requires the privilege that Proxmox requires for putting the guest there. */
+  private static boolean mayPlace(AccessRights rights, int vmid, boolean exists) {
+    return GuestOverview.sees(rights, vmid)
+        && (exists
+            ? ProposalApi.may(rights, vmid) && rights.has("/vms/" + vmid, "VM.Migrate")
+            : ProposalApi.mayCreate(rights, vmid));
+  }
+
+  /**
+   * True if a running guest grows, and would move if its entry pinned it to another node. A
+   * container only moves if its entry allows the restart.
+   */
+  private static boolean canFollow(DesiredGuest entry, ObservedGuest guest, List<Step> steps) {
+    return guest.running()
+        && steps.stream().mapToLong(Step::memory).sum() > 0
+        && steps.stream().noneMatch(step -> step.operation() instanceof Operation.Migrate)
+        && (guest.type() == GuestType.QEMU || entry.restart() == DesiredGuest.Restart.ALLOWED);
+  }
+
+  /** Returns the node that a maintenance would choose for the grown guest; null if none fits. */
+  private @Nullable String target(ObservedGuest guest, long growth, Map<String, Long> promised) {
+    PlanningResult planned = sheet.planned();
+    Inventory seen = planned.inventory();
+    var grown = new HashMap<>(promised);
+    seen.nodes().keySet().forEach(node -> grown.merge(node, growth, Long::sum));
+    GuestGroups groups = new GuestRelations(planned.desired(), List.of()).groupsIn(seen);
+    return new MoveTargets(seen, planned.request().policy(), groups, false, grown)
+                .choose(guest, null)
+            instanceof NodePlacement.Chosen chosen
+        ? chosen.node()
+        : null;
+  }
+
+  /** Finds the guest for which a user proposes a node. */
+  static GuestLine toPlace(GuestOverview fleet, AccessRights rights, int vmid) {
+    return fleet.listed(rights).stream()
+        .filter(one -> one.vmid() == vmid && mayPlace(rights, vmid, !one.planned()))
+        .findFirst()
+        .orElseThrow(() ->
+            new AccessRefused(
+                false,
+                "There is no guest "
+                    + vmid
+                    + ", or you don't have permission to choose its node. Nothing was proposed."));
+  }
+
+  /** Returns the fields that put a guest on the requested node. */
+  static List<String> placed(GuestOverview fleet, EntryEditRequest request) {
+    List<String> fields = request.fields();
+    if (fleet.memory().keySet().stream()
+        .noneMatch(node -> fields.equals(List.of("node=" + node)))) {
+      throw new AccessRefused(false, "There is no such node. Nothing was proposed.");
+    }
+    boolean exists = fleet.view().planned().inventory().guest(request.vmid()) != null;
+    return exists ? List.of(fields.getFirst(), "node_policy=pin") : fields;
   }
 }

@@ -67,14 +67,14 @@ record OverviewBuilder(
 
   /**
    * @param untold notifications that a channel rejected
-   * @param running the run in progress; null if there is none
+   * @param recent the run in progress, or one that has just ended; null if there is none
    */
   Overview overview(
       List<String> untold,
       List<Proposals.Open> proposals,
       CommitIndex commits,
       Overview.Facts facts,
-      @Nullable RunView running) {
+      @Nullable RunView recent) {
     ClusterCache.View view = fleet.view();
     Inventory seen = view.planned().inventory();
     List<GuestLine> here = fleet.listed(rights);
@@ -109,7 +109,7 @@ record OverviewBuilder(
         drifts(here),
         ClusterSearch.tags(here, MOST_TAGS),
         view.dates().now(),
-        running,
+        recent,
         past.last(rights),
         facts,
         unseen(seen),

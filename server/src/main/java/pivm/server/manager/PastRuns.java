@@ -7,9 +7,11 @@ import java.util.List;
 import java.util.Locale;
 import java.util.function.IntFunction;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.plan.StepOmission;
 import pivm.engine.model.plan.StepStatus;
+import pivm.engine.rails.Actor;
 import pivm.engine.rails.Verdict;
 import pivm.engine.report.PastChanges;
 import pivm.engine.report.progress.CurrentAction;
@@ -186,6 +188,14 @@ final class PastRuns {
 
   private static long since(Instant begin, Instant moment) {
     return Math.max(0, Duration.between(begin, moment).toMillis());
+  }
+
+  /** Returns the commit that a run applies; null if there is none. */
+  static @Nullable String commit(JournalRecord.RunStarted start) {
+    // Earlier releases only recorded the commit if the git agent had started the run.
+    return start.commit() == null && Actor.parse(start.actor()) instanceof Actor.Commit own
+        ? own.id()
+        : start.commit();
   }
 
   private PastRuns() {}

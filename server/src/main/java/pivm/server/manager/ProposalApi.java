@@ -52,6 +52,9 @@ final class ProposalApi implements ProposalService {
   private final ClusterIndex index;
   private volatile @Nullable Proposals proposals;
 
+  /** Kept so that proposals don't vanish from open pages after each change. */
+  private volatile List<Proposals.Open> lastOpen = List.of();
+
   /**
    * The effect of merging each branch. It is cached here, because it can only be stored with the
    * proposal if there is a forge.
@@ -200,7 +203,7 @@ final class ProposalApi implements ProposalService {
     String name =
         switch (request.kind()) {
           case ADD -> "guest " + request.vmid();
-          case PLACE -> planned(fleet, rights, request.vmid()).name();
+          case PLACE -> OtherNodes.toPlace(fleet, rights, request.vmid()).name();
           case IMPORT -> "guests";
           case OBJECT -> "";
           case SET, AS_IT_RUNS, IGNORE -> name(fleet, rights, request);
@@ -234,7 +237,7 @@ final class ProposalApi implements ProposalService {
     var one = new TreeSet<>(List.of(request.vmid()));
     return switch (request.kind()) {
       case SET -> new ManifestChange.SetFields(one, known(request.fields(), false));
-      case PLACE -> new ManifestChange.SetFields(one, placed(fleet, request.fields()));
+      case PLACE -> new ManifestChange.SetFields(one, OtherNodes.placed(fleet, request));
       case ADD -> {
         if (!mayCreate(rights, request.vmid())) {
           throw new AccessRefused(
@@ -254,27 +257,6 @@ final class ProposalApi implements ProposalService {
       case IGNORE -> new ManifestChange.Ignore(one, differing(fleet, request.vmid()));
       case IMPORT -> new ManifestChange.AsItRuns(undeclared(fleet, rights));
     };
-  }
-
-  private static GuestLine planned(GuestOverview fleet, AccessRights rights, int vmid) {
-    return fleet.planned().stream()
-        .filter(one ->
-            one.vmid() == vmid && GuestOverview.sees(rights, vmid) && mayCreate(rights, vmid))
-        .findFirst()
-        .orElseThrow(() ->
-            new AccessRefused(
-                false,
-                "Guest "
-                    + vmid
-                    + " isn't waiting to be created, or you don't have VM.Allocate for it. Nothing was proposed."));
-  }
-
-  private static List<String> placed(GuestOverview fleet, List<String> fields) {
-    if (fleet.memory().keySet().stream()
-        .noneMatch(node -> fields.equals(List.of("node=" + node)))) {
-      throw new AccessRefused(false, "There is no such node. Nothing was proposed.");
-    }
-    return fields;
   }
 
   /** Returns the undeclared guests that the user may add to git. Incomplete guests are omitted. */
@@ -339,11 +321,14 @@ final class ProposalApi implements ProposalService {
    */
   List<Proposals.Open> open(AccessRights rights) {
     Proposals found = proposals;
-    List<Proposals.Open> open =
-        found == null || !rights.hasBelow("/vms", "VM.Audit")
-            ? null
-            : latest.meanwhile(OPEN, FRESH, _ -> found.open());
-    return open == null ? List.of() : open;
+    if (found == null || !rights.hasBelow("/vms", "VM.Audit")) {
+      return List.of();
+    }
+    List<Proposals.Open> open = latest.meanwhile(OPEN, FRESH, _ -> found.open());
+    if (open != null) {
+      lastOpen = open;
+    }
+    return lastOpen;
   }
 
   /** Finds open proposals by words in their titles. */

@@ -1,10 +1,13 @@
 package pivm.server.manager;
 
+import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.manager.PlanRecords;
+import pivm.engine.manager.UndoTarget;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.rails.Actor;
+import pivm.engine.run.history.History;
 import pivm.engine.run.history.JournalRecord;
 import pivm.engine.run.history.Run;
 import pivm.engine.store.Store;
@@ -23,6 +26,14 @@ record RunApi(
     RunBoard board,
     RunStarter starter)
     implements RunService {
+  /** The map shows the steps of a run for this long after its end. */
+  private static final Duration RECENT = Duration.ofMinutes(10);
+
+  /**
+   * The map doesn't read the journals of longer runs, and only shows them while they are in
+   * progress.
+   */
+  private static final int MOST_STEPS = 60;
 
   @Override
   public RunView run(LoggedInUser visitor, String id) {
@@ -40,8 +51,9 @@ record RunApi(
     if (!shown.isEmpty()) {
       Store store = latest.view().store();
       Run run = PastRuns.find(store, shown);
+      board.read(run);
       view =
-          (current ? now : PastRuns.view(run, index::name))
+          (current ? board.view(index::name) : PastRuns.view(run, index::name))
               .with(
                   start(run, rights),
                   current && now.going() ? List.of() : PastRuns.notes(run, index::name));
@@ -58,22 +70,35 @@ record RunApi(
   }
 
   /**
-   * Returns the run in progress; null if no run is in progress, or if the user may not see any of
-   * its steps.
+   * Returns the run in progress, or else a short run that has just ended; null if there is none, or
+   * the user may see none of its steps.
    */
-  @Nullable RunView going(AccessRights rights) {
+  @Nullable RunView recent(AccessRights rights) {
+    if (!board.isRecent(RECENT)) {
+      return null;
+    }
     RunView now = board.view(index::name);
+    if (now.steps().size() > MOST_STEPS && !now.going()) {
+      return null;
+    }
+    Run run =
+        now.id().isEmpty() || now.steps().size() > MOST_STEPS
+            ? null
+            : new History(latest.view().store()).run(now.id()).orElse(null);
+    if (run != null && run.started() != null) {
+      board.read(run);
+      now = board.view(index::name).with(start(run, rights), List.of());
+    }
     RunView theirs = now.only(vmid -> GuestOverview.sees(rights, vmid));
-    return now.going() && !theirs.steps().isEmpty() ? theirs : null;
+    return theirs.steps().stream().allMatch(step -> step.node().isEmpty()) ? null : theirs;
   }
 
   private RunView.Start start(Run run, AccessRights rights) {
     ClusterCache.View view = latest.view();
     JournalRecord.RunStarted start = PastRuns.start(run);
     Actor actor = Actor.parse(start.actor());
-    // Earlier releases only recorded the commit if the git agent had started the run.
-    String commit =
-        start.commit() == null && actor instanceof Actor.Commit own ? own.id() : start.commit();
+    String commit = PastRuns.commit(start);
+    String undoneBy = new UndoTarget(view.store()).undoneSince(start.at()).get(run.id());
     return new RunView.Start(
         start.at(),
         actor instanceof Actor.Commit ? "" : actor.displayName(),
@@ -81,7 +106,8 @@ record RunApi(
             ? null
             : index.commits().line(commit, new PlanFilter(view.planned(), rights)),
         new PlanRecords(view.store()).approvers(run, 0),
-        PastRuns.mayUndo(run, rights));
+        undoneBy == null && PastRuns.mayUndo(run, rights),
+        undoneBy == null ? null : new RunView.Undo(undoneBy, Run.shortId(undoneBy)));
   }
 
   @Override

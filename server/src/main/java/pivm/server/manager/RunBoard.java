@@ -11,7 +11,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.function.IntFunction;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.plan.Operation;
 import pivm.engine.model.plan.RehearsalOperation;
@@ -24,9 +27,12 @@ import pivm.engine.report.PlanSign;
 import pivm.engine.report.progress.CurrentAction;
 import pivm.engine.report.progress.RunProgress;
 import pivm.engine.run.follow.StopSignal;
+import pivm.engine.run.history.History;
+import pivm.engine.run.history.Run;
 import pivm.engine.run.progress.RunEvent;
 import pivm.engine.run.progress.RunEventListener;
 import pivm.engine.run.progress.StepResult;
+import pivm.engine.store.Store;
 import pivm.proxmox.TimeSource;
 import pivm.server.service.ChangeCounter;
 import pivm.server.service.RunView;
@@ -41,9 +47,11 @@ final class RunBoard implements RunEventListener {
   private final TimeSource time;
   private final Map<String, Step> steps = new LinkedHashMap<>();
   private final Map<String, Operation> operations = new HashMap<>();
+  private final Map<String, Operation> recorded = new HashMap<>();
   private final Map<Integer, String> aims = new HashMap<>();
   private final List<RunView.Note> remarks = new ArrayList<>();
   private String run = "";
+  private @Nullable String commit;
   private String title = UNTOUCHED;
   private Instant began = Instant.EPOCH;
   private Instant latest = Instant.EPOCH;
@@ -86,6 +94,23 @@ final class RunBoard implements RunEventListener {
   /** True if this process knows the plan of the last run. */
   synchronized boolean announced() {
     return !operations.isEmpty();
+  }
+
+  /** True if a run is in progress, or has ended within the given time. */
+  synchronized boolean isRecent(Duration period) {
+    return going || time.now().isBefore(latest.plus(period));
+  }
+
+  /**
+   * Takes the step descriptions of the agent's runs from the journal, since their plans aren't
+   * announced.
+   */
+  synchronized void read(Run journal) {
+    if (journal.id().equals(run)) {
+      journal.steps().stream()
+          .flatMap(step -> step.intents().stream())
+          .forEach(intent -> recorded.put(intent.step(), intent.operation()));
+    }
   }
 
   /** Receives the next run's plan, from which the step descriptions are taken. */
@@ -203,6 +228,8 @@ final class RunBoard implements RunEventListener {
     announced = null;
     steps.clear();
     remarks.clear();
+    recorded.clear();
+    commit = null;
     run = start.run();
     began = start.at();
     going = true;
@@ -272,8 +299,35 @@ final class RunBoard implements RunEventListener {
     return steps.keySet().stream().map(RunBoard::vmid).filter(vmid -> vmid != 0).toList();
   }
 
+  /** Returns the guests for which the run has sent something to Proxmox. */
+  synchronized Set<Integer> started() {
+    return steps.entrySet().stream()
+        .filter(step -> !step.getValue().node.isEmpty())
+        .map(step -> vmid(step.getKey()))
+        .collect(Collectors.toSet());
+  }
+
+  synchronized boolean isGoing() {
+    return going;
+  }
+
+  /**
+   * Returns the commit that the run applies; empty if there is none, or the run has no record yet.
+   */
+  synchronized String commit(Store store) {
+    if (commit == null && !run.isEmpty()) {
+      commit =
+          new History(store)
+              .run(run)
+              .map(Run::started)
+              .map(start -> Objects.requireNonNullElse(PastRuns.commit(start), ""))
+              .orElse(null);
+    }
+    return commit == null || run.isEmpty() ? "" : commit;
+  }
+
   private String doing(String step) {
-    Operation operation = operations.get(step);
+    Operation operation = operations.getOrDefault(step, recorded.get(step));
     return operation == null ? step.substring(step.indexOf('/') + 1) : CurrentAction.of(operation);
   }
 

@@ -100,7 +100,7 @@ record RunIndex(List<Entry> entries) {
         run.id(),
         start.at(),
         Actor.parse(start.actor()).displayName(),
-        result(run, vmids),
+        CompletedWork.isDoneExceptUnapproved(run, changes) ? Result.DONE : result(run, vmids),
         what(run, changes),
         (int) vmids.stream().filter(vmid -> vmid != 0).count());
   }

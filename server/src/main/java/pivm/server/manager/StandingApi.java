@@ -1,16 +1,21 @@
 package pivm.server.manager;
 
+import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.outage.OutageForecast;
+import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.report.ClusterConcern;
 import pivm.engine.report.ClusterHeadline;
 import pivm.engine.report.OutageText;
 import pivm.server.service.ClusterStanding;
 import pivm.server.service.ClusterStanding.Group;
+import pivm.server.service.GuestLine;
 import pivm.server.service.PastMoment;
 
 /** Summarizes a cluster's last observation for the list of all clusters. */
@@ -60,15 +65,36 @@ record StandingApi(ClusterCache latest) {
       group = Group.NOT_KNOWN;
       rest = "You don't have permission to see this cluster's risks: this requires Sys.Audit.";
     }
+    if (group == Group.UNREACHABLE) {
+      List<GuestLine> known = guests.seenBy(rights);
+      answer = "Unreachable";
+      rest =
+          known.stream().filter(GuestLine::running).count()
+              + " of "
+              + CountedNouns.of(known.size(), "guest was", "guests were")
+              + " running.";
+    }
     return new ClusterStanding(
         group,
         answer,
         rest,
         PlanApi.changes(PlanApi.answerable(view, rights)),
         view.dates().now(),
+        since(group, guests, rights, past),
         guests.nodes(rights, List.of()),
         guests.listed(rights).size(),
         path);
+  }
+
+  private static @Nullable Instant since(
+      Group group, GuestOverview guests, AccessRights rights, @Nullable PastMoment past) {
+    return switch (group) {
+      case UNREACHABLE -> past == null ? null : past.away();
+      case NODE_DOWN ->
+          guests.outages().values().stream().min(Comparator.naturalOrder()).orElse(null);
+      case APPROVAL -> new WaitingChanges(guests, rights).askedSince();
+      case AT_RISK, DIFFERS, NOT_KNOWN, WELL, LOGGED_OUT -> null;
+    };
   }
 
   private static Group group(ClusterConcern worst) {

@@ -44,6 +44,11 @@ record WaitingChanges(GuestOverview fleet, AccessRights rights, List<PlanGroup> 
     return lines(groups, mine.isEmpty() ? PlanApi.questions(fleet.view(), rights) : mine);
   }
 
+  /** Returns since when those changes have been waiting; null if it isn't known. */
+  @Nullable Instant askedSince() {
+    return since(asked());
+  }
+
   private static List<PlanGroup> groups(ClusterCache.View view, AccessRights rights) {
     return ScheduledChanges.of(view)
         .apart(
@@ -138,6 +143,19 @@ record WaitingChanges(GuestOverview fleet, AccessRights rights, List<PlanGroup> 
     List<PlanGroup.Line> lines = lines(groups, questions);
     List<String> said = lines.stream().map(line -> line.names() + " " + line.predicate()).toList();
     int number = PlanApi.changes(questions);
+    String action = mine ? "Review" : "See plan";
+    if (number == 1 && lines.size() == 1 && !lines.getFirst().word().isEmpty()) {
+      // The title already gives the number.
+      return new Wait(
+          "somebody else",
+          mine,
+          said.getFirst(),
+          "",
+          lines.getFirst().what(),
+          since(lines),
+          "/plan",
+          action);
+    }
     return new Wait(
         "somebody else",
         mine,
@@ -147,7 +165,7 @@ record WaitingChanges(GuestOverview fleet, AccessRights rights, List<PlanGroup> 
             + (said.size() > MOST_NAMED ? " and more" : ""),
         since(lines),
         "/plan",
-        mine ? "Review" : "See plan");
+        action);
   }
 
   private Wait single(Category category, PlanGroup.Line line, ScheduledChanges next) {

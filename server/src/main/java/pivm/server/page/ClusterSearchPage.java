@@ -20,7 +20,8 @@ public final class ClusterSearchPage {
    */
   public record Searched(SearchResult result, boolean unreachable) {}
 
-  private record Hit(String cluster, GuestLine guest) {}
+  private record Hit(
+      String cluster, GuestLine guest, List<String> addresses, boolean unreachable) {}
 
   /**
    * @param found the results of each cluster that answered
@@ -37,7 +38,18 @@ public final class ClusterSearchPage {
       if (searched.unreachable()) {
         notes.add(cluster + " is unreachable, so its last known state was searched.");
       }
-      result.guests().forEach(guest -> hits.add(new Hit(cluster, guest)));
+      result
+          .guests()
+          .forEach(guest ->
+              hits.add(
+                  new Hit(
+                      cluster,
+                      guest,
+                      result.addresses().stream()
+                          .filter(one -> one.vmid() == guest.vmid())
+                          .map(SearchResult.Address::text)
+                          .toList(),
+                      searched.unreachable())));
       if (result.number() > 0) {
         links.add(
             Html.of(
@@ -99,17 +111,17 @@ public final class ClusterSearchPage {
   private static Html table(List<Hit> hits) {
     return Html.of(
         """
-        <table class="hits"><thead><tr><th scope="col">Guest</th><th scope="col">Cluster</th><th scope="col">VMID</th><th scope="col">Node</th><th scope="col">Power</th><th scope="col">State</th></tr></thead><tbody>{}</tbody></table>
+        <table class="hits"><thead><tr><th scope="col">Guest</th><th scope="col">Cluster</th><th scope="col">VMID</th><th scope="col">Node</th><th scope="col">Address</th><th scope="col">Power</th><th scope="col">State</th></tr></thead><tbody>{}</tbody></table>
         """,
         Html.all(hits.stream().map(ClusterSearchPage::row).toList()));
   }
 
   private static Html row(Hit hit) {
     GuestLine guest = hit.guest();
-    GuestState state = guest.state();
+    GuestState state = hit.unreachable() ? GuestState.UNKNOWN : guest.state();
     return Html.of(
         """
-        <tr><td><a href="/clusters/{}{}"><strong>{}</strong></a></td><td>{}</td><td>{}</td><td>{}</td><td>{}</td><td>{}{} <span class="soft">{}</span></td></tr>
+        <tr><td><a href="/clusters/{}{}"><strong>{}</strong></a></td><td>{}</td><td>{}</td><td>{}</td><td>{}</td><td>{}</td><td>{}{} <span class="soft">{}</span></td></tr>
         """,
         hit.cluster(),
         guest.path(),
@@ -117,6 +129,7 @@ public final class ClusterSearchPage {
         hit.cluster(),
         guest.vmid(),
         guest.node(),
+        String.join(", ", hit.addresses()),
         guest.power(),
         Html.when(state != GuestState.SYNC, Icons.swatch(state)),
         GuestStateText.title(state),

@@ -82,10 +82,14 @@ public final class ClustersPage {
           names.size() > MOST_NAMED
               ? names.size() + " of " + count + " clusters"
               : String.join(" and ", names);
+      String since = since(groups.getOrDefault(group, new TreeMap<>()).firstEntry().getValue());
       String is = one ? " is " : " are ";
       String sentence =
           switch (group) {
-            case UNREACHABLE -> subject + is + "unreachable.";
+            case UNREACHABLE ->
+                one && !since.isEmpty()
+                    ? subject + " has been unreachable " + since + "."
+                    : subject + is + "unreachable.";
             case NODE_DOWN -> subject + (one ? " has" : " have") + " a node down.";
             case APPROVAL -> subject + (one ? " waits" : " wait") + " for an approval.";
             case AT_RISK -> subject + is + "at risk.";
@@ -155,7 +159,7 @@ public final class ClustersPage {
     boolean lost = group == Group.UNREACHABLE || group == Group.NODE_DOWN;
     return Html.of(
         """
-        <li class="cluster">{}<div><a href="/clusters/{}/"><strong>{}</strong></a><small class="soft">{}</small></div>{}<div><strong{}>{}</strong><small class="soft">{}</small></div>{}</li>
+        <li class="cluster">{}<div><a href="/clusters/{}/"><strong>{}</strong></a><small class="soft">{}</small></div>{}<div><strong{}>{}</strong><small class="soft">{}</small></div><span class="small soft">{}</span>{}</li>
         """,
         Skyline.of(one.nodes(), 124, count <= FEW ? 66 : 46, group != Group.UNREACHABLE),
         name,
@@ -174,8 +178,9 @@ public final class ClustersPage {
           case NOT_KNOWN, LOGGED_OUT -> new Html("<span></span>");
         },
         Html.when(lost, new Html(" class=\"loss\"")),
-        one.answer(),
-        (one.rest() + seen(one)).strip(),
+        one.answer().replaceFirst("\\.$", ""),
+        (seen(one) + one.rest()).strip(),
+        since(one),
         button(name, one));
   }
 
@@ -211,6 +216,10 @@ public final class ClustersPage {
     Instant seen = one.seen();
     return seen == null || (one.group() != Group.UNREACHABLE && seen.plus(OLD).isAfter(now))
         ? ""
-        : " Last seen " + MomentText.past(seen) + ".";
+        : "Last seen " + MomentText.past(seen) + ". ";
+  }
+
+  private static String since(ClusterStanding one) {
+    return one.since() == null ? "" : "since " + MomentText.since(one.since());
   }
 }

@@ -65,6 +65,7 @@ public final class DatacenterPage {
         switch (object.state()) {
           case IN_SYNC -> new Html("<span class=\"soft\">in sync</span>");
           case UNDECLARED -> new Html("<span class=\"soft\">not declared</span>");
+          case UNCHECKED -> new Html("<a href=\"/plan\">not checked</a>");
           case DIFFERS -> new Html("<a href=\"/plan\">differs</a>");
           case TO_CREATE -> new Html("<a href=\"/plan\">to be created</a>");
           case TO_REMOVE -> new Html("<a href=\"/plan\">to be removed</a>");

@@ -71,8 +71,7 @@ public final class GuestPage {
       return guest.name() + ": unknown since " + MomentText.since(guest.unseen());
     }
     String shortage = seen.load() == null ? null : seen.load().shortage();
-    if (shortage != null
-        && (guest.state() == GuestState.SYNC || guest.state() == GuestState.FOREIGN)) {
+    if (shortage != null) {
       return guest.name() + " " + shortage;
     }
     List<Field> differ = seen.differences();
@@ -156,6 +155,13 @@ public final class GuestPage {
             .toList();
     List<Html> notes =
         seen.notes().stream().map(note -> Html.of("<p class=\"soft\">{}</p>", note)).toList();
+    if (guest.state() == GuestState.APPROVAL && seen.since() == null && seen.proposes()) {
+      // A commit requests this change, so it is answered on the plan.
+      return Html.of(
+          "<section class=\"answer apart\"><div><strong>A change needs approval</strong>{}{}</div><a class=\"button main\" href=\"/plan\">Review</a></section>",
+          Html.all(fields),
+          Html.all(notes));
+    }
     boolean may = guest.unseen() == null && (seen.edits() || forms.may(Verb.START));
     return Html.of(
         """

@@ -63,7 +63,7 @@ public final class GuestsPage {
     return words.isEmpty()
         ? (shown == null ? "Guests" : NumberText.of(found.number(), "guest") + state)
         : (found.number() == 0 ? "No guest" : NumberText.of(found.number(), "guest"))
-            + (found.number() < 2 ? " fits “" : " fit “")
+            + (found.number() < 2 ? " matches “" : " match “")
             + words
             + "”"
             + state;

@@ -3,6 +3,8 @@ package pivm.server.page;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.report.GuestState;
 import pivm.server.service.Count;
@@ -17,8 +19,6 @@ import pivm.server.service.Overview.Fact;
 import pivm.server.service.Overview.Wait;
 import pivm.server.service.PageRequest.Verb;
 import pivm.server.service.PastMoment;
-import pivm.server.service.RunLine;
-import pivm.server.service.RunView;
 import pivm.server.service.StateCount;
 
 /** The start page of a cluster: the map, pending tasks, and differences from git. */
@@ -38,13 +38,11 @@ public final class MapPage {
     if (seen.first() != null) {
       return WelcomePage.of(seen, seen.first(), frame);
     }
-    Html map = Html.of("{}{}", NodeMap.of(seen.nodes(), seen.guests()), tags(seen.tags()));
+    Html map = NodeMap.of(seen.nodes(), seen.guests());
     List<Html> facts =
         List.of(
             risks(seen.facts().dangers()),
-            Html.when(
-                seen.running() == null,
-                Html.of("<section><h2>Last run</h2><p>{}</p></section>", last(seen.last()))),
+            RecentRun.summary(seen),
             seen.window().isEmpty()
                 ? Html.NONE
                 : Html.of(
@@ -57,14 +55,15 @@ public final class MapPage {
             told("Notices not sent", seen.untold()));
     return Html.of(
         """
-        <header class="lead"><h1>{}</h1>{}{}{}{}{}</header>
+        <header class="lead"><h1>{}</h1>{}{}{}{}</header>
         {}
         {}
         """,
         seen.answer(),
         away(frame.banner().asOf()),
-        Html.all(seen.details().stream().map(one -> Html.of("<p>{}</p>", one)).toList()),
-        paragraph(seen.besides()),
+        Html.when(
+            !seen.details().isEmpty(),
+            Html.of("<pre class=\"fold loss\">{}</pre>", String.join("\n", seen.details()))),
         source(seen),
         offline(seen),
         GuestBalance.of(seen.states(), "", null),
@@ -72,13 +71,15 @@ public final class MapPage {
   }
 
   private static Html body(Overview seen, Html map, Html facts, PageFrame frame) {
-    Html run = running(seen.running());
+    Html run = RecentRun.timeline(seen);
+    Html tags = tags(seen.tags());
     Html waits = waits(seen);
     Html drifts = drifts(seen, frame);
     if (seen.nodes().size() == 1) {
       return Html.of(
-          "<div class=\"split home\"><div>{}</div><div class=\"stack\">{}{}{}<div class=\"four three-of facts\">{}</div></div></div>",
+          "<div class=\"split home\"><div>{}{}</div><div class=\"stack\">{}{}{}<div class=\"four three-of facts\">{}</div></div></div>",
           map,
+          tags,
           run,
           drifts,
           waits,
@@ -86,15 +87,17 @@ public final class MapPage {
     }
     return seen.nodes().size() <= FEW_NODES
         ? Html.of(
-            "<div class=\"split few\"><div class=\"stack\"><div>{}</div>{}{}</div><aside class=\"stack\">{}<div class=\"stack facts\">{}</div></aside></div>",
+            "<div class=\"split few\"><div class=\"stack\"><div>{}</div>{}</div><aside class=\"stack\">{}{}</aside></div><div class=\"four facts\">{}</div>{}",
             map,
             run,
-            drifts,
             waits,
-            facts)
+            drifts,
+            facts,
+            tags)
         : Html.of(
-            "{}<div class=\"split\"><div class=\"stack\">{}{}{}</div><aside class=\"stack facts\">{}</aside></div>",
+            "{}{}<div class=\"split\"><div class=\"stack\">{}{}{}</div><aside class=\"stack facts\">{}</aside></div>",
             map,
+            tags,
             run,
             waits,
             drifts,
@@ -106,8 +109,15 @@ public final class MapPage {
     boolean told = (seen.answer() + seen.besides()).contains(git);
     String checked = "Checked " + MomentText.past(seen.checked()) + ".";
     return seen.commit() != null
-        ? Html.of("<p>Newest commit: {}. {}</p>", CommitText.of(seen.commit()), checked)
-        : Html.of("{}{}", Html.when(!told, paragraph(git)), paragraph(checked));
+        ? Html.of(
+            "<p>{} Newest commit: {}. {}</p>",
+            seen.besides(),
+            CommitText.of(seen.commit()),
+            checked)
+        : paragraph(
+            Stream.of(told ? "" : git, seen.besides(), checked)
+                .filter(text -> !text.isEmpty())
+                .collect(Collectors.joining(" ")));
   }
 
   /** If the headline reports a failed node, it links to the list of that node's guests. */
@@ -124,15 +134,6 @@ public final class MapPage {
             .toList();
     return Html.when(
         !buttons.isEmpty(), Html.of("<div class=\"row after\">{}</div>", Html.all(buttons)));
-  }
-
-  private static Html running(@Nullable RunView run) {
-    return run == null
-        ? Html.NONE
-        : Html.of(
-            "<section><h2><a href=\"/run\">Running now</a>: {}</h2>{}</section>",
-            run.title(),
-            StepTimeline.narrow(run));
   }
 
   private static Html paragraph(String text) {
@@ -245,7 +246,7 @@ public final class MapPage {
             .toList();
     return Html.of(
         """
-        <li class="drift">{}<div><a href="/guests/{}"><strong>{}</strong></a><small class="soft">{} {} on {}</small></div><div>{}</div><div class="small soft">since {}<br> {}</div>{}</li>
+        <li class="drift">{}<div><a href="/guests/{}"><strong>{}</strong></a><small class="soft">{} {} on {}</small></div><div>{}</div><div class="small soft">since {},<br> {}</div>{}</li>
         """,
         Icons.icon("ne", "stir"),
         guest.vmid(),
@@ -315,17 +316,6 @@ public final class MapPage {
     return Html.when(
         !facts.isEmpty(),
         Html.of("<section><h2>{}</h2>{}{}</section>", title, Html.all(lines), rest));
-  }
-
-  private static Html last(@Nullable RunLine last) {
-    return last == null
-        ? new Html("none yet")
-        : Html.of(
-            "<a href=\"/run/{}\">{}</a>: {}<br><span class=\"soft\">{}</span>",
-            last.id(),
-            MomentText.past(last.at()),
-            last.result().text(),
-            last.what());
   }
 
   /** Lets administrators pause all changes, for example to work manually in an emergency. */

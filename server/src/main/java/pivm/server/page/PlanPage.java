@@ -138,15 +138,23 @@ public final class PlanPage {
     return move.proposes()
         ? Html.of(
             """
-            <form class="with-note slim" method="post" action="/propose">{}<input type="hidden" name="what" value="place"><input type="hidden" name="of" value="{}"><button name="with" value="{}">Move {} to {}</button><small>opens a proposal; {} % of {} stays free</small></form>
+            <form class="with-note slim" method="post" action="/propose">{}<input type="hidden" name="what" value="place"><input type="hidden" name="of" value="{}"><button name="with" value="{}">Move {} to {}</button><small>opens a proposal{}; {} % of {} stays free</small></form>
             """,
-            frame.field(), move.vmid(), move.node(), guest, move.node(), move.free(), move.node())
+            frame.field(),
+            move.vmid(),
+            move.node(),
+            guest,
+            move.node(),
+            move.pins() ? " that pins it there" : "",
+            move.free(),
+            move.node())
         : Html.of(
-            "<p>{} has room for {}: <code>pivm guest set {} node={}</code></p>",
+            "<p>{} has room for {}: <code>pivm guest set {} node={}{}</code></p>",
             move.node(),
             guest,
             move.vmid(),
-            move.node());
+            move.node(),
+            move.pins() ? " node_policy=pin" : "");
   }
 
   /** The commit is only shown if it is known for every guest on this line of the plan. */

@@ -18,7 +18,6 @@ import pivm.server.service.ReasonsView.Why;
  * @param why null if it isn't known
  */
 record ReasonCell(GuestView seen, Field field, @Nullable Why why) {
-  private static final int SHORT_RUN = 4;
 
   /** The first line explains the current value; the smaller lines add who set it and how. */
   Html text() {
@@ -103,7 +102,7 @@ record ReasonCell(GuestView seen, Field field, @Nullable Why why) {
     return Html.of(
         "<a href=\"/run/{}\">run {}</a> ({}){}",
         run.id(),
-        run.id().substring(Math.max(0, run.id().length() - SHORT_RUN)),
+        run.shortId(),
         run.by(),
         run.approvedBy().isEmpty() ? "" : ", approved by " + String.join(", ", run.approvedBy()));
   }

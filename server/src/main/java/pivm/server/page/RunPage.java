@@ -74,7 +74,14 @@ public final class RunPage {
   }
 
   private static Html undo(RunView run) {
-    return run.going() || run.start() == null || !run.start().undoable()
+    RunView.Start start = run.start();
+    if (start != null && start.undoneBy() != null) {
+      return Html.of(
+          "<p>Undone by <a href=\"/run/{}\">run {}</a></p>",
+          start.undoneBy().id(),
+          start.undoneBy().shortId());
+    }
+    return run.going() || start == null || !start.undoable()
         ? Html.NONE
         : Html.of(
             "<p class=\"with-note\"><small>shows the plan first</small><a class=\"button\" href=\"{}\">Undo</a></p>",

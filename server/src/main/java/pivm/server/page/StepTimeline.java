@@ -6,18 +6,21 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import pivm.engine.rails.SpelledNumbers;
 import pivm.server.service.RunView;
 import pivm.server.service.RunView.StepView;
 
 /**
- * A timeline of a run. Each node has its own lanes, and the length of a bar is the duration of the
- * step.
+ * A timeline of a run. Each node has its own lanes, or each guest if there are only a few. The
+ * length of a bar is the duration of the step.
  */
 final class StepTimeline {
   private static final double LEFT = 76;
+  private static final double NAME_LETTER = 8;
+  private static final int FEW_GUESTS = 6;
   private static final double WIDE = 1444;
-  private static final double NARROW = 900;
+  private static final double NARROW = 800;
   private static final int TOP = 24;
   private static final int LANE = 18;
   private static final int GAP = 14;
@@ -27,6 +30,8 @@ final class StepTimeline {
     1, 2, 5, 10, 15, 30, 60, 120, 300, 600, 1200, 1800, 3600, 7200, 14_400, 43_200, 86_400
   };
 
+  private final boolean byGuest;
+  private final double left;
   private final long from;
   private final long to;
   private final double width;
@@ -34,6 +39,12 @@ final class StepTimeline {
 
   private StepTimeline(RunView run, List<StepView> steps, double width) {
     this.width = width;
+    byGuest = steps.stream().map(StepView::name).distinct().count() <= FEW_GUESTS;
+    left =
+        Math.max(
+            LEFT,
+            NAME_LETTER
+                * (1 + steps.stream().mapToInt(step -> owner(step).length()).max().orElse(0)));
     from = steps.stream().mapToLong(StepView::begin).min().orElse(0);
     long last = steps.stream().mapToLong(StepView::end).max().orElse(0);
     to = Math.max(run.going() ? Math.max(run.millis(), last) : last, from + 1000);
@@ -60,27 +71,32 @@ final class StepTimeline {
         : new StepTimeline(run, begun, width).drawn(begun, run.going());
   }
 
+  /** Returns the guest or node in whose lanes a step is drawn. */
+  private String owner(StepView step) {
+    return byGuest ? step.name() : step.node();
+  }
+
   private long x(long millis) {
-    return Math.round(LEFT + (millis - from) * scale);
+    return Math.round(left + (millis - from) * scale);
   }
 
   private Html drawn(List<StepView> steps, boolean going) {
-    Map<String, List<StepView>> nodes = new LinkedHashMap<>();
-    steps.forEach(step -> nodes.computeIfAbsent(step.node(), _ -> new ArrayList<>()).add(step));
+    Map<String, List<StepView>> owners = new LinkedHashMap<>();
+    steps.forEach(step -> owners.computeIfAbsent(owner(step), _ -> new ArrayList<>()).add(step));
     List<Html> drawn = new ArrayList<>(ticks());
     int top = TOP;
-    for (var node : nodes.entrySet()) {
+    for (var owner : owners.entrySet()) {
       drawn.add(
           Html.of(
               "<path class=\"wall\" d=\"M{} {}H{}\"/><text class=\"lane\" x=\"0\""
                   + " y=\"{}\">{}</text>",
-              Math.round(LEFT),
+              Math.round(left),
               top - 7,
-              Math.round(LEFT + width),
+              Math.round(left + width),
               top + 12,
-              node.getKey()));
+              owner.getKey()));
       List<Long> ends = new ArrayList<>();
-      for (StepView step : node.getValue()) {
+      for (StepView step : owner.getValue()) {
         drawn.add(bar(step, top + lane(ends, step) * LANE));
       }
       top += Math.max(1, ends.size()) * LANE + GAP;
@@ -97,7 +113,7 @@ final class StepTimeline {
     return Html.of(
         "<section class=\"slide\" tabindex=\"0\" aria-label=\"Steps over time\"><svg class=\"time\""
             + " viewBox=\"0 0 {} {}\">{}</svg></section>",
-        Math.round(LEFT + width),
+        Math.round(left + width),
         top,
         Html.all(drawn));
   }
@@ -110,7 +126,7 @@ final class StepTimeline {
     }
     List<Html> ticks = new ArrayList<>();
     for (long at = 0; at <= seconds; at += step) {
-      if (x(from + at * 1000) < Math.min((double) x(to), LEFT + width) - 40) {
+      if (x(from + at * 1000) < Math.min((double) x(to), left + width) - 40) {
         ticks.add(
             Html.of(
                 "<text class=\"tick\" x=\"{}\" y=\"10\">{}</text>",
@@ -149,9 +165,10 @@ final class StepTimeline {
     long wide = Math.max(2, x(end(step)) - x - 2);
     String whole = step.name() + " " + step.what();
     String shown =
-        whole.length() * LETTER + 8 <= wide
-            ? whole
-            : step.name().length() * LETTER + 8 <= wide ? step.name() : "";
+        (byGuest ? Stream.of(step.what()) : Stream.of(whole, step.name()))
+            .filter(text -> text.length() * LETTER + 8 <= wide)
+            .findFirst()
+            .orElse("");
     return Html.of(
         "<g><title>{}, {}</title><rect class=\"b-{}\" x=\"{}\" y=\"{}\" width=\"{}\" height=\"15\""
             + " rx=\"1.5\"/>{}</g>",

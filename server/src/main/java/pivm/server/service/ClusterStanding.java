@@ -12,6 +12,8 @@ import pivm.server.service.Overview.NodeView;
  * @param rest the other facts; may be empty
  * @param questions number of changes that the user can approve
  * @param seen time of the last observation; null before the first one
+ * @param since the start of the outage or of the wait for an approval; null if there is none, or it
+ *     isn't known
  * @param nodes the nodes, without their guests; empty if the cluster has not been seen
  * @param path the path of the cluster's page that explains the answer
  */
@@ -21,6 +23,7 @@ public record ClusterStanding(
     String rest,
     int questions,
     @Nullable Instant seen,
+    @Nullable Instant since,
     List<NodeView> nodes,
     int guests,
     String path) {
@@ -41,6 +44,6 @@ public record ClusterStanding(
 
   /** Returns the status of a cluster about which nothing else is known. */
   public static ClusterStanding unseen(Group group, String answer) {
-    return new ClusterStanding(group, answer, "", 0, null, List.of(), 0, "/");
+    return new ClusterStanding(group, answer, "", 0, null, null, List.of(), 0, "/");
   }
 }

@@ -54,6 +54,8 @@ public record DatacenterView(boolean followed, List<ObjectList> lists) {
     DIFFERS,
     TO_CREATE,
     TO_REMOVE,
-    UNDECLARED
+    UNDECLARED,
+    /** The plan couldn't read the object. */
+    UNCHECKED
   }
 }

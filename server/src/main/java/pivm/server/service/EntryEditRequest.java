@@ -23,7 +23,7 @@ public record EntryEditRequest(
     OBJECT,
     /** Adds a new guest. */
     ADD,
-    /** Assigns a different node to a guest that hasn't been created yet. */
+    /** Assigns a different node to a guest, and pins an existing guest to that node. */
     PLACE,
     /** Declares the current configuration. */
     AS_IT_RUNS,

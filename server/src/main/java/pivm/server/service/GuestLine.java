@@ -64,6 +64,12 @@ public record GuestLine(
     return new GuestLine(vmid, type, name, other, memory, runs, unseen, state, why, tags, planned);
   }
 
+  /** Returns a copy of the guest in another state. */
+  public GuestLine in(GuestState other, String reason) {
+    return new GuestLine(
+        vmid, type, name, node, memory, running, unseen, other, reason, tags, planned);
+  }
+
   /** {@code running}, {@code stopped}, {@code unknown} or {@code not created}. */
   public String power() {
     return planned ? "not created" : unseen != null ? "unknown" : running ? "running" : "stopped";

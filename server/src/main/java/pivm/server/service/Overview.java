@@ -24,7 +24,7 @@ import pivm.engine.report.GuestState;
  * @param drifts guests that differ from git, latest difference first
  * @param tags most frequent tags first
  * @param checked the time of the observation
- * @param running the run in progress; null if there is none
+ * @param recent the run in progress, or one that has just ended; null if there is none
  * @param last the last run; null before the first
  * @param untold notifications that could not be sent
  * @param window the next maintenance window as text; empty if there is none
@@ -47,7 +47,7 @@ public record Overview(
     List<Drift> drifts,
     List<Count> tags,
     Instant checked,
-    @Nullable RunView running,
+    @Nullable RunView recent,
     @Nullable RunLine last,
     Facts facts,
     List<String> risks,

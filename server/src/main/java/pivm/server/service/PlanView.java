@@ -16,7 +16,7 @@ import pivm.engine.report.PlanGroup.Category;
  * @param id empty if there is nothing to do
  * @param commit the commit that causes the changes; null if there is none
  * @param commits the commits that cause each guest's changes, where known
- * @param moves suggested nodes for new guests that only fit elsewhere
+ * @param moves suggested nodes for guests that only fit elsewhere
  * @param rooms the free memory of nodes before and after all changes that can be made
  * @param asides additional notes on the request, such as what an undo can't revert
  * @param rails the result of each safety rail; empty if there is nothing to do
@@ -47,12 +47,13 @@ public record PlanView(
   public record Requested(int vmid, List<CommitLine> commits) {}
 
   /**
-   * An alternative node for a new guest.
+   * Another node for a guest that doesn't fit on its own.
    *
    * @param free the share of that node's memory that stays free, in percent
+   * @param pins true if the guest exists, so that it only moves if its entry pins it to the node
    * @param proposes true if the user can propose it
    */
-  public record Move(int vmid, String node, int free, boolean proposes) {}
+  public record Move(int vmid, String node, int free, boolean pins, boolean proposes) {}
 
   /** The status of the changes in one part of the plan. */
   public enum Kind {

@@ -33,7 +33,7 @@ public record ReasonsView(List<Why> fields, List<String> unknown, boolean pendin
    *
    * @param by who started it
    */
-  public record Setter(String id, Instant at, String by, List<String> approvedBy) {}
+  public record Setter(String id, String shortId, Instant at, String by, List<String> approvedBy) {}
 
   /**
    * The author of a manual change.

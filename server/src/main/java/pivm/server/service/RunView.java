@@ -31,13 +31,15 @@ public record RunView(
    * @param by the user, timer or assistant that started it; empty for the git agent
    * @param commit the commit that the run applies; null if there is none
    * @param undoable true if the user may undo it
+   * @param undoneBy the run that undid it completely; null if there is none
    */
   public record Start(
       Instant at,
       String by,
       @Nullable CommitLine commit,
       List<String> approvedBy,
-      boolean undoable) {}
+      boolean undoable,
+      @Nullable Undo undoneBy) {}
 
   /** Adds the details that are only available in the run's record. */
   public RunView with(Start recorded, List<Note> more) {
@@ -114,4 +116,7 @@ public record RunView(
           || status == StepStatus.CANCELLED;
     }
   }
+
+  /** A run that undid another one. */
+  public record Undo(String id, String shortId) {}
 }

@@ -9,6 +9,7 @@ import java.util.List;
  * @param number of guests that match the words and the state
  * @param page of {@code pages}
  * @param guests the guests on that page, starting with those that need attention
+ * @param addresses the addresses in the configurations of those guests
  * @param nodes names of matching nodes
  * @param map the nodes with their matching and non-matching guests; empty if all matches are on one
  *     node
@@ -21,6 +22,7 @@ public record SearchResult(
     int page,
     int pages,
     List<GuestLine> guests,
+    List<Address> addresses,
     List<String> nodes,
     List<Overview.NodeView> map,
     List<RunLine> runs,
@@ -36,4 +38,7 @@ public record SearchResult(
    * @param path of the page
    */
   public record Other(String kind, String name, String path) {}
+
+  /** An IP address of a guest. */
+  public record Address(int vmid, String text) {}
 }

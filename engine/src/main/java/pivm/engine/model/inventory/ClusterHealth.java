@@ -5,6 +5,8 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -89,7 +91,10 @@ public record ClusterHealth(
               null,
               "no quorum: nothing can be changed until more nodes are online"));
     }
-    inventory.nodes().values().forEach(node -> node(inventory, limits, conditions, node, risks));
+    Map<String, Long> configured = configuredMemory(inventory);
+    for (Node node : inventory.nodes().values()) {
+      node(inventory, limits, conditions, node, configured.getOrDefault(node.name(), 0L), risks);
+    }
     inventory.guests().values().forEach(guest -> disk(guest, risks));
     stuck(conditions, limits, now, risks);
     var guests = inventory.guests().values().stream().filter(guest -> !guest.template()).toList();
@@ -170,6 +175,7 @@ public record ClusterHealth(
       HealthLimits limits,
       NodeConditions conditions,
       Node node,
+      long configured,
       List<Risk> risks) {
     String subject = "node " + node.name();
     if (!node.online()) {
@@ -181,7 +187,7 @@ public record ClusterHealth(
       risks.add(
           new Risk(subject, node.name(), Cause.CPU, cpu, percent(cpu) + " of its CPU in use"));
     }
-    memory(inventory, limits, node, subject, risks);
+    memory(configured, limits, node, subject, risks);
     for (Storage storage : inventory.storages().values()) {
       if (!storage.shared() || risks.stream().noneMatch(risk -> isAbout(risk, storage))) {
         storage(storage, limits, node, risks);
@@ -191,7 +197,7 @@ public record ClusterHealth(
   }
 
   private static void memory(
-      Inventory inventory, HealthLimits limits, Node node, String subject, List<Risk> risks) {
+      long configured, HealthLimits limits, Node node, String subject, List<Risk> risks) {
     Long total = node.memoryTotal();
     if (total == null) {
       return;
@@ -213,7 +219,7 @@ public record ClusterHealth(
                   + gib(total)
                   + ")"));
     }
-    long promised = Math.max(used, configuredMemory(inventory, node.name()));
+    long promised = Math.max(used, configured);
     double promisedShare = (double) promised / total;
     if (promisedShare > limits.memoryPromised()) {
       risks.add(
@@ -231,12 +237,13 @@ public record ClusterHealth(
     }
   }
 
-  /** Returns the total configured memory of the running guests on a node, in bytes. */
-  public static long configuredMemory(Inventory inventory, String node) {
+  /** Returns the total configured memory of the running guests, in bytes by node. */
+  private static Map<String, Long> configuredMemory(Inventory inventory) {
     return inventory.guests().values().stream()
-        .filter(guest -> guest.running() && guest.node().equals(node) && !guest.template())
-        .mapToLong(ObservedGuest::maxMemory)
-        .sum();
+        .filter(guest -> guest.running() && !guest.template())
+        .collect(
+            Collectors.groupingBy(
+                ObservedGuest::node, Collectors.summingLong(ObservedGuest::maxMemory)));
   }
 
   private static void storage(Storage storage, HealthLimits limits, Node node, List<Risk> risks) {

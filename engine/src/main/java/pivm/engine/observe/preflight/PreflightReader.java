@@ -55,9 +55,8 @@ public final class PreflightReader {
    */
   public Preflight read(ObservedGuest guest, Inventory inventory) throws InterruptedException {
     Answer status = ask(ApiCall.get(path(guest) + "/status/current"));
-    Instant at =
-        time.now(); // Record when the uptime was read, because a guest agent may be slow to answer
-    // the other calls.
+    // Record when the uptime was read, because a guest agent may be slow to answer the other calls.
+    Instant at = time.now();
     Json.Obj now = status.data().asObject();
     boolean known = status.refusal() == null;
     PowerState power = known ? power(now) : guest.power();

@@ -1,9 +1,13 @@
 package pivm.engine.report.progress;
 
 import java.util.List;
+import java.util.Objects;
+import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import pivm.engine.model.plan.Operation;
 import pivm.engine.rails.OwnSnapshot;
+import pivm.engine.rails.Verdict;
 import pivm.engine.report.PastChanges;
 import pivm.engine.run.history.JournalRecord;
 import pivm.engine.run.history.Run;
@@ -18,6 +22,23 @@ public final class CompletedWork {
    * @return empty if the run had no planned changes
    */
   public static String of(Run run, List<String> planned) {
+    List<String> done = done(run, planned);
+    int left = planned.size() - done.size();
+    String what = PastChanges.of(done);
+    String rest =
+        left == 0 ? "" : left + (leftOnlyUnapproved(run) ? " left for approval" : " not done");
+    return what + (what.isEmpty() || rest.isEmpty() ? "" : "; ") + rest;
+  }
+
+  /**
+   * True if a run made some of the changes, and the others only lacked an approval. Users see such
+   * a run as done, since nothing went wrong.
+   */
+  public static boolean isDoneExceptUnapproved(Run run, List<String> planned) {
+    return leftOnlyUnapproved(run) && !done(run, planned).isEmpty();
+  }
+
+  private static List<String> done(Run run, List<String> planned) {
     var touched = new TreeSet<Integer>();
     var unfinished = new TreeSet<Integer>();
     for (Run.StepRecord step : run.steps()) {
@@ -37,12 +58,7 @@ public final class CompletedWork {
     // Objects other than guests can't be told apart here.
     unfinished.remove(0);
     touched.removeAll(unfinished);
-    List<String> done =
-        planned.stream().filter(change -> touched.contains(PastChanges.vmid(change))).toList();
-    int left = planned.size() - done.size();
-    String what = PastChanges.of(done);
-    String rest = left == 0 ? "" : left + " not done";
-    return what + (what.isEmpty() || rest.isEmpty() ? "" : "; ") + rest;
+    return planned.stream().filter(change -> touched.contains(PastChanges.vmid(change))).toList();
   }
 
   /**
@@ -56,6 +72,36 @@ public final class CompletedWork {
                 intent.operation() instanceof Operation.TakeSnapshot snapshot
                     && !OwnSnapshot.isName(snapshot.name()));
     return !askedFor && step.step().matches("\\d+/(?:snapshot|backup|interim).*");
+  }
+
+  private static boolean leftOnlyUnapproved(Run run) {
+    JournalRecord.RunStarted start = run.started();
+    if (start == null
+        || run.ended() == null
+        || start.verdicts().stream().anyMatch(Verdict::isBlocked)) {
+      return false;
+    }
+    Set<String> asked =
+        start.verdicts().stream()
+            .filter(one -> one.result() == Verdict.Result.CONFIRM)
+            .map(Verdict::step)
+            .filter(Objects::nonNull)
+            .collect(Collectors.toSet());
+    var skipped = new TreeSet<Integer>();
+    var unapproved = new TreeSet<Integer>();
+    for (Run.StepRecord step : run.steps()) {
+      JournalRecord.Outcome outcome = step.outcome();
+      String result = outcome == null ? "" : outcome.result();
+      if (result.equals("skipped") && step.vmid() != 0) {
+        skipped.add(step.vmid());
+        if (asked.contains(step.step())) {
+          unapproved.add(step.vmid());
+        }
+      } else if (!result.equals("done")) {
+        return false;
+      }
+    }
+    return !skipped.isEmpty() && skipped.equals(unapproved);
   }
 
   private CompletedWork() {}

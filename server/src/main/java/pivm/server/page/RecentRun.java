@@ -1,0 +1,52 @@
+package pivm.server.page;
+
+import org.jspecify.annotations.Nullable;
+import pivm.server.service.CommitLine;
+import pivm.server.service.Overview;
+import pivm.server.service.RunLine;
+import pivm.server.service.RunView;
+
+/** The current or last run on the start page. */
+final class RecentRun {
+  /** Summarizes the last run, unless a timeline is shown. */
+  static Html summary(Overview seen) {
+    return Html.when(
+        !showsRun(seen),
+        Html.of("<section><h2>Last run</h2><p>{}</p></section>", last(seen.last())));
+  }
+
+  /** A run that has ended is only shown if no other process has made a later one. */
+  private static boolean showsRun(Overview seen) {
+    RunView run = seen.recent();
+    return run != null
+        && (run.going() || (seen.last() != null && seen.last().id().equals(run.id())));
+  }
+
+  /** Shows the steps of the run in progress, or of a run that has just ended. */
+  static Html timeline(Overview seen) {
+    RunView run = seen.recent();
+    if (run == null || !showsRun(seen)) {
+      return Html.NONE;
+    }
+    CommitLine commit = run.start() == null ? null : run.start().commit();
+    return Html.of(
+        "<section class=\"recent\"><h2>{}{}</h2><p>{}</p>{}</section>",
+        run.going() ? "In progress" : "Last run",
+        commit == null || commit.title().isEmpty() ? "" : ": “" + commit.title() + "”",
+        run.going() ? Html.of("<a href=\"/run\">{}</a>", run.title()) : last(seen.last()),
+        StepTimeline.narrow(run));
+  }
+
+  private static Html last(@Nullable RunLine last) {
+    return last == null
+        ? new Html("none yet")
+        : Html.of(
+            "<a href=\"/run/{}\">{}</a>: {}<br><span class=\"soft\">{}</span>",
+            last.id(),
+            MomentText.past(last.at()),
+            last.result().text(),
+            last.what());
+  }
+
+  private RecentRun() {}
+}

@@ -1,0 +1,26 @@
+package pivm.server.page;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+import pivm.server.service.ClusterStanding;
+import pivm.server.service.ClusterStanding.Group;
+
+/** The list of all clusters. */
+class ClustersPageTest {
+  @Test
+  void anOutageIsShownWithItsStart() {
+    Instant now = Instant.now();
+    var lost =
+        new ClusterStanding(Group.UNREACHABLE, "Unreachable", "", 0, now, now, List.of(), 0, "/");
+    var all = new TreeMap<>(Map.of("tampere", lost, "lab", ClusterStanding.unseen(Group.WELL, "")));
+
+    String since = "since " + MomentText.since(now);
+    assertThat(ClustersPage.of(all, "", now).markup())
+        .contains("<h1>tampere has been unreachable " + since + ".</h1>", ">" + since + "</span>");
+  }
+}
