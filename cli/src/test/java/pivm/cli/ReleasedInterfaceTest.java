@@ -16,12 +16,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine.Model.CommandSpec;
 import pivm.cli.terminal.CommandOptions;
+import pivm.engine.ExitCode;
 import pivm.proxmox.json.Json;
 import pivm.proxmox.json.JsonText;
 
 /**
  * Everything that scripts, manifests and assistants use from earlier releases still exists:
- * options, JSON keys, manifest fields and values, and tools with their arguments.
+ * options, exit codes, JSON keys, manifest fields and values, and tools with their arguments.
  */
 class ReleasedInterfaceTest {
   private static final Path RELEASED = Path.of("src/test/resources/pivm/released/interface.txt");
@@ -53,6 +54,34 @@ class ReleasedInterfaceTest {
       CommandSpec spec = CommandSpec.create();
       CommandOptions.of(catalogue.entry(name).command().get(), spec);
       assertThat(spec.optionsMap().keySet()).as(name).containsAll(options).containsAll(everywhere);
+    });
+  }
+
+  @Test
+  void exitCodesKeepTheirNumbers() throws IOException {
+    released("exit")
+        .forEach((name, number) ->
+            assertThat(number)
+                .as(name)
+                .containsExactly(String.valueOf(ExitCode.valueOf(name).code())));
+  }
+
+  @Test
+  void everyCommandHasHelpThatListsItsOptions() throws IOException {
+    var released = released("options");
+    released.remove("*");
+    String common = InProcess.in(folder).run("--help").out();
+    // Still accepted, but the plan's record now names the file.
+    released.computeIfPresent(
+        "approve",
+        (_, options) -> {
+          options.remove("--updates");
+          return options;
+        });
+    released.forEach((name, options) -> {
+      InProcess.Result help = InProcess.in(folder).run((name + " --help").split(" "));
+      assertThat(help.out()).as(name).contains("pivm " + name);
+      options.forEach(option -> assertThat(help.out() + common).as(name).contains(option));
     });
   }
 
