@@ -1,6 +1,5 @@
 package pivm.engine.manager;
 
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -8,24 +7,28 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.manager.approval.AnswerStore;
 import pivm.engine.model.plan.MaintenanceOperation;
 import pivm.engine.rails.Answer;
+import pivm.engine.store.RecordCodec;
+import pivm.engine.store.RecordCodec.Spelling;
 import pivm.engine.store.Store;
 import pivm.proxmox.json.Json;
 
 /** Stores the maintenance requests that are waiting for their window, at most one per node. */
 public record MaintenanceSchedule(Store store) {
   private static final String DOCUMENT = "maintenance";
+  private static final RecordCodec CODEC =
+      RecordCodec.COMMON.with(
+          Spelling.TEXT_OR_EMPTY,
+          new Spelling<>(
+              Request.Maintenance.class,
+              RequestForm::write,
+              json -> (Request.Maintenance) RequestForm.read(json.asObject())));
 
   public List<ScheduledMaintenance> all() {
     List<ScheduledMaintenance> all = new ArrayList<>();
     for (Json one : store.read(DOCUMENT).asObject().members().values()) {
       Json.Obj form = one.asObject();
-      if (RequestForm.read(form.get("request").asObject()) instanceof Request.Maintenance request) {
-        all.add(
-            new ScheduledMaintenance(
-                request,
-                form.text("by", ""),
-                Instant.parse(form.text("opens", "")),
-                form.text("problem", "")));
+      if (RequestForm.read(form.get("request").asObject()) instanceof Request.Maintenance) {
+        all.add(CODEC.read(ScheduledMaintenance.class, form));
       }
     }
     return all;
@@ -38,7 +41,8 @@ public record MaintenanceSchedule(Store store) {
 
   /** Schedules maintenance for a node, replacing any that was scheduled for that node before. */
   public void put(ScheduledMaintenance scheduled) {
-    store.change(DOCUMENT, all -> all.asObject().with(scheduled.request().node(), form(scheduled)));
+    store.change(
+        DOCUMENT, all -> all.asObject().with(scheduled.request().node(), CODEC.write(scheduled)));
   }
 
   /**
@@ -47,7 +51,7 @@ public record MaintenanceSchedule(Store store) {
    */
   public void failed(ScheduledMaintenance scheduled, String problem) {
     String node = scheduled.request().node();
-    Json.Obj waiting = form(scheduled);
+    Json.Obj waiting = CODEC.write(scheduled);
     store.change(
         DOCUMENT,
         all ->
@@ -74,14 +78,5 @@ public record MaintenanceSchedule(Store store) {
             .filter(question -> !Collections.disjoint(question.steps(), steps))
             .toList());
     return true;
-  }
-
-  private static Json.Obj form(ScheduledMaintenance scheduled) {
-    return Json.object()
-        .put("request", RequestForm.write(scheduled.request()))
-        .put("by", scheduled.by())
-        .put("opens", scheduled.opens().toString())
-        .put("problem", scheduled.problem())
-        .build();
   }
 }

@@ -1,5 +1,7 @@
 package pivm.engine.manager;
 
+import org.jspecify.annotations.Nullable;
+import pivm.engine.store.RecordCodec;
 import pivm.engine.store.Store;
 import pivm.proxmox.json.Json;
 
@@ -11,6 +13,8 @@ import pivm.proxmox.json.Json;
 final class OpenUndo {
   private static final String DOCUMENT = "undo";
 
+  private record Begun(@Nullable String plan) {}
+
   private final Store store;
 
   OpenUndo(Store store) {
@@ -21,7 +25,7 @@ final class OpenUndo {
    * @param plan the id of the undo's plan
    */
   void begin(String plan) {
-    store.change(DOCUMENT, _ -> Json.object().put("plan", plan).build());
+    store.change(DOCUMENT, _ -> RecordCodec.COMMON.write(new Begun(plan)));
   }
 
   void end() {
@@ -29,6 +33,7 @@ final class OpenUndo {
   }
 
   boolean is(String plan) {
-    return store.read(DOCUMENT) instanceof Json.Obj open && open.text("plan", "").equals(plan);
+    return store.read(DOCUMENT) instanceof Json.Obj open
+        && plan.equals(RecordCodec.COMMON.read(Begun.class, open).plan());
   }
 }

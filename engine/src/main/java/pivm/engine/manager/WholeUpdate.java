@@ -11,9 +11,9 @@ import pivm.engine.kinds.containerupdate.PatchScope;
 import pivm.engine.kinds.nodeupdate.HostUpdate;
 import pivm.engine.model.plan.Plan;
 import pivm.engine.model.plan.Planner;
+import pivm.engine.store.RecordCodec;
 import pivm.engine.store.Store;
 import pivm.proxmox.GuestType;
-import pivm.proxmox.json.Json;
 
 /**
  * A combined update, which updates guests and nodes in one run. Guests are upgraded first, then the
@@ -26,17 +26,18 @@ public record WholeUpdate(Store store, ContainerPatching patching, HostUpdate ho
   private static final String DOCUMENT = "updates/all";
   private static final int NODES = ContainerPatching.LAST_RESTARTS - 1;
 
+  private record Start(@Nullable Instant began) {}
+
   /**
    * Returns the time at which the last update of guests and nodes was started from this machine;
    * null if there was none.
    */
   public @Nullable Instant began() {
-    String began = store.read(DOCUMENT).asObject().text("began");
-    return began == null ? null : Instant.parse(began);
+    return RecordCodec.COMMON.read(Start.class, store.read(DOCUMENT).asObject()).began();
   }
 
   void begin(Instant now) {
-    store.change(DOCUMENT, _ -> Json.object().put("began", now.toString()).build());
+    store.change(DOCUMENT, _ -> RecordCodec.COMMON.write(new Start(now)));
   }
 
   /**

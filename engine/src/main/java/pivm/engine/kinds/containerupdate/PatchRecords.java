@@ -17,6 +17,7 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.report.PrintableText;
+import pivm.engine.store.RecordCodec;
 import pivm.engine.store.Store;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.json.Json;
@@ -53,6 +54,10 @@ final class PatchRecords {
       return type.manifestName() + " " + vmid;
     }
   }
+
+  /** The summary that is stored with each result. */
+  private record Stored(
+      Instant at, String subject, String node, long seconds, boolean good, String summary) {}
 
   private static String document(GuestType type) {
     return type == GuestType.LXC ? "updates/containers" : "updates/vms";
@@ -95,16 +100,18 @@ final class PatchRecords {
   }
 
   private void keep(Entry entry) {
+    PatchResult result = entry.result();
     Json.Obj form =
-        Json.object()
-            .put("at", entry.at().toString())
-            .put("subject", entry.subject())
-            .put("node", entry.node())
-            .put("seconds", entry.took().toSeconds())
-            .put("good", entry.result().good())
-            .put("summary", entry.result().summary())
-            .put("result", entry.result().form())
-            .build();
+        RecordCodec.COMMON
+            .write(
+                new Stored(
+                    entry.at(),
+                    entry.subject(),
+                    entry.node(),
+                    entry.took().toSeconds(),
+                    result.good(),
+                    result.summary()))
+            .with("result", result.form());
     store.change(
         document(entry.type()), all -> all.asObject().with(Integer.toString(entry.vmid()), form));
   }

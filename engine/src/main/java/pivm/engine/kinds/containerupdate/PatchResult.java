@@ -3,8 +3,10 @@ package pivm.engine.kinds.containerupdate;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.plan.CountedNouns;
+import pivm.engine.store.RecordCodec;
 import pivm.proxmox.json.Json;
 
 /**
@@ -38,6 +40,12 @@ public record PatchResult(
     @Nullable String reboot,
     List<String> services,
     List<String> down) {
+
+  private static final String DEAD = "deadSources";
+  private static final RecordCodec CODEC =
+      RecordCodec.COMMON
+          .withNames(Map.of("dead", DEAD))
+          .with(RecordCodec.Spelling.word(Outcome.class, Outcome::word));
 
   public PatchResult {
     packages = List.copyOf(packages);
@@ -288,43 +296,7 @@ public record PatchResult(
 
   /** The result as JSON. */
   public Json.Obj form() {
-    var form =
-        Json.object()
-            .put("outcome", outcome.word())
-            .put("message", message)
-            .put("system", system)
-            .put("manager", manager);
-    if (before != null) {
-      form.put("before", before.longValue());
-    }
-    if (after != null) {
-      form.put("after", after.longValue());
-    }
-    form.put(
-        "packages",
-        Json.array(
-            packages.stream()
-                .map(one ->
-                    Json.object()
-                        .put("name", one.name())
-                        .putIfPresent("from", one.from())
-                        .putIfPresent("to", one.to())
-                        .build())
-                .toList()));
-    form.put("kept", texts(kept));
-    if (!dead.isEmpty()) {
-      form.put("deadSources", texts(dead));
-    }
-    if (security != null) {
-      form.put("security", texts(security));
-    }
-    return form.putIfPresent("reboot", reboot)
-        .put("services", texts(services))
-        .put("down", texts(down))
-        .build();
-  }
-
-  private static Json texts(List<String> list) {
-    return Json.array(list.stream().map(Json::of).toList());
+    Json.Obj form = CODEC.write(this);
+    return dead.isEmpty() ? form.without(DEAD) : form;
   }
 }

@@ -2,6 +2,7 @@ package pivm.engine.workspace.secret;
 
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.store.RecordCodec;
 import pivm.engine.store.Store;
 import pivm.proxmox.json.Json;
 
@@ -15,6 +16,12 @@ import pivm.proxmox.json.Json;
  */
 public record ClusterKey(AgeKey key, List<String> recipients) {
   private static final String DOCUMENT = "secret-key";
+  private static final RecordCodec CODEC =
+      RecordCodec.COMMON.with(
+          new RecordCodec.Spelling<>(
+              AgeKey.class,
+              key -> Json.of(key.secret()),
+              json -> AgeKey.read(String.valueOf(json.asText()))));
 
   public ClusterKey {
     recipients = List.copyOf(recipients);
@@ -26,14 +33,7 @@ public record ClusterKey(AgeKey key, List<String> recipients) {
   }
 
   private static @Nullable ClusterKey read(Json.Obj form) {
-    AgeKey key = AgeKey.read(form.text("key", ""));
-    return key == null
-        ? null
-        : new ClusterKey(
-            key,
-            form.get("recipients").elements().stream()
-                .map(one -> String.valueOf(one.asText()))
-                .toList());
+    return AgeKey.read(form.text("key", "")) == null ? null : CODEC.read(ClusterKey.class, form);
   }
 
   /**
@@ -50,10 +50,7 @@ public record ClusterKey(AgeKey key, List<String> recipients) {
             return before;
           }
           AgeKey key = AgeKey.fresh();
-          return Json.object()
-              .put("key", key.secret())
-              .put("recipients", Json.array(List.of(Json.of(key.recipient()), Json.of(offline))))
-              .build();
+          return CODEC.write(new ClusterKey(key, List.of(key.recipient(), offline)));
         });
     ClusterKey made = read(store);
     if (made == null) {
