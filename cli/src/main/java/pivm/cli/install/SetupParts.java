@@ -237,7 +237,7 @@ final class SetupParts {
       return List.of();
     }
     ReadManifest<DesiredImages> read =
-        ImageReader.read(manifest.toString(), Files.readString(manifest));
+        ImageReader.read(manifest.toString(), Files.readString(call.workspace().trusted(manifest)));
     return PivmRole.forImages(read.value());
   }
 
