@@ -239,7 +239,7 @@ final class Place implements AutoCloseable {
           proposal == null
               ? List.of()
               : PlanApprovals.questions(proposal.planned()).stream()
-                  .map(one -> Answer.now(one).withBackup(backup))
+                  .map(one -> Answer.typed(one, Answer.When.NOW, one.word()).withBackup(backup))
                   .toList();
       draft.approve(records, kept, person.actor(), answers);
       return true;

@@ -92,7 +92,7 @@ final class Applying {
         pipeline.plan(Samples.desired(manifest(containers)), Pipeline.ReviewInput.none());
     List<Answer> given =
         planned.reviewed().openConfirmations().stream()
-            .map(question -> Answer.now(question))
+            .map(question -> Answer.typed(question, Answer.When.NOW, question.word()))
             .toList();
     PlanningResult confirmed = given.isEmpty() ? planned : pipeline.again(planned, given);
     var took = new AtomicReference<Double>();

@@ -62,7 +62,9 @@ public class RailsBenchmark {
         ReviewRequest.of(
             plan, inventory, desired, RailPolicy.defaults(), new Actor.Human("benchmark"), NOW);
     List<Answer> given =
-        review().openConfirmations().stream().map(question -> Answer.now(question)).toList();
+        review().openConfirmations().stream()
+            .map(question -> Answer.typed(question, Answer.When.NOW, question.word()))
+            .toList();
     request = request.withGiven(given);
     reviewed = review();
     if (reviewed.plan().steps().size() < guests || reviewed.runnable().isEmpty()) {

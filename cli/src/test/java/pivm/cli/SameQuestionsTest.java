@@ -197,7 +197,10 @@ class SameQuestionsTest {
         ClusterManager person = manager(new Actor.Human("mara"))) {
       Proposal shown = person.plan(Request.Reconcile.of(ResourceKinds.GUESTS));
       List<Question> asked = PlanApprovals.questions(shown.planned());
-      List<Answer> named = asked.stream().map(Answer::now).toList();
+      List<Answer> named =
+          asked.stream()
+              .map(question -> Answer.typed(question, Answer.When.NOW, question.word()))
+              .toList();
       PlanApprovals theirs = assistant.approvals();
       List<ThrowingCallable> refused =
           List.of(

@@ -121,7 +121,8 @@ final class Operator {
     planned
         .reviewed()
         .openConfirmations()
-        .forEach(question -> given.add(Answer.now(question).withBackup(backup)));
+        .forEach(question ->
+            given.add(Answer.typed(question, Answer.When.NOW, question.word()).withBackup(backup)));
     PlanningResult confirmed = given.isEmpty() ? planned : pipeline.again(planned, given);
     events.clear();
     try (PlanApplier application = PlanApplier.begin(around, "e2e")) {

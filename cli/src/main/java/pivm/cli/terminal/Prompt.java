@@ -138,7 +138,7 @@ public final class Prompt {
     String typed = ask(words(question, request));
     declined |= "no".equals(typed);
     return question.isApprovedBy(typed)
-        ? Answer.now(question).withBackup(backupFirst(question, request))
+        ? Answer.typed(question, Answer.When.NOW, typed).withBackup(backupFirst(question, request))
         : Answer.inThisRun(question, Answer.When.NEVER);
   }
 

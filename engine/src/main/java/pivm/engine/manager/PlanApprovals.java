@@ -151,7 +151,8 @@ public final class PlanApprovals {
       Collection<Question> questions, List<Answer> answers) {
     return questions.stream()
         .filter(Question::takesName)
-        .filter(question -> answers.stream().noneMatch(one -> one.answers(question)))
+        .filter(question ->
+            answers.stream().noneMatch(one -> !one.isDecline() && one.answers(question)))
         .findFirst()
         .orElse(null);
   }

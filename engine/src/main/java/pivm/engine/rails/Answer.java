@@ -2,6 +2,7 @@ package pivm.engine.rails;
 
 import java.time.Duration;
 import java.time.Instant;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A user's answer to a question about a plan. An answer for the current run expires when that run
@@ -44,9 +45,22 @@ public record Answer(Question question, When when, String by, Instant at, boolea
     NEVER
   }
 
-  /** Approves a question for the current run. */
+  /**
+   * Approves a question for the current run.
+   *
+   * @throws IllegalArgumentException if the question requires the guest's name: see {@link #typed}
+   */
   public static Answer now(Question question) {
     return inThisRun(question, When.NOW);
+  }
+
+  /**
+   * Answers a question for the current run. This is how every front end approves a loss of data:
+   * unless the user has typed the guest's name, such a question is declined.
+   */
+  public static Answer typed(Question question, When when, @Nullable String typed) {
+    boolean accepted = !question.takesName() || question.isApprovedBy(typed);
+    return new Answer(question, accepted ? when : When.NEVER, "", question.issued(), false);
   }
 
   /** Uses a question's id to approve it for the current run. */
@@ -59,8 +73,16 @@ public record Answer(Question question, When when, String by, Instant at, boolea
     return inThisRun(question, When.LATER);
   }
 
-  /** Answers a question for the current run. */
+  /**
+   * Answers a question for the current run.
+   *
+   * @throws IllegalArgumentException if this would approve a question that requires the guest's
+   *     name: see {@link #typed}
+   */
   public static Answer inThisRun(Question question, When when) {
+    if (question.takesName() && when != When.NEVER && when != When.NOW_BY_ID) {
+      throw new IllegalArgumentException(question.name() + " must be typed to approve this");
+    }
     return new Answer(question, when, "", question.issued(), false);
   }
 

@@ -35,6 +35,12 @@ public record Question(
 
   private static final int KEY_DIGITS = 8;
 
+  /**
+   * The start of the subject of a question about a whole plan, which ends with the plan's id.
+   * Subjects identify stored answers, so this must not change.
+   */
+  public static final String WHOLE_PLAN = "plan ";
+
   /** How long an id is valid. */
   public static final Duration VALID = Duration.ofMinutes(15);
 
@@ -146,7 +152,7 @@ public record Question(
 
   /** True if the question is about the number of changes made at once, not about one object. */
   public boolean isAboutAll() {
-    return subject.startsWith("plan ");
+    return subject.startsWith(WHOLE_PLAN);
   }
 
   /** True if both questions are about the same action, regardless of id and time. */

@@ -270,8 +270,13 @@ record AssistantPlans(ManagerFactory managers, String version) {
     return proposal == null
         ? List.of()
         : PlanApprovals.questions(proposal.planned()).stream()
-            .filter(question -> typed.stream().anyMatch(question::isApprovedBy))
-            .map(question -> Answer.now(question).withBackup(backup && saved.contains(question)))
+            .flatMap(question ->
+                typed.stream()
+                    .filter(question::isApprovedBy)
+                    .limit(1)
+                    .map(name ->
+                        Answer.typed(question, Answer.When.NOW, name)
+                            .withBackup(backup && saved.contains(question))))
             .toList();
   }
 

@@ -51,9 +51,7 @@ record PageApplyClient(
     }
     String reason = against.apply(answered);
     List<Answer> answers = new ArrayList<>(given);
-    choice
-        .forWindow(planned)
-        .forEach(one -> answers.add(Answer.inThisRun(one, Answer.When.WINDOW)));
+    answers.addAll(choice.forWindow(planned));
     return reason.isEmpty() ? new PlanDecision.Run(answers, leftOut) : refused(reason);
   }
 

@@ -174,9 +174,8 @@ final class PlanApi implements PlanService {
     for (Submission said : answers) {
       for (Question one : sheet.asked().getOrDefault(said.question(), List.of())) {
         approved.add(one);
-        if (isGiven(said, one)) {
-          approvals.add(Answer.inThisRun(one, Answer.When.WINDOW).withBackup(said.backup()));
-        }
+        approvals.add(
+            Answer.typed(one, Answer.When.WINDOW, said.typed()).withBackup(said.backup()));
       }
     }
     return keep(person, all -> all.approve(approved, approvals, time.now()), "Approved.");

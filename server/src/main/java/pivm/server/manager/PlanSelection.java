@@ -8,7 +8,6 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import org.jspecify.annotations.Nullable;
 import pivm.engine.manager.pipeline.PlanningResult;
 import pivm.engine.model.inventory.TextDigest;
 import pivm.engine.model.plan.Plan;
@@ -97,7 +96,7 @@ record PlanSelection(
    */
   SortedSet<String> leftOut(PlanningResult planned) {
     var later = new HashSet<String>();
-    forWindow(planned).forEach(one -> later.addAll(one.steps()));
+    forWindow(planned).forEach(one -> later.addAll(one.question().steps()));
     var left = new TreeSet<String>();
     var needed = new HashSet<String>();
     for (Step step : planned.request().plan().steps().reversed()) {
@@ -114,15 +113,20 @@ record PlanSelection(
     return left;
   }
 
-  /** Restarts that are approved for the next maintenance window. */
-  List<Question> forWindow(PlanningResult planned) {
-    return questions(planned).stream()
-        .filter(one -> waitsForWindow(answers.get(one.key())))
-        .toList();
+  /** Returns the approvals for the next maintenance window. */
+  List<Answer> forWindow(PlanningResult planned) {
+    var approvals = new ArrayList<Answer>();
+    for (Question one : questions(planned)) {
+      Submission said = answers.get(one.key());
+      if (said != null && waitsForWindow(said)) {
+        approvals.add(Answer.typed(one, said.when(), said.typed()));
+      }
+    }
+    return approvals;
   }
 
-  private static boolean waitsForWindow(@Nullable Submission said) {
-    return said != null && said.when() == Answer.When.WINDOW;
+  private static boolean waitsForWindow(Submission said) {
+    return said.when() == Answer.When.WINDOW;
   }
 
   /**
@@ -136,11 +140,11 @@ record PlanSelection(
     for (Question one : open) {
       Submission said = answers.get(one.key());
       if (said != null && !waitsForWindow(said)) {
-        given.add(Answer.inThisRun(one, said.when()).withBackup(said.backup()));
+        given.add(Answer.typed(one, said.when(), said.typed()).withBackup(said.backup()));
       }
     }
     for (Question single : chosen.reviewed().singleConfirmations()) {
-      if (!open.contains(single)) {
+      if (!open.contains(single) && !single.takesName()) {
         given.add(Answer.now(single));
       }
     }

@@ -151,7 +151,7 @@ final class PlanQuestions {
     SortedSet<String> reach = BlastRadiusRail.reach(start, chosen);
     ask(
         Question.ask(
-            "plan " + plan.id(),
+            Question.WHOLE_PLAN + plan.id(),
             question,
             reach,
             null,

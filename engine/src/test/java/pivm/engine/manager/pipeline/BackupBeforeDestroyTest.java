@@ -75,7 +75,8 @@ class BackupBeforeDestroyTest {
     PlanningResult planned = manager.plan(manifest);
     List<Answer> given =
         planned.reviewed().openConfirmations().stream()
-            .map(question -> Answer.now(question).withBackup(true))
+            .map(question ->
+                Answer.typed(question, Answer.When.NOW, question.word()).withBackup(true))
             .toList();
     assertThat(given).isNotEmpty();
     try (PlanApplier application = PlanApplier.begin(manager.around, "test")) {

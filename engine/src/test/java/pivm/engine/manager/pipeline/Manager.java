@@ -128,7 +128,10 @@ public final class Manager {
   static RunResult run(Pipeline pipeline, PipelineContext around, PlanningResult planned)
       throws InterruptedException {
     List<Answer> given = new ArrayList<>();
-    planned.reviewed().openConfirmations().forEach(question -> given.add(Answer.now(question)));
+    planned
+        .reviewed()
+        .openConfirmations()
+        .forEach(question -> given.add(Answer.typed(question, Answer.When.NOW, question.word())));
     PlanningResult confirmed = given.isEmpty() ? planned : pipeline.again(planned, given);
     try (PlanApplier application = PlanApplier.begin(around, "test")) {
       return application.run(confirmed, new StopSignal(), RunEventListener.none());

@@ -118,7 +118,10 @@ class RestartCutOffTest {
             named,
             (inventory, _) -> action.plan(Objects.requireNonNull(inventory.guest(209)), inventory),
             Pipeline.ReviewInput.about(named));
-    List<Answer> given = planned.reviewed().openConfirmations().stream().map(Answer::now).toList();
+    List<Answer> given =
+        planned.reviewed().openConfirmations().stream()
+            .map(question -> Answer.typed(question, Answer.When.NOW, question.word()))
+            .toList();
     try (PlanApplier application = PlanApplier.begin(manager.around, "test")) {
       return application.run(manager.pipeline.again(planned, given), stop, RunEventListener.none());
     }

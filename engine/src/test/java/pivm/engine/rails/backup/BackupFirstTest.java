@@ -42,7 +42,8 @@ class BackupFirstTest {
   }
 
   private static World answered(World world, boolean backup) {
-    world.given.add(Answer.now(question(world)).withBackup(backup));
+    world.given.add(
+        Answer.typed(question(world), Answer.When.NOW, question(world).word()).withBackup(backup));
     return world;
   }
 

@@ -70,7 +70,11 @@ class StepRecheckTest {
   }
 
   private static ReviewedPlan confirmed(World world) {
-    world.review().openConfirmations().forEach(question -> world.given.add(Answer.now(question)));
+    world
+        .review()
+        .openConfirmations()
+        .forEach(
+            question -> world.given.add(Answer.typed(question, Answer.When.NOW, question.word())));
     return world.review();
   }
 

@@ -1,6 +1,7 @@
 package pivm.engine.rails.rule;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static pivm.engine.rails.World.ids;
 import static pivm.engine.rails.World.said;
 import static pivm.engine.rails.rule.DestructiveRailTest.EVA;
@@ -29,8 +30,18 @@ import pivm.proxmox.GuestType;
 class DestructiveAnswersTest {
 
   private static ReviewedPlan answered(World world, Question asked, Answer.When source) {
-    world.given.add(Answer.inThisRun(asked, source));
+    world.given.add(Answer.typed(asked, source, asked.word()));
     return world.review();
+  }
+
+  @Test
+  void noFrontEndCanApproveALossOfDataWithoutTheName() {
+    World world = destroy();
+    Question asked = world.review().openConfirmations().getFirst();
+    assertThatIllegalArgumentException().isThrownBy(() -> Answer.now(asked));
+    assertThat(Answer.typed(asked, Answer.When.NOW, Question.YES).isDecline()).isTrue();
+    assertThat(Answer.typed(asked, Answer.When.WINDOW, null).isDecline()).isTrue();
+    assertThat(Answer.typed(asked, Answer.When.NOW, asked.name()).isDecline()).isFalse();
   }
 
   @Test
