@@ -81,7 +81,7 @@ final class Commands {
             "To see the changes that assistants made, run pivm history --by assistant.",
             AssistantLogCommand::new,
             "pivm assistant log --client gemini",
-            "the last requests by Gemini CLI"),
+            "the latest requests from Gemini CLI"),
         CommandEntry.of(
             "assistant run-scheduled",
             "run approved plans whose start time has come",

@@ -155,7 +155,7 @@ class ImagesTest {
     int asked = mirror.requests().size();
     InProcess.Result status = here().run("status");
     assertThat(status.out())
-        .contains("Images      2 declared; ", " ago 1 there, 1 unknown, first gone: ");
+        .contains("Images      2 declared; ", " ago, 1 present, 1 unknown, first gone: ");
     assertThat(here().run("status", "--json").out()).contains("\"images\":{\"declared\":2,");
     assertThat(mirror.requests()).hasSize(asked);
   }

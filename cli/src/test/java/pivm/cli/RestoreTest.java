@@ -80,7 +80,7 @@ class RestoreTest {
     Map<String, String> before = config(102);
 
     assertThat(done("guest", "restore", "102", "--as", "900", "--yes"))
-        .contains("Guest 900 is a copy of 102, stopped and disconnected");
+        .contains("Guest 900 is a copy of 102. It is stopped and disconnected");
 
     assertThat(config(102)).isEqualTo(before);
     assertThat(config(900))
@@ -196,7 +196,7 @@ class RestoreTest {
             done(
                 "guest", "restore", "101", "--as", "900", "--from", "today", "--to", "pve-3",
                 "--live", "--yes"))
-        .contains("Guest 900 is a copy of 101, running and disconnected");
+        .contains("Guest 900 is a copy of 101. It is running and disconnected");
     assertThat(this.<String>guest(900, one -> one.node() + " " + one.isRunning()))
         .isEqualTo("pve-3 true");
     assertThat(config(900).get("net0")).contains("link_down=1");

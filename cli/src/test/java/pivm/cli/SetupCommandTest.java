@@ -103,7 +103,7 @@ class SetupCommandTest {
   private void purge() {
     InProcess.Result asked = elsewhere().run("uninstall", "--root", "machine", "--purge");
     assertThat(asked.exit()).as(asked.toString()).isEqualTo(ExitCode.UNCONFIRMED);
-    assertThat(asked.out()).contains("Pre-flight check: this will be deleted permanently");
+    assertThat(asked.out()).contains("Pre-flight check: the following will be deleted permanently");
     String id = asked.err().replaceAll("(?s).*--confirm ([0-9a-f]{8}).*", "$1");
     InProcess.Result gone =
         elsewhere().run("uninstall", "--root", "machine", "--purge", "--confirm", id);
@@ -260,7 +260,7 @@ class SetupCommandTest {
 
       assertThat(pivm.run("doctor").out())
           .contains("sufficient to change guests", "Sys.PowerMgmt for rebooting a host")
-          .contains("is allowed", "the same on pve-1 and here");
+          .contains("is allowed", "the same on pve-1 and this machine");
 
       SafeFile.write(
           machine.resolve("etc/pivm").resolve(ResourceKinds.IMAGES.path()),

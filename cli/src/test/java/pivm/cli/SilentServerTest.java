@@ -120,7 +120,7 @@ class SilentServerTest {
 
       assertThat(result.exit()).as(result.toString()).isEqualTo(ExitCode.DONE);
       assertThat(result.err())
-          .contains("Backups of the earlier 210", "local:backup/vzdump-lxc-210-")
+          .contains("Backups of the previous guest 210", "local:backup/vzdump-lxc-210-")
           .containsPattern(
               "To delete it, on pve-1:\\s+pvesh set \\S+ --protected 0 .*&& pvesm free"
                   + " local:backup");

@@ -52,7 +52,7 @@ public final class AssistantPolicyCommand implements Command {
           .values(
               "--kind",
               "KIND",
-              "limit assistants to these kinds: " + String.join(", ", AssistantLimits.KINDS))
+              "limit assistants to these kinds of resources: " + String.join(", ", AssistantLimits.KINDS))
           .value(
               "--per-hour",
               "N",
@@ -73,7 +73,7 @@ public final class AssistantPolicyCommand implements Command {
       return ExitCode.DONE;
     }
     if (verb == Verb.RESUME) {
-      Actors.needPerson(call, "let assistants go on");
+      Actors.needPerson(call, "let assistants resume");
       AssistantPolicy.stop(KeptStore.of(call).store(), false);
     } else {
       allow(call, words);

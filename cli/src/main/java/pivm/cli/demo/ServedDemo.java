@@ -47,7 +47,7 @@ final class ServedDemo {
   /** Runs the demo until the user stops it. */
   ExitCode play() throws IOException, InterruptedException {
     prepare();
-    stage.tell("To change it yourself, in another shell:");
+    stage.tell("To make a change yourself, run this in another shell:");
     stage.show(
         "  cd "
             + stage.folder()

@@ -121,7 +121,7 @@ public final class SimCommand implements Command {
       output.line(
           "A simulated cluster is running at "
               + simulation.endpoint()
-              + ". To use it, in another shell:");
+              + ". To use it, run this in another shell:");
       output.line("  export PIVM_ENDPOINT=" + simulation.endpoint());
       output.line("  export PIVM_TOKEN='" + simulation.token() + "'");
       output.line("  export PIVM_FINGERPRINT=" + simulation.fingerprint());

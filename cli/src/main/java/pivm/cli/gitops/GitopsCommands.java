@@ -73,7 +73,7 @@ public final class GitopsCommands {
             "push over ssh, using a key that PIVM creates and shows you"),
         CommandEntry.of(
             "gitops update",
-            "propose adding manual changes to git",
+            "propose a commit that records manual changes",
             "Writes the guests' current settings into the manifests, and adds an entry for any guest that isn't declared yet.",
             () -> new GitopsDriftAnswerCommand(true),
             "pivm gitops update web-1",

@@ -74,7 +74,7 @@ public final class GitopsEnableCommand implements Command {
       throw new PivmException(
           ExitCode.FAILED,
           List.of(
-              "variables.json only allows planning for this cluster (proxmox_dsc.DRY_RUN).",
+              "variables.json restricts this cluster to dry runs (proxmox_dsc.DRY_RUN).",
               "Remove that first."),
           null);
     }
@@ -252,9 +252,8 @@ public final class GitopsEnableCommand implements Command {
       throws IOException {
     String follows =
         (cluster.alone() ? "This cluster" : "Cluster " + cluster.name())
-            + " follows "
-            + repository.address().name()
-            + " from now on";
+            + " now follows "
+            + repository.address().name();
     if (!AgentService.fits(call)) {
       call.output().line(follows + ", as long as the agent is running.");
       call.say("Next: pivm gitops run");

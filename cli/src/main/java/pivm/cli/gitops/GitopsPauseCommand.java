@@ -43,7 +43,7 @@ public final class GitopsPauseCommand implements Command {
     Workspace settings = cluster.settings();
     try (ClusterManager manager = ClusterManager.open(settings, call.caller())) {
       GitSource source =
-          Objects.requireNonNull(manager.source(), "a cluster with settings follows something");
+          Objects.requireNonNull(manager.source(), "a configured cluster must have a git source");
       return suspends
           ? suspend(call, cluster, manager, source)
           : resume(call, cluster, manager, source);

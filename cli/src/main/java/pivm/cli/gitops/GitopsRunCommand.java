@@ -81,7 +81,7 @@ public final class GitopsRunCommand implements Command {
     agents.end();
     try {
       if (!ended.await(LONGEST_RUN.toSeconds(), TimeUnit.SECONDS)) {
-        System.err.println("pivm: the run did not finish; the next one will check its result.");
+        System.err.println("pivm: the run did not finish; the next run will check how far it got.");
       }
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();

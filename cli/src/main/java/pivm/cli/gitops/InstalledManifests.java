@@ -44,7 +44,7 @@ final class InstalledManifests {
     } catch (PivmException unreadable) {
       return "warning: the manifests in "
           + installed
-          + " date from before this cluster followed git, and the timers will use them. Compare them with the cluster first: pivm plan";
+          + " were written before this cluster started following git, and the timers will use them. Compare them with the cluster first: pivm plan";
     }
     String name = "replaced-" + now.format(DateTimeFormatter.ofPattern("yyyyMMdd-HHmmss"));
     Path before = StateFolder.of(call.workspace()).resolve("gitops").resolve(name);

@@ -38,7 +38,7 @@ public final class GuestApproveCommand implements Command {
   @Override
   public void declare(CommandOptions options) {
     options
-        .parameters("GUEST", 1, Integer.MAX_VALUE, "guests with complete entries")
+        .parameters("GUEST", 1, Integer.MAX_VALUE, "guests whose entries list every value to keep")
         .connection()
         .manifest();
   }

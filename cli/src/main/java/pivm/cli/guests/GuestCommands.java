@@ -102,7 +102,7 @@ public final class GuestCommands {
             "pivm rehearse web-1",
             "test web-1, together with the guests it depends on",
             "pivm rehearse --share 15",
-            "like the timer, test the 15 % of guests that have gone longest without a test",
+            "test the 15 % of guests that have gone longest without a test, as the timer does",
             "pivm rehearse --last",
             "show the last results, including the output of guests that failed"),
         CommandEntry.of(
@@ -172,11 +172,11 @@ public final class GuestCommands {
             "include the guest in plans again"),
         CommandEntry.of(
             "guest approve",
-            "approve removing values that a guest's entry leaves out",
+            "let PIVM remove values that aren't in a guest's entry",
             "",
             () -> new GuestApproveCommand(followed),
             "pivm guest approve 210",
-            "for example, allow removing a tag that was never in the guest's entry"),
+            "for example, let PIVM remove a tag that was never in the guest's entry"),
         CommandEntry.of(
             "preflight",
             "show what destroying a guest would delete",

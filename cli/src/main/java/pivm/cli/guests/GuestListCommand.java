@@ -60,7 +60,7 @@ public final class GuestListCommand implements Command {
     options.value(
         "--show",
         "FACT",
-        "network, load (busiest first), start (order at boot) or snapshots (oldest first)");
+        "what to show: network, load (busiest first), start (boot order) or snapshots (oldest first)");
     options.flag("--declared", "only guests that are in a manifest");
     options.flag("--foreign", "only guests that aren't in a manifest");
     options.allClusters().connection().manifest();

@@ -75,7 +75,7 @@ public final class GuestRemoveCommand implements Command {
         gone
             ? "Guest "
                 + vmid
-                + " no longer exists. The removal of its entry is proposed as a change to the repository:"
+                + " no longer exists. PIVM proposes removing its entry from the repository:"
             : "Guest "
                 + vmid
                 + " is declared in git, so its removal is proposed as a change to the repository:");

@@ -65,12 +65,12 @@ public final class GuestRestoreCommand implements Command {
                 + copy
                 + " is a copy of "
                 + vmid
-                + ", "
+                + ". It is "
                 + state
-                + " and disconnected. Next: pivm guest "
+                + " and disconnected from the network. Next: pivm guest "
                 + (options.isLive() ? "console " : "start ")
                 + copy
-                + "; to remove it: pivm undo.");
+                + "; to remove the copy: pivm undo.");
       } else if (exit == ExitCode.DONE) {
         KeptBackups.tell(call, manager.connection().observer(), vmid);
         boolean declared = manager.declared().guests().guest(vmid) != null;

@@ -316,7 +316,7 @@ public final class ImportCommand implements Command {
           adoption.readBack(Files.readString(file), NewerKeys.of(call.workspace()));
       result.kept().forEach(line -> call.say("warning: " + line));
       result.differing().forEach(line -> call.say("warning: " + line));
-      next = result.differing().isEmpty() ? next : "pivm plan, which shows the differences";
+      next = result.differing().isEmpty() ? next : "pivm plan, to see the differences";
     }
     report.imported(file, adoption.guests());
     if (!call.output().json()) {

@@ -53,7 +53,7 @@ final class KeptBackups {
     if (kept.isEmpty()) {
       return;
     }
-    call.say("Backups of the earlier " + guest.vmid() + ", which are kept until you delete them:");
+    call.say("Backups of the previous guest " + guest.vmid() + " are kept until you delete them:");
     for (Storage.Volume backup : kept) {
       call.say("  " + backup.id() + ", " + DisplayUnits.size(backup.size()));
     }

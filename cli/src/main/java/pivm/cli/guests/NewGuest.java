@@ -312,7 +312,7 @@ final class NewGuest {
     call.output()
         .line(
             address == null
-                ? "It has no address yet: pivm guest show " + vmid
+                ? "It has no IP address yet. To check again: pivm guest show " + vmid
                 : "\nssh " + user() + "@" + address);
   }
 

@@ -42,7 +42,7 @@ public final class RollbackCommand implements Command {
         call.say(
             "Guest "
                 + vmid
-                + " is held until its entry changes. To release it earlier: pivm guest release "
+                + " is on hold until its manifest entry changes. To release it earlier: pivm guest release "
                 + vmid);
       }
       return exit;

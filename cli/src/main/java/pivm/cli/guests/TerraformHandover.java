@@ -119,7 +119,7 @@ final class TerraformHandover {
       call.say(
           "Terraform keeps "
               + CountedNouns.of(open.size(), "guest")
-              + " for now, because there are still differences: pivm plan "
+              + " for now, because there are still differences. To see them: pivm plan "
               + String.join(" ", open.stream().map(String::valueOf).toList()));
     }
     if (!taken.isEmpty()) {

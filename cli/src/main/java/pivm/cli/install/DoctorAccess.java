@@ -212,7 +212,7 @@ final class DoctorAccess {
                 + apart.toSeconds()
                 + " s apart, which affects schedules and maintenance windows; use NTP on both");
       } else {
-        report.fine("clock", "the same on " + node + " and here");
+        report.fine("clock", "the same on " + node + " and this machine");
       }
     } catch (ProxmoxException refused) {
       report.note("clock", "not known: " + refused.getMessage());

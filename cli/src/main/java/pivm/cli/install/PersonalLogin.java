@@ -50,8 +50,7 @@ final class PersonalLogin {
           ExitCode.WRONG_USAGE,
           List.of(
               "No connection to Proxmox VE is configured.",
-              "Add --endpoint https://NODE:8006 --fingerprint SHA256 (pvenode cert info shows"
-                  + " it)."),
+              "Add --endpoint https://NODE:8006 --fingerprint SHA256 (pvenode cert info shows the fingerprint)."),
           null);
     }
     // Proxmox accepts a valid ticket in place of the password, so the password and the one-time
@@ -86,8 +85,7 @@ final class PersonalLogin {
           ExitCode.NOT_PERMITTED,
           List.of(
               user
-                  + " uses two-factor authentication, but there is no terminal to enter the code"
-                  + " in.",
+                  + " uses two-factor authentication, but PIVM can't ask for the code without a terminal.",
               "Run it in a terminal, or log in as another user: --login USER@REALM"),
           null);
     }
@@ -102,7 +100,7 @@ final class PersonalLogin {
     @Nullable String typed = prompt.secret("Password of " + user + ": ");
     if (typed == null) {
       throw call.parsed()
-          .usage("there is no terminal to ask for the password; provide it with --password");
+          .usage("PIVM can't ask for the password without a terminal; provide it with --password");
     }
     return typed;
   }

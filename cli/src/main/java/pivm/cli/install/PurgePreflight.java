@@ -51,7 +51,7 @@ final class PurgePreflight {
   }
 
   String text() throws IOException {
-    var text = new StringBuilder("Pre-flight check: this will be deleted permanently\n");
+    var text = new StringBuilder("Pre-flight check: the following will be deleted permanently\n");
     for (Path folder : folders()) {
       List<String> files = files(folder);
       text.append("  ")
@@ -77,7 +77,7 @@ final class PurgePreflight {
     String changed = output(tree, "status", "--porcelain");
     String unpushed = output(tree, "log", "--oneline", "--branches", "--not", "--remotes");
     return CountedNouns.of(changed.lines().count(), "file")
-        + " changed or new since the last commit, "
+        + " changed or added since the last commit, "
         + CountedNouns.of(unpushed.lines().count(), "commit")
         + " that no other repository has";
   }

@@ -65,7 +65,7 @@ public final class SetupCommand implements Command {
       return TokenSetup.run(call);
     }
     if (call.parsed().has("--serve")) {
-      Actors.needPerson(call, "serve a page that changes the cluster");
+      Actors.needPerson(call, "serve a web page that can change the cluster");
     }
     if (call.parsed().has("--enable-timers")) {
       Actors.needPerson(call, "enable timers that apply the manifests");
@@ -88,7 +88,7 @@ public final class SetupCommand implements Command {
     show(call, plan);
     notes(call, machine);
     if (call.parsed().has("--dry-run")) {
-      call.say("\nNothing was changed: this is what pivm setup would do.");
+      call.say("\nNothing was changed. The list above shows what pivm setup would do.");
       return ExitCode.DONE;
     }
     var prompt = new Prompt(call);
@@ -218,7 +218,7 @@ public final class SetupCommand implements Command {
       start(machine, off);
     } else {
       call.say(
-          "\nThe timers that change something are off: "
+          "\nTimers that make changes remain disabled: "
               + names
               + ".\nCheck pivm plan first. Then run pivm setup --enable-timers, or systemctl"
               + " enable --now for individual timers.");
@@ -234,7 +234,7 @@ public final class SetupCommand implements Command {
     var there = call.shell().in(machine.layout().at(machine.layout().install()));
     ExitCode shown = new CommandLineInterface(there).run("plan");
     return shown == ExitCode.DONE
-        ? prompt.answer("\nEnable the timers that apply this (" + names + ")? Type yes: ")
+        ? prompt.answer("\nEnable the timers that apply this plan (" + names + ")? Type yes: ")
         : null;
   }
 }

@@ -54,7 +54,7 @@ public final class UninstallCommand implements Command {
       call.output().text("\n" + purging.text());
     }
     if (call.parsed().has("--dry-run")) {
-      call.say("\nNothing was changed: this is what pivm uninstall would remove.");
+      call.say("\nNothing was changed. The list above shows what pivm uninstall would remove.");
       return ExitCode.DONE;
     }
     if (purge) {

@@ -24,7 +24,7 @@ public final class ManifestCommands {
             "pivm import",
             "all guests that aren't in a manifest",
             "pivm import --all",
-            "also storages, pools and backup jobs",
+            "also import storages, pools and backup jobs",
             "pivm import 105 106",
             "these two",
             "pivm import --print --minimal",

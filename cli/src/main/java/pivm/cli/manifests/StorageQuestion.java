@@ -101,7 +101,7 @@ public final class StorageQuestion {
     try (ClusterConnection connection = ClusterConnection.open(call.workspace())) {
       return connection.observer().observe(ObservationRequest.of(Collections.emptySortedSet()));
     } catch (ProxmoxException unreachable) {
-      call.say("note: no storage is suggested: " + unreachable.getMessage());
+      call.say("note: PIVM can't suggest a storage: " + unreachable.getMessage());
       return null;
     }
   }

@@ -81,9 +81,9 @@ public final class HealthCommand implements Command {
         seen.guests().values().stream().filter(ObservedGuest::diskFull).findFirst().orElse(null);
     String details = outages == null || call.output().json() ? null : outages.next();
     if (full != null) {
-      call.say("\nNext: pivm guest show " + full.vmid() + "     how to grow its disk");
+      call.say("\nNext: pivm guest show " + full.vmid() + "     shows how to grow its disk");
     } else if (details != null) {
-      call.say("\nNext: " + details + "     which guests, and why");
+      call.say("\nNext: " + details + "     shows which guests are affected, and why");
     }
     if (health.atRisk()) {
       return ExitCode.DIFFERENCES;

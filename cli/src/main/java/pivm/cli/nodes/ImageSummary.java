@@ -41,11 +41,11 @@ record ImageSummary(int declared, boolean wrong, @Nullable LastSourceCheck look)
       return declared + " declared, not checked yet: pivm plan images";
     }
     return declared
-        + " declared; "
+        + " declared; as of "
         + DisplayUnits.time(age(look))
-        + " ago "
+        + " ago, "
         + look.there()
-        + " there"
+        + " present"
         + (look.missing() == 0 ? "" : ", " + look.missing() + " to fetch")
         + (look.unknowns() == 0
             ? ""

@@ -45,7 +45,7 @@ public final class ImagesListCommand implements Command {
           .line("No images are declared. To add some, edit " + ResourceKinds.IMAGES.path() + ".");
     } else {
       show(call, states);
-      call.say("\nAll files of a storage: pivm storages " + storage(states));
+      call.say("\nTo list all files on a storage: pivm storages " + storage(states));
     }
     return ExitCode.DONE;
   }

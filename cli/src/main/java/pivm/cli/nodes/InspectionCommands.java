@@ -35,7 +35,7 @@ public final class InspectionCommands {
         CommandEntry.of(
             "changes",
             "recent changes on the cluster, made by anyone",
-            "Reads the task lists of all nodes and the cluster log. When run as root on a node, it also reads the nodes' API logs, which also record changes that don't appear in the task lists.",
+            "Reads the task lists of all nodes and the cluster log. When run as root on a node, it also reads the nodes' API logs, which include changes that don't appear in the task lists.",
             ChangesCommand::new,
             "pivm changes --since 24h",
             "changes since yesterday",
@@ -54,8 +54,8 @@ public final class InspectionCommands {
         CommandEntry.of(
             "nodes",
             "free memory and CPU on each node",
-            "Free memory is the amount available for new guests. It excludes the reserve"
-                + " that a safety rail keeps free.",
+            "Free memory is the amount available for new guests. It excludes the memory"
+                + " that a safety rail holds in reserve.",
             NodesCommand::new,
             "pivm nodes",
             "memory, CPU and guests of every node"),
@@ -100,12 +100,12 @@ public final class InspectionCommands {
             "for a timer"),
         CommandEntry.of(
             "health",
-            "problems with nodes and storages, and what an outage would do",
+            "node and storage problems, and the impact of an outage",
             "A node is at risk if it is offline, uses more than 80 % of its CPU or at"
                 + " least 90 % of its memory, has more than 80 % of its memory allocated, has failed"
-                + " services or needs a reboot. Other risks are a storage that is 90 % full, a"
+                + " services or needs a reboot. Other risks include storage that is 90 % full, a"
                 + " task running for over 12 hours, and loss of quorum. You can change these limits in the health section of variables.json. Exits with 2 if anything is at risk, or with 5 if"
-                + " something could not be checked. Predicted outages affect the exit code only if you use --if-down or --power-cut. The code is then 2 if a guest would stay down or wouldn't fit on the remaining nodes, or if quorum would be lost.",
+                + " something could not be checked. Predicted outages affect the exit code only if you use --if-down or --power-cut. With either option, the exit code is 2 if a guest would stay down or wouldn't fit on the remaining nodes, or if quorum would be lost.",
             HealthCommand::new,
             "pivm health",
             "everything that needs attention",

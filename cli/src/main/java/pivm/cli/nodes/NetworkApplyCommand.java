@@ -31,7 +31,7 @@ final class NetworkApplyCommand implements Command {
     options
         .flag(
             "--dry-run",
-            "only show the plan, changes to /etc/network/interfaces, and the results of the"
+            "only show the plan, the changes to /etc/network/interfaces, and the results of the"
                 + " safety rails")
         .flag(
             "--confirm-when-reachable",

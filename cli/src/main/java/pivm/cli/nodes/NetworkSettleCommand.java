@@ -37,7 +37,7 @@ final class NetworkSettleCommand implements Command {
     options
         .flag(
             "--confirm-when-reachable",
-            "when reverting a confirmed change: confirm the revert automatically once the node is reachable")
+            "when reverting a confirmed change, confirm the revert automatically once the node is reachable")
         .value(
             "--seconds",
             "N",
@@ -73,8 +73,8 @@ final class NetworkSettleCommand implements Command {
     ExitCode exit = new ApplyFlow(call, manager, request).apply();
     if (exit == ExitCode.DONE && !call.output().json()) {
       call.say(
-          "The manifest still declares the newer network, so pivm network apply would"
-              + " bring it back. Change "
+          "The manifest still declares the newer network configuration, so pivm network apply would"
+                + " apply it again. Change "
               + ResourceKinds.NETWORK.path()
               + " first.");
     }
@@ -127,7 +127,7 @@ final class NetworkSettleCommand implements Command {
           List.of(
               "The network of "
                   + node
-                  + " was not confirmed: the node can't be reached over a new connection: "
+                  + " was not confirmed, because the node can't be reached over a new connection: "
                   + problem
                   + ".",
               "The node reverts the change automatically when the time is up."),

@@ -147,7 +147,7 @@ public final class NodeMaintenanceCommand implements Command {
     if (call.parsed().has("--confirm")) {
       throw call.parsed()
           .usage(
-              "--confirm would expire before the window opens. Leave it out, and approve with pivm approve.");
+              "--confirm would expire before the window opens. Omit it and use pivm approve instead.");
     }
     Proposal shown = flow.show();
     Instant opens = manager.around().window().opens();

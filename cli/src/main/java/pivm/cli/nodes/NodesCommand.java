@@ -121,7 +121,7 @@ public final class NodesCommand implements Command {
         said.add("The memory of " + one.node().name() + " could not be read.");
       } else if (one.room() < 0) {
         String over = DisplayUnits.roughly(-one.room());
-        said.add(one.node().name() + " has no room: " + over + " over the limit.");
+        said.add(one.node().name() + " has no room: it is " + over + " over the limit.");
       }
     }
     loads.forEach((name, load) -> {

@@ -25,7 +25,7 @@ public final class PowerCommands {
                 + " the guests that were running before. If PIVM didn't shut the cluster down, the command does nothing.",
             ClusterStartCommand::new,
             "pivm cluster start --yes",
-            "this can also be run every time a node boots"));
+            "you can also run this every time a node boots"));
   }
 
   private PowerCommands() {}

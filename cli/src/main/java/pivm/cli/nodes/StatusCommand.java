@@ -110,7 +110,7 @@ public final class StatusCommand implements Command {
             """
             No connection to Proxmox VE is configured yet.
 
-              pivm demo      try it all on a simulated cluster, in a minute
+              pivm demo      a one-minute tour on a simulated cluster
               pivm init      a folder for manifests
               pivm --help    all commands
 
@@ -215,7 +215,7 @@ public final class StatusCommand implements Command {
       @Nullable Run last,
       @Nullable String holder) {
     if (last != null && holder != null) {
-      return "pivm history " + last.id() + "     what it has done so far";
+      return "pivm history " + last.id() + "     shows what the run has done so far";
     }
     if (last != null && last.ended() == null) {
       return "pivm resume     the last run did not finish";

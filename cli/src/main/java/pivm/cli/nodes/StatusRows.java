@@ -68,7 +68,7 @@ final class StatusRows {
       }
       if (there.size() > stay.size()) {
         int moved = there.size() - stay.size();
-        add("HA", "starts " + moved + " of them on other nodes: ha-manager status");
+        add("HA", "starts " + moved + " of its guests on other nodes; see ha-manager status");
       }
       if (!stay.isEmpty()) {
         add(

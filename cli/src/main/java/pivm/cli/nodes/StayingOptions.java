@@ -60,11 +60,11 @@ final class StayingOptions {
       String typed =
           prompt.answer(
               PrintableText.line(fate.guest().subject() + " can't move: " + fate.reason())
-                  + ".\n  shutdown  until "
+                  + ".\n  shutdown  shut it down until "
                   + node
-                  + " is back\n  stay      it keeps running, so "
+                  + " is back\n  stay      leave it running, so "
                   + node
-                  + " must stay on\n  refuse    change nothing\nType one of them [refuse]: ");
+                  + " must stay on\n  refuse    change nothing\nChoose one [refuse]: ");
       String word = String.valueOf(typed).toLowerCase(Locale.ROOT).replaceAll("[ _-]", "");
       if (!word.equals("shutdown") && !word.equals("stay")) {
         break;

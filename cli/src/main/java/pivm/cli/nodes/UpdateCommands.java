@@ -49,7 +49,7 @@ public final class UpdateCommands {
         CommandEntry.of(
             "update hosts",
             "update the nodes, one at a time",
-            "Run as root on a node. PIVM archives each node's configuration before upgrading it, and waits until the node is healthy again before starting on the next one. It only moves guests and restarts a node if the upgrade requires a restart.",
+            "Run as root on a node. PIVM archives each node's configuration before upgrading it, and waits until the node is healthy again before starting on the next one. A node's guests are moved and the node is restarted only if the upgrade requires a restart.",
             UpdateHostsCommand::new,
             "pivm update hosts --dry-run",
             "available updates for every node, with security fixes marked",

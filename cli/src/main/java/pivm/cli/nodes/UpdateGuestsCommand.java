@@ -79,7 +79,7 @@ public final class UpdateGuestsCommand implements Command {
             ExitCode.WRONG_USAGE,
             List.of(
                 "No VM is selected for updates. Nothing was changed.",
-                "Name them (pivm update vms 101), or add \"vms\": [\"*\"] to "
+                "Specify the VMs (pivm update vms 101), or add \"vms\": [\"*\"] to "
                     + ResourceKinds.CONTAINER_UPDATES.path()),
             null);
       }

@@ -66,7 +66,7 @@ public final class ApplyFlow implements ApplyClient {
         .values("--confirm", "ID", "approve a change by giving the id that an earlier run printed")
         .flag(
             Prompt.BACKUP_FIRST,
-            "back up guests and disks before they are destroyed, without asking")
+            "automatically back up guests and disks before they are destroyed")
         .flag(
             "-y --yes",
             "don't ask about changes that need no approval; required without a terminal")
@@ -136,7 +136,7 @@ public final class ApplyFlow implements ApplyClient {
 
   /** Returns the result, along with the plan that the decision was based on. */
   public ApplyOutcome outcome() {
-    return Objects.requireNonNull(ended, "ended before it is asked for");
+    return Objects.requireNonNull(ended, "the outcome was requested before the apply ended");
   }
 
   public ExitCode apply() throws InterruptedException {
@@ -167,7 +167,7 @@ public final class ApplyFlow implements ApplyClient {
     for (RunResumer.Report report : reports) {
       for (RunResumer.Finding finding : report.findings()) {
         call.say(
-            "Settled from run "
+            "Checked interrupted run "
                 + report.run()
                 + ": "
                 + finding.step()

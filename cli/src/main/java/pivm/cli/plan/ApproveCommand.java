@@ -41,7 +41,7 @@ public final class ApproveCommand implements Command {
             "withdraw an unused approval or a decline, or cancel a scheduled plan")
         .flag(
             Prompt.BACKUP_FIRST,
-            "back up guests and disks before they are destroyed, without asking")
+            "automatically back up guests and disks before they are destroyed")
         // This option isn't needed any more: the plan is stored with its manifests.
         .former("--updates", "FILE", "the update manifest that the plan was made from")
         .manifest()
@@ -193,7 +193,7 @@ public final class ApproveCommand implements Command {
     }
     List<Question> standing = Rails.consents(proposal.planned().request());
     if (!standing.isEmpty() && !call.output().json()) {
-      call.output().line("\nThis also approves, until these entries change:");
+      call.output().line("\nYou are also approving the following for as long as these manifest entries stay the same:");
       standing.forEach(one ->
           call.output().line("  " + one.subject() + ": " + PrintableText.text(one.question())));
     }
@@ -210,7 +210,7 @@ public final class ApproveCommand implements Command {
     manager.approvals().approve(proposal, answers);
     call.output()
         .line(
-            "Approved for the next apply within 7 days, provided that the changes and any data loss stay the same as shown here.");
+            "Approved for the next apply. The approval is valid for 7 days, as long as the changes and any data loss match what is shown here.");
     return ExitCode.DONE;
   }
 }

@@ -96,7 +96,7 @@ public record DoneByHand(CommandCall call, ClusterManager manager) {
             + held.subjects()
             + " differently. The agent leaves "
             + (entries.size() == 1 ? "it" : "them")
-            + " alone until git matches, or until you run pivm guest release "
+            + " alone until git matches the cluster, or until you run pivm guest release "
             + entries.getFirst().vmid()
             + ".");
     try {

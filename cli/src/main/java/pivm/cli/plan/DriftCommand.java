@@ -255,7 +255,7 @@ public final class DriftCommand implements Command {
       }
     }
     if (!plan.changes().isEmpty()) {
-      call.say("\nNext: pivm plan     what an apply would do about it");
+      call.say("\nNext: pivm plan     shows what an apply would change");
     }
   }
 

@@ -43,7 +43,7 @@ final class InterruptHandler implements AutoCloseable {
   private void await() {
     try {
       if (!ended.await(LONGEST.toSeconds(), TimeUnit.SECONDS)) {
-        System.err.println("pivm: the run did not finish; the next one will check its result.");
+        System.err.println("pivm: the run did not finish; the next run will check how far it got.");
       }
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();

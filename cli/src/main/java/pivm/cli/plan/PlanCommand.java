@@ -108,7 +108,7 @@ public final class PlanCommand implements Command {
         call.say(
             "      pivm approve "
                 + planned.plan().id()
-                + "     approve now; it is applied "
+                + "     approve it now; it will be applied "
                 + call.output().dates().next(applied));
       }
     }
@@ -124,7 +124,7 @@ public final class PlanCommand implements Command {
       return next;
     }
     return FollowedCluster.meant(call)
-        ? "Next: pivm drift     how to resolve it"
+        ? "Next: pivm drift     shows how to resolve the drift"
         : "Next: commit and push it, because the cluster follows git";
   }
 

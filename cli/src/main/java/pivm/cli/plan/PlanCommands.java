@@ -15,14 +15,14 @@ public final class PlanCommands {
     return List.of(
         CommandEntry.of(
             "demo",
-            "try PIVM on a simulated cluster, in a minute",
+            "take a one-minute tour of PIVM on a simulated cluster",
             "In a terminal, the cluster keeps running until you press Ctrl-C, so that you"
                 + " can try more commands.",
             DemoCommand::new,
             "pivm demo",
             "demonstrates an import, a new guest, drift, a node failure and a removal",
             "pivm demo --serve",
-            "serve the web page, with changes to approve and a run to watch"),
+            "serve the web page, where you can approve changes and watch a run"),
         CommandEntry.of(
             "init",
             "create a folder for manifests",
@@ -56,10 +56,10 @@ public final class PlanCommands {
             "pivm apply guests --dry-run",
             "show what would be done",
             "pivm apply --confirm 1f2e3d4c",
-            "approve a change with the id that an apply printed in the last 15 minutes"),
+            "approve a change, using an id that pivm apply printed in the last 15 minutes"),
         CommandEntry.of(
             "approve",
-            "approve a plan for an assistant or a timer to apply",
+            "approve a plan so an assistant or timer can apply it",
             "Only a person working in a terminal can approve a plan.",
             ApproveCommand::new,
             "pivm approve 7f3c2a9b01de",
@@ -70,9 +70,9 @@ public final class PlanCommands {
             "An undo is checked by the same safety rails as any other plan. It doesn't overwrite changes that other people made after the run, and it lists anything that can't be undone.",
             () -> new UndoCommand(followed),
             "pivm undo",
-            "the last run that changed something",
+            "undo the last run that changed something",
             "pivm undo 7f3c2a9b01de web-1",
-            "only that run's changes to web-1"),
+            "undo only the changes that this run made to web-1"),
         CommandEntry.of(
             "resume",
             "finish an interrupted run",

@@ -130,7 +130,7 @@ public final class PlanPrinter {
   public static String next(PlanningResult planned) {
     ReviewedPlan reviewed = planned.reviewed();
     if (reviewed.onlyLooks()) {
-      return APPLY + "     with PIVM_TOKEN set to the read-write token: this one is read-only";
+      return APPLY + "     with PIVM_TOKEN set to the read-write token; the current token is read-only";
     }
     boolean runs = !reviewed.runnable().isEmpty() || !reviewed.openConfirmations().isEmpty();
     if (runs && !reviewed.stopped()) {
@@ -182,7 +182,7 @@ public final class PlanPrinter {
       default ->
           Optional.of(
               reviewed.notPermitted()
-                  ? "Next: grant the privileges above, then pivm plan"
+                  ? "Next: grant the privileges above, then run pivm plan"
                   : "Next: run one of the commands above, then pivm plan");
     };
   }

@@ -29,7 +29,7 @@ public final class UndoCommand implements Command {
             "RUN|GUEST",
             0,
             Integer.MAX_VALUE,
-            "a run from pivm history (the last characters of its id are enough), optionally followed by guests. By default, the last run that made changes is undone completely")
+            "a run from pivm history (the last characters of its id are enough), optionally followed by guests. By default, PIVM undoes all of the last run that made changes")
         .flag("--dry-run", "only show what would be done");
     ApplyFlow.declare(options).manifest();
   }

@@ -67,9 +67,9 @@ public final class SecretEncryptCommand implements Command {
             .files();
     call.output()
         .line(
-            "Encrypted in "
+            "Stored the secret in "
                 + String.join(", ", written.stream().map(call.shell()::relative).toList())
-                + ", for "
+                + ", encrypted for "
                 + recipients.size()
                 + " keys.");
     if (entry(desired, vmids.first()).type() == GuestType.QEMU) {
@@ -135,7 +135,7 @@ public final class SecretEncryptCommand implements Command {
           ExitCode.FAILED,
           List.of(
               typed == null
-                  ? "There is no terminal to ask for the secret; provide it with --from env:NAME"
+                  ? "PIVM can't ask for the secret without a terminal; provide it with --from env:NAME"
                   : "Nothing was written: " + (typed.isEmpty() ? "it is empty." : "they differ.")),
           null);
     }

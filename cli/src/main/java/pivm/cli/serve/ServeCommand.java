@@ -44,7 +44,7 @@ public final class ServeCommand implements Command {
 
   @Override
   public ExitCode run(CommandCall call) throws IOException, InterruptedException {
-    Actors.needPerson(call, "serve a page that changes the cluster");
+    Actors.needPerson(call, "serve a web page that can change the cluster");
     var served = new ServedClusters(call);
     Map<String, ClusterApis.Place> clusters = served.places();
     if (clusters.isEmpty()) {

@@ -79,7 +79,7 @@ public final class Actors {
           List.of(
               "Nothing was changed: only a person can "
                   + what
-                  + ", and this is "
+                  + ", and this command was run by "
                   + assistant.client()
                   + ".",
               "Ask the user to run it in their own shell: pivm " + call.parsed().command()),

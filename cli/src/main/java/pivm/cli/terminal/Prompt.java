@@ -167,8 +167,8 @@ public final class Prompt {
       String typed =
           ask(
               answers.isEmpty()
-                  ? "\nApprove this? Type yes, or no to decline it: "
-                  : "\nApprove the rest? Type yes, or no to decline all of it: ");
+                  ? "\nApprove this? Type yes to approve or no to decline: "
+                  : "\nApprove the rest? Type yes to approve, or no to decline the whole plan: ");
       declined |= "no".equals(typed);
       return Question.YES.equals(typed) ? answers : null;
     }
@@ -211,7 +211,7 @@ public final class Prompt {
             : "\nIt can't be backed up first: " + offer.refusal() + ".")
         + "\nType "
         + question.word()
-        + " to approve, or Enter to decline: ";
+        + " to approve, or press Enter to decline: ";
   }
 
   /** Asks when to restart the guest. The other changes can be made without the restart. */
@@ -221,7 +221,7 @@ public final class Prompt {
             question.question()
                 + "\nType now"
                 + (window == null ? "" : ", window (" + window + ")")
-                + " or later, or Enter to leave it as it is: ");
+                + " or later, or press Enter to leave it as it is: ");
     return Answer.inThisRun(
         question,
         switch (typed == null ? "" : typed) {
@@ -255,7 +255,7 @@ public final class Prompt {
         begin
             + "this needs approval: pivm approve "
             + id
-            + "\nor, within 15 minutes, the same command with "
+            + "\nor, within 15 minutes, rerun the command with "
             + (yes ? "" : "--yes ")
             + byId(planned.reviewed().openConfirmations())
             + (offers(planned)

@@ -36,16 +36,16 @@ public final class ProxmoxFailure {
       return List.of(
           place + " presented a certificate that this machine doesn't trust. Not connected.",
           "  Its fingerprint: " + certificate.shown(),
-          "  Compare it on the node itself: pvenode cert info",
+          "  Check it on the node itself: pvenode cert info",
           "  If it matches, pass it as PIVM_FINGERPRINT or --fingerprint.");
     }
     var lines = new ArrayList<String>();
     lines.add(place + " presented a different certificate from the one you trust. Not connected.");
     certificate.expected().forEach(one -> lines.add("  trusted  " + ends(one)));
     lines.add("  shown    " + ends(certificate.shown()));
-    lines.add("  Was it renewed? Compare on the node itself: pvenode cert info");
+    lines.add("  Was it renewed? Check on the node itself: pvenode cert info");
     lines.add(
-        "  If it matches \"shown\", set PIVM_FINGERPRINT to it. If not, this is a different"
+        "  If its fingerprint matches \"shown\", put that in PIVM_FINGERPRINT. If not, this is a different"
             + " machine.");
     return lines;
   }

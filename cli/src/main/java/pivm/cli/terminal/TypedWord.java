@@ -33,7 +33,7 @@ final class TypedWord implements NetworkConfirmation {
 
   @Override
   public String offer(String node) {
-    return "type " + node + " here (back: reverts it at once), or ";
+    return "type " + node + " here (or 'back' to revert now), or run ";
   }
 
   @Override
