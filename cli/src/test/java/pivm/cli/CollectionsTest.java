@@ -215,12 +215,12 @@ class CollectionsTest extends CollectionsFixture {
       quoteCharacter = '"',
       textBlock =
           """
-          storages    | {'id': 'local', 'path': '/elsewhere'}                 | path is /var/lib/vz, which Proxmox can't change
-          storages    | {'id': 'shared', 'server': 'other'}                   | server is 10.213.8.5, which Proxmox can't change
+          storages    | {'id': 'local', 'path': '/elsewhere'}                 | path is /var/lib/vz and can't be changed in Proxmox
+          storages    | {'id': 'shared', 'server': 'other'}                   | server is 10.213.8.5 and can't be changed in Proxmox
           storages    | {'id': 'nas', 'type': 'nfs', 'server': 'a'}           | creating it requires the field export
           storages    | {'id': 'local', 'content': 'iso'}                     | content of the type backup
           storages    | {'id': 'local', 'nodes': ['pve-1']}                   | volumes unusable on pve-2
-          storages    | {'id': 'local', 'content': ['ISO']}                   | content has 'ISO', which is not one of
+          storages    | {'id': 'local', 'content': ['ISO']}                   | content includes 'ISO', which is not one of
           storages    | {'id': 'local', 'prune_backups': 'keep-last=1'}       | did you mean prune-backups?
           storages    | {'id': 'local', 'password': 'hunter2'}                | password must not be stored in a manifest
           storages    | {'id': '../access/users'}                             | id is '../access/users'

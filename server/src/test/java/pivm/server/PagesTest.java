@@ -100,7 +100,7 @@ class PagesTest {
     assertThat(root.get("/run").body())
         .contains(
             "disk full",
-            "it was not destroyed, because the backup that had to be made first failed")
+            "it was not destroyed, because the required backup failed")
         .doesNotContain("it depends on");
     assertThat(site.value(102, "memory")).isEqualTo("512");
   }

@@ -233,7 +233,7 @@ public final class Executor {
       return first.operation() instanceof Operation.Backup && dependent.operation().destroysGuest()
           ? skipped(
               dependent,
-              "it was not destroyed, because the backup that had to be made first failed")
+              "it was not destroyed, because the required backup failed")
           : skipped(dependent, "it depends on " + first.id() + ", which was not completed")
               .because(StepOmission.DEPENDENT);
     }

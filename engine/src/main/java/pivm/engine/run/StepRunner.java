@@ -167,9 +167,9 @@ final class StepRunner {
     String subject = operation.type().manifestName() + " " + operation.vmid();
     if (difference != null) {
       return subject
-          + " was changed by someone else since the plan: "
+          + " was changed by someone else after the plan was made: "
           + difference
-          + "; nothing was overwritten, plan again";
+          + "; nothing was overwritten; plan again";
     }
     if (operation instanceof Operation.Clone clone && actor == null) {
       return "the source "

@@ -63,7 +63,7 @@ public final class ManifestEditLock {
           throw new PivmException(
               ExitCode.FAILED,
               List.of(
-                  changed.file() + " keeps being changed by another user or program.",
+                  "Another user or program keeps changing " + changed.file() + ".",
                   "Nothing was written; try again once the file has been saved."),
               changed);
         }

@@ -85,7 +85,7 @@ final class BackupJobRules implements CollectionRules {
                     guest.pool() != null || seen == null ? guest.pool() : seen.pool())) {
               unmet.add(
                   guest.subject()
-                      + " names the backup job "
+                      + " is assigned to the backup job "
                       + id
                       + ", which only backs up the pool "
                       + pool
@@ -131,7 +131,7 @@ final class BackupJobRules implements CollectionRules {
     Inventory inventory = facts.inventory();
     if (!"1".equals(after.get("all")) && !after.containsKey("pool") && !after.containsKey("vmid")) {
       review.block(
-          "it would not back up any existing guest, which Proxmox doesn't allow; set all,"
+          "it would not back up any existing guest, and Proxmox rejects such jobs; set all,"
               + " pool or vmid, or set a guest's backup_job to this job");
     }
     if (change.written().get("storage") instanceof Setting.Value(String id)

@@ -194,7 +194,7 @@ public record CollectionField(
               .orElse(null);
       case PARTS ->
           parts(value).containsKey("")
-              ? "has a part without a name; write NAME=VALUE,NAME=VALUE"
+              ? "has a value without a name; use the form NAME=VALUE,NAME=VALUE"
               : null;
       case FLAG, WHOLE, TEXT -> ValueCheck.problem(constraint, value);
       case LINES, SECRET -> null;

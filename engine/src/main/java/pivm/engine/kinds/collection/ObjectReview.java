@@ -89,7 +89,7 @@ public record ObjectReview(
             name
                 + " is "
                 + change.before().getOrDefault(name, "not set")
-                + ", which Proxmox can't change; keep this value, or declare another "
+                + " and can't be changed in Proxmox; keep this value, or declare a new "
                 + row.kind().noun());
       } else if (change.written().containsKey(name) && row.onlyRoot.contains(name)) {
         block(

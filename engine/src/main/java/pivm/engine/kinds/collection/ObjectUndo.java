@@ -61,7 +61,7 @@ public final class ObjectUndo {
     if (now != null
         && !done.values().stream().allMatch(one -> has(row.values(now), one.path(), one.to()))) {
       remain(
-          "it is kept, because it was changed after the run",
+          "it is not removed, because it has been changed since the run",
           "declare it with \"state\": \"absent\"");
       return;
     }
@@ -114,7 +114,7 @@ public final class ObjectUndo {
       if (row.secrets.values().stream()
           .anyMatch(secret -> secret.sentWith().contains(name) && secret.used().test(object))) {
         remain(
-            name + " is kept, because its former secret isn't stored in the history",
+            name + " is not reverted, because its previous secret isn't stored in the history",
             "declare the field and the secret again, then run: pivm apply " + row.word());
         continue;
       }
@@ -127,7 +127,7 @@ public final class ObjectUndo {
       } else if (named && row.field(name).isVmids()) {
         remain(
             name + " is reverted, but guest entries still refer to it",
-            "change those entries, or the next apply will add the guests again");
+            "edit the guests' entries, or the next apply will add the guests back");
       } else if (declared == null && one.to() == null) {
         displaced.add(name + "=" + one.from());
       }

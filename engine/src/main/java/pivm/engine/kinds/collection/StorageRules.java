@@ -50,7 +50,7 @@ final class StorageRules implements CollectionRules {
     return CollectionField.words(entry.value("content")).stream()
         .filter(word -> !CONTENT.contains(word))
         .map(word ->
-            "content has '"
+            "content includes '"
                 + word
                 + "', which is not one of "
                 + String.join(", ", new TreeSet<>(CONTENT)))

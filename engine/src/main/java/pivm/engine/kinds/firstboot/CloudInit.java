@@ -104,7 +104,7 @@ final class CloudInit {
     if (!later) {
       snippets.takeBack(given, vmid, node, context);
     } else if (!agent) {
-      context.waiting("its system reads its cloud-init drive");
+      context.waiting("for the guest to read its cloud-init drive");
       Instant read = context.now().plus(READING);
       while (context.now().isBefore(read)) {
         context.pause(PAUSE);

@@ -140,7 +140,7 @@ public final class SetupWorker implements OperationWorker {
       if (!cloudInit.answers(setup.vmid(), node, context)) {
         due.begun(setup.vmid());
         return WorkEnd.failed(
-            "it was started before its setup was passed to cloud-init, and its guest agent is off"
+            "the VM started before cloud-init was given its setup, and the guest agent is off"
                 + SetupEnd.again(setup));
       }
     }

@@ -201,7 +201,7 @@ public final class GuestPlanner implements KindPlanner {
     return (guest.beingMade() ? "it has the lock \"" + lock + "\"" : "it has no root disk")
         + " on "
         + guest.node()
-        + ", so it is still being created, or its creation was interrupted; plan again when its task has finished; if no task is running, remove the guest: `"
+        + ", so it is still being created, or its creation was interrupted. If a task is running, wait for it and plan again; otherwise, remove the guest: `"
         + command
         + " unlock "
         + guest.vmid()

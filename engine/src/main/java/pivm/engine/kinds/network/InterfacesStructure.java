@@ -142,9 +142,9 @@ final class InterfacesStructure {
           vlan.name()
               + " is on "
               + raw
-              + " of type "
+              + ", but interfaces of type "
               + parent.type()
-              + ", which doesn't support VLANs");
+              + " don't support VLANs");
     } else {
       mtu(parent, vlan);
     }
@@ -164,7 +164,7 @@ final class InterfacesStructure {
               + wanted
               + ", but "
               + below.name()
-              + " has "
+              + " only has an MTU of "
               + carried
               + "; raise the MTU of "
               + below.name()

@@ -167,7 +167,7 @@ final class NetworkChecks {
           subject
               + ", and "
               + has.name()
-              + " would not be connected to a network card; add a card to it");
+              + " would have no physical network card; add one to it");
     } else {
       sameNetwork(address, had, has);
     }

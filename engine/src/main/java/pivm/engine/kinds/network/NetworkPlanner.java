@@ -249,7 +249,7 @@ public final class NetworkPlanner implements KindPlanner {
         unknown.add(
             new UnreadPart(
                 "network of " + node,
-                "the node has pending changes that PIVM didn't make, so the active configuration can't be read; apply or revert the changes on the node's Network page"));
+                "the active configuration can't be read while someone else's changes are pending; apply or revert them on the node's Network page"));
       }
       if (!plan.interfaces().isEmpty()) {
         apply(node, plan.interfaces(), network);

@@ -154,7 +154,7 @@ record NodePlan(
         obstacles.add(
             obstacle(
                 "network",
-                "Proxmox would refuse these changes, whatever order they are made in; apply them in two steps"));
+                "Proxmox would refuse these changes in any order; split them up and apply them in two steps"));
       }
       return calls == null ? List.of() : calls;
     }

@@ -320,7 +320,7 @@ final class PowerWorker implements OperationWorker {
     }
     if (!left.isEmpty()) {
       context.remark(
-          "this leaves "
+          "the startup is incomplete, which leaves "
               + left.words()
               + "; run pivm cluster start again, or run it with --forget");
     }

@@ -74,7 +74,7 @@ public record CopyRoom(RailPolicy policy, int storagePercent) {
             + disk.getKey()
             + ", which can only spare "
             + SpelledNumbers.size(space)
-            + " on "
+            + " on node "
             + node
             + " ("
             + (100 - storagePercent)

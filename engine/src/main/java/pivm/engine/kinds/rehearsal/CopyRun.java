@@ -96,9 +96,9 @@ final class CopyRun {
     if (!name.equals(original.name())
         && !GuestIdentity.of(member.type(), saved, name).equals(GuestIdentity.of(original))) {
       throw new NotTried(
-          "its latest backup is from "
+          "the latest backup belongs to "
               + plain(name)
-              + ", an earlier guest with this VMID; create a new backup: pivm guest backup "
+              + ", which used to have this VMID; create a new backup: pivm guest backup "
               + member.vmid());
     }
     made = new GuestCopy(saved, storage);

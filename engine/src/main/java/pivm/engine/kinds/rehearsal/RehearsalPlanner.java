@@ -155,7 +155,7 @@ public final class RehearsalPlanner {
               ChangeAction.DESTROY,
               "asked",
               List.of(),
-              List.of("the copy of an interrupted rehearsal")));
+              List.of("a copy left over from an interrupted rehearsal")));
     }
   }
 
@@ -184,7 +184,7 @@ public final class RehearsalPlanner {
       if (upgrades(group)) {
         return "its upgrades can only be tested on its own node, but that node can't read all the required backups";
       }
-      return "no node can read both its latest backup and those of the guests it depends on; back up all of these guests to a shared storage";
+      return "no single node can read the latest backups of this guest and the guests it depends on; back them all up to shared storage";
     }
     return nodes.stream().anyMatch(node -> unfit(group, node) == null)
         ? null

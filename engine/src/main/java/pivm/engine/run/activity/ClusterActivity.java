@@ -218,11 +218,11 @@ public record ClusterActivity(List<ActivityEntry> deeds, List<Gap> unread) {
       if (rows.size() >= MOST) {
         gaps.add(
             new Gap(
-                "the oldest tasks of "
+                "the oldest tasks on "
                     + node
                     + ": the node has run more than "
                     + MOST
-                    + " since then"));
+                    + " tasks in this period"));
       }
       for (Json.Obj row : rows) {
         String type = row.text("type", "");

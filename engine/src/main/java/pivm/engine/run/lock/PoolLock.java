@@ -231,9 +231,9 @@ public final class PoolLock implements ClusterLock {
       return "other managers keep changing this cluster; apply again when they have finished.";
     }
     return holderOf(seen)
-        + " is changing this cluster and holds its lock, the resource pool "
+        + " is changing this cluster and holds the cluster lock (resource pool "
         + LockPools.name(seen.highest())
-        + "; apply again when it has finished. The lock of a manager that crashed expires after "
+        + "); apply again when it has finished. The lock of a manager that crashed expires after "
         + LIFETIME.toMinutes()
         + " minutes.";
   }

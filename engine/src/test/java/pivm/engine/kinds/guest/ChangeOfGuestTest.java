@@ -86,7 +86,7 @@ class ChangeOfGuestTest {
         "running vm | 'options': {'machine': 'q35'} | machine | restart: never",
         "running vm | 'memory': 2048 | memory | restart: never; memory is not in hotplug",
         "running vm | 'memory': 2048, 'restart': 'window' | memory"
-            + " | restart: window, and the maintenance window is closed; memory is not in hotplug",
+            + " | restart is set to window, and the maintenance window is closed; memory is not in hotplug",
         "running vm | 'memory': 2048, 'restart': 'allowed' | memory | memory is not in hotplug",
         "unknown vm | 'memory': 2048, 'restart': 'allowed' | memory | memory is not in hotplug",
         "stopped vm | 'memory': 2048 | memory | \"\"",
@@ -167,7 +167,7 @@ class ChangeOfGuestTest {
     String card = "net0: virtio=BC:24:11:00:00:01,bridge=vmbr0,tag=5";
     String entry = "'memory': 1024, 'others': 'report'";
     String declared = entry + ", 'net0': 'virtio,bridge=vmbr0'";
-    String parts = "some of its settings have parts that its entry leaves out";
+    String parts = "some of its settings include options that are missing from its entry";
     String keys = "it has settings that its entry does not declare";
 
     assertThat(notes(card, declared)).singleElement().asString().startsWith(parts);

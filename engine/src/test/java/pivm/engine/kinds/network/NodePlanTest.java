@@ -189,7 +189,7 @@ class NodePlanTest {
           {"iface": "vmbr0", "type": "bridge", "cidr": "10.20.0.12/24"} | would lose 10.20.0.11: PIVM connects to it
           {"iface": "vmbr0", "state": "absent"} | would lose 10.20.0.11
           {"iface": "vmbr0", "type": "bridge", "autostart": false} | would not be brought up
-          {"iface": "vmbr0", "type": "bridge", "bridge_ports": []} | would not be connected to a network card
+          {"iface": "vmbr0", "type": "bridge", "bridge_ports": []} | would have no physical network card
           {"iface": "vmbr0", "type": "bridge", "bridge_ports": ["nic7"]} | which doesn't exist on the node
           {"iface": "vmbr1", "type": "bridge", "bridge_ports": ["nic0"]} | nic0 is used by vmbr0 and by vmbr1
           {"iface": "vmbr1", "state": "absent"} | vm 101 web has a card on it

@@ -81,7 +81,7 @@ class ReusedVmidTest {
         other -> other.config().put("net0", "name=eth0,bridge=vmbr0,hwaddr=BC:24:11:00:09:09"));
     assertThat(coverage(203).rehearsal()).isNull();
     assertThat(world.rehearse(203).steps().getFirst().message())
-        .contains("is from mail, an earlier guest");
+        .contains("belongs to mail, which used to have this VMID");
   }
 
   @Test

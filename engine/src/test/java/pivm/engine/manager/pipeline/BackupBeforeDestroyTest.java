@@ -180,7 +180,7 @@ class BackupBeforeDestroyTest {
         .extracting(StepResult::status)
         .containsExactly(StepStatus.FAILED, StepStatus.SKIPPED, StepStatus.SKIPPED);
     assertThat(result.steps().getLast().message())
-        .isEqualTo("it was not destroyed, because the backup that had to be made first failed");
+        .isEqualTo("it was not destroyed, because the required backup failed");
     assertThat(
             manager
                 .proxmox

@@ -213,7 +213,7 @@ class NetworkRunTest extends NetworkScene {
     assertThat(pending()).contains("vmbr8").doesNotContain("vmbr5");
     assertThat(keeping(BRIDGE).plan().reviewed().blocked()).isTrue();
     assertThat(keeping("{\"iface\": \"vmbr0\", \"type\": \"bridge\"}").plan().plan().unknown())
-        .anySatisfy(one -> assertThat(one.reason()).contains("PIVM didn't make"));
+        .anySatisfy(one -> assertThat(one.reason()).contains("someone else's changes are pending"));
   }
 
   @Test

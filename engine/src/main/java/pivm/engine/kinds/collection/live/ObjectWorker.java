@@ -80,7 +80,7 @@ public record ObjectWorker(ClusterCollection row, SecretReader secrets) implemen
 
   private static WorkEnd overtaken(ObjectOperation write) {
     return WorkEnd.refused(
-        write.subject() + " was changed by someone else since the plan was made; plan again");
+        write.subject() + " was changed by someone else after the plan was made; plan again");
   }
 
   private ApiCall call(ObjectOperation write, Json.@Nullable Obj seen) {
@@ -133,6 +133,6 @@ public record ObjectWorker(ClusterCollection row, SecretReader secrets) implemen
         write.subject()
             + (isUntouched(write, seen)
                 ? " is unchanged"
-                : " doesn't match its declaration; plan again"));
+                : " doesn't match the manifest; plan again"));
   }
 }

@@ -213,7 +213,7 @@ public final class GuestChangePlanner {
   private String restartPolicy() {
     return switch (desired.restart()) {
       case NEVER -> "restart: never";
-      case WINDOW -> "restart: window, and the maintenance window is closed";
+      case WINDOW -> "restart is set to window, and the maintenance window is closed";
       case ALLOWED -> "";
     };
   }

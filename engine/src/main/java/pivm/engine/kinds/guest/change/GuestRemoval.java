@@ -34,7 +34,7 @@ public final class GuestRemoval {
           guest.subject()
               + ": the guest with this VMID is named '"
               + name
-              + "', so it is not the guest that the manifest declares absent; correct hostname or vmid in the"
+              + "', so it is not the one marked as absent; correct the hostname or vmid in the"
               + " manifest");
     }
     var chain = new StepChain(guest.vmid(), observed.node());

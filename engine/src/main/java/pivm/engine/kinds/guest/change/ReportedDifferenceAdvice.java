@@ -15,7 +15,7 @@ final class ReportedDifferenceAdvice {
         fields.stream().filter(field -> isReported(field) && !field.isLeft()).toList();
     if (fields.stream().anyMatch(field -> field.isLeft() && field.path().equals("node"))) {
       notes.add(
-          "its entry has node "
+          "its entry specifies node "
               + desired.node()
               + ", but that only applies when the guest is created; to move it: pivm guest migrate "
               + desired.vmid()
@@ -24,13 +24,13 @@ final class ReportedDifferenceAdvice {
     }
     if (reported.stream().anyMatch(field -> isPartOfDeclared(desired, field))) {
       notes.add(
-          "some of its settings have parts that its entry leaves out: declare them, or remove them with pivm guest"
+          "some of its settings include options that are missing from its entry: declare those options, or remove them with pivm guest"
               + " approve "
               + desired.vmid());
     }
     if (!reported.stream().allMatch(field -> isPartOfDeclared(desired, field))) {
       notes.add(
-          "it has settings that its entry does not declare: declare them, remove them by setting them to null in the entry, or set \"others\": \"ignore\"");
+          "it has settings that its entry does not declare: declare them, set them to null to remove them, or set \"others\": \"ignore\"");
     }
     return notes;
   }

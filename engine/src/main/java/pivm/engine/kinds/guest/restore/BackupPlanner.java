@@ -48,7 +48,7 @@ public record BackupPlanner(@Nullable String storage, RailPolicy policy) {
         GuestDisk.of(guest).stream().filter(disk -> !disk.inBackup()).map(GuestDisk::key).toList();
     if (!lacking.isEmpty()) {
       notes.add(
-          "it doesn't contain " + SpelledNumbers.list(lacking) + ", which backups don't include");
+          "it doesn't contain " + SpelledNumbers.list(lacking) + ", which Proxmox doesn't back up");
     }
     var change =
         new Change(

@@ -43,9 +43,9 @@ record FormerGuest(
             remains.add(
                 new UndoRemainder(
                     now.subject(),
-                    "what "
+                    "the changes made by "
                         + step
-                        + " changed can't be undone: an earlier version of PIVM ran that step and didn't record the previous values",
+                        + " can't be undone: an earlier version of PIVM ran that step and didn't record the previous values",
                     "")));
     return new FormerGuest(
         place.guest(new GuestConfig(now.type(), former.values(), new TreeMap<>(), null)),

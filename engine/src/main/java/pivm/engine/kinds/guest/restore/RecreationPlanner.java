@@ -76,7 +76,7 @@ public final class RecreationPlanner {
     }
     if (entry.origin() instanceof Origin.Existing) {
       return refused(
-          "its entry names no template from which to create the guest; add one, or restore it from a backup:"
+          "its entry has no template to create it from; add one, or restore the guest from a backup:"
               + " pivm guest restore "
               + vmid);
     }
@@ -99,9 +99,9 @@ public final class RecreationPlanner {
       if (keeper != null && kept.containsKey(disk)) {
         return refused(
             keeper.subject()
-                + " has been holding the guest's "
+                + " still holds the guest's "
                 + disk
-                + " since an earlier re-creation was interrupted, and the guest has another "
+                + " from an interrupted attempt to re-create it, but the guest has another "
                 + disk
                 + " now; check which of the two disks has the data, and detach the other");
       }
@@ -128,9 +128,9 @@ public final class RecreationPlanner {
         return refused(
             "its data disks are on "
                 + beside.node()
-                + ", but its manifest has node "
+                + ", but its manifest specifies node "
                 + entry.node()
-                + "; change that to "
+                + "; change the node to "
                 + beside.node()
                 + " first");
       }
@@ -211,7 +211,7 @@ public final class RecreationPlanner {
       if (keeper == null && made == null) {
         return "its data disks "
             + String.join(", ", kept.keySet())
-            + " can't be kept: they need a temporary container to hold them, and there is no template file to create one from; move them to another container first (pct move-volume)";
+            + " can't be kept, because there is no template file to create a temporary container for them; move the disks to another container first (pct move-volume)";
       }
       List<Snapshot> snapshots = Objects.requireNonNullElse(old.snapshots(), List.of());
       for (Snapshot snapshot : snapshots) {

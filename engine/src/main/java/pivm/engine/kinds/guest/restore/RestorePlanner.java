@@ -162,7 +162,7 @@ public record RestorePlanner(int vmid, RestoreOptions choices) {
     }
     if (inventory.cluster().withHaOrReplication().contains(old.vmid())) {
       notes.add(
-          "it is removed from HA and replication; to avoid this, restore it on its own node without --live");
+          "it will be removed from HA and replication; to avoid this, restore it on its current node without --live");
     }
     return notes;
   }

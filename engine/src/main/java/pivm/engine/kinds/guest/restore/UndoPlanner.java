@@ -119,7 +119,7 @@ public final class UndoPlanner {
         remains.add(
             new UndoRemainder(
                 now.subject(),
-                "it was destroyed or partly overwritten, so the guest with this VMID is left unchanged",
+                "the original guest was destroyed or partly overwritten, so the guest that now has this VMID is left unchanged",
                 restore(done)));
       }
     } else if (done.made()) {
@@ -156,7 +156,7 @@ public final class UndoPlanner {
       remains.add(
           new UndoRemainder(
               now.subject(),
-              "it is kept: the run created "
+              "it is not removed: the run created "
                   + done.subject()
                   + " "
                   + done.name()
@@ -178,7 +178,7 @@ public final class UndoPlanner {
           now.vmid(),
           config == null
               ? "its configuration could not be read"
-              : "the run changed " + done.subject() + ", but this is a different guest");
+              : "the run changed " + done.subject() + ", but its VMID now belongs to a different guest");
       return;
     }
     DesiredGuest entry = declared.guest(now.vmid());

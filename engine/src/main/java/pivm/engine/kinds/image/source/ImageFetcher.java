@@ -110,7 +110,7 @@ public final class ImageFetcher {
         WebAddresses.shown(wanted.url())
             + " does not fit: the disk of "
             + cache.folder()
-            + " is full; the partial download was deleted; free some space there, or set STATE_DIR",
+            + " is full, so the partial download was deleted; free up space or change STATE_DIR",
         true,
         failed);
   }
@@ -179,7 +179,7 @@ public final class ImageFetcher {
       long done = copy(wanted, answer, part, hashing, progress);
       if (total != null && done < total) {
         throw new WebException(
-            shown + " ended after " + done + " of " + total + " bytes", false, null);
+            "the download of " + shown + " ended after " + done + " of " + total + " bytes", false, null);
       }
       return hashing.end();
     }
@@ -282,7 +282,7 @@ public final class ImageFetcher {
   private void checkRemainingSpace(String shown) throws IOException {
     if (cache.free() < SPARE) {
       throw new IOException(
-          shown + ": No space left on device, apart from the space that PIVM keeps in reserve");
+          shown + ": No space left on device (only PIVM's safety margin remains)");
     }
   }
 
@@ -291,13 +291,13 @@ public final class ImageFetcher {
     if (needed + SPARE > free) {
       throw new WebException(
           shown
-              + " does not fit: "
+              + " does not fit: it needs "
               + needed
-              + " bytes are needed in "
+              + " bytes, but "
               + cache.folder()
-              + ", but only "
+              + " has only "
               + free
-              + " are free; free some space there, or set STATE_DIR",
+              + " available; free up space or change STATE_DIR",
           true,
           null);
     }

@@ -101,7 +101,7 @@ final class ImageSettling {
         && (size == null || size != sending.size())) {
       return new CallSettlement.OutOfReach(
           transfer.volume()
-              + " is incomplete, and the upload may have gone through "
+              + " is incomplete, and the upload may have been sent via "
               + String.join(" or ", silent)
               + ", which can't be reached");
     }

@@ -98,11 +98,11 @@ final class StoredImages {
     if (fetched != null && size != fetched.size()) {
       return WorkEnd.failed(
           fetch.volume()
-              + " has "
+              + " is "
               + size
-              + " bytes instead of "
+              + " bytes long instead of "
               + fetched.size()
-              + ": someone else has written to it; find out who did, then delete the file and"
+              + ", so someone else has written to it; find out who, then delete the file and"
               + " try again");
     }
     Checksum known = checksum(fetch);

@@ -152,8 +152,8 @@ final class NetworkStaging {
               + node
               + " would drop the address "
               + String.join(", ", lost)
-              + ", an additional address in /etc/network/interfaces that Proxmox's API does not"
-              + " support; move it to a file in /etc/network/interfaces.d, then plan again; no changes were left pending");
+              + ", because Proxmox's API doesn't support additional addresses in /etc/network/interfaces."
+              + " No changes were left pending. Move the address to a file in /etc/network/interfaces.d, then plan again");
     }
     store.keep(node, diff, before);
     return diff;

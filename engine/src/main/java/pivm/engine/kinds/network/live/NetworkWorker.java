@@ -60,7 +60,7 @@ public final class NetworkWorker implements OperationWorker {
       return WorkEnd.done(write.what() + " of " + write.node() + " written");
     } catch (ProxmoxException.DigestMismatch changed) {
       return WorkEnd.refused(
-          write.subject() + " was changed by someone else since the plan was made; plan again");
+          write.subject() + " was changed by someone else after the plan was made; plan again");
     }
   }
 

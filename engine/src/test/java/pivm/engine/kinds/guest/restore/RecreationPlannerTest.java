@@ -46,7 +46,7 @@ class RecreationPlannerTest {
     assertThat(refusal(absent)).startsWith("it is not in any manifest");
     assertThat(absent.obstacles().getFirst().subject()).isEqualTo("vm 310 db");
     assertThat(refusal(recreate(world(), entry("vm", "'template': 'local:iso/EXISTING'"))))
-        .startsWith("its entry names no template");
+        .startsWith("its entry has no template");
     assertThat(refusal(recreate(world(), vm("").replace("local-lvm", "nowhere"))))
         .contains("storage 'nowhere' doesn't exist");
     assertThat(refusal(recreate(world().stoppedContainer(310, ROOT), vm(""))))
@@ -154,7 +154,7 @@ class RecreationPlannerTest {
     world.stoppedVm(310, VM + DATA);
     assertThat(refusal(recreate(world, vm(""))))
         .contains(
-            "keeps-disks-of-310 has been holding the guest's scsi1",
+            "keeps-disks-of-310 still holds the guest's scsi1",
             "the guest has another scsi1 now");
     world.stoppedVm(998, "name: keeps-disks-of-310").stoppedVm(310, VM);
     assertThat(stepIds(recreate(world, vm("")))).endsWith("310/create", "998/destroy");
@@ -165,7 +165,7 @@ class RecreationPlannerTest {
     PlanningWorld world = world().node("pve-02", 256).stoppedVm(310, VM + DATA);
     assertThat(step(recreate(world, vm("")), "310/create").node()).isEqualTo("pve-01");
     assertThat(refusal(recreate(world, vm(", 'node': 'pve-02'"))))
-        .contains("its data disks are on pve-01", "its manifest has node pve-02");
+        .contains("its data disks are on pve-01", "its manifest specifies node pve-02");
     assertThat(recreate(world, vm(", 'node': 'pve-01'")).obstacles()).isEmpty();
     world.stoppedVm(310, VM);
     assertThat(step(recreate(world, vm("")), "310/create").node()).isEqualTo("pve-02");

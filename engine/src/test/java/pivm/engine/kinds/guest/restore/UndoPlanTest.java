@@ -222,6 +222,6 @@ class UndoPlanTest {
     assertThat(remains(back))
         .singleElement()
         .asString()
-        .startsWith("what 210/configure changed can't be undone");
+        .startsWith("the changes made by 210/configure can't be undone");
   }
 }
