@@ -188,7 +188,7 @@ class GitopsTest extends FollowedScene {
         SectionEditor.set(Files.readString(settings), "gitops", "correct", Json.of("102")));
     byHand(100, 900);
     byHand(102, 900);
-    assertThat(look(ExitCode.DONE).out()).contains("is restored after a manual change");
+    assertThat(look(ExitCode.DONE).out()).contains("is applied again after a manual change");
     assertThat(memoryOf(102)).isEqualTo("640");
     assertThat(memoryOf(100)).isEqualTo("900");
 

@@ -92,7 +92,7 @@ class NeedsTest {
     InProcess.Result circle = pivm.run("guest", "set", "104", "needs=100");
     assertThat(circle.err()).contains("cycle: lxc 100 → vm 101 → lxc 104 → lxc 100");
     InProcess.Result removed = pivm.run("guest", "remove", "104");
-    assertThat(removed.err()).contains("needs refers to 104, which is not declared");
+    assertThat(removed.err()).contains("the needs field refers to 104, which is not declared");
     assertThat(folder.resolve(ResourceKinds.GUESTS.path())).hasContent(MANIFEST.formatted(""));
   }
 }

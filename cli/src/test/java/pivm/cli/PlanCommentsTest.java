@@ -272,9 +272,9 @@ class PlanCommentsTest {
     say("reviewer", "pivm try " + head);
     InProcess.in(folder).with(onNode).run("gitops", "run", "--once");
     assertThat(comment(2))
-        .containsPattern("Tried on 1 copy in .+ s: 1 works")
+        .containsPattern("Tested on 1 copy in .+ s: 1 works")
         .contains("ct100 works with the change: port 22 answers after");
-    assertThat(gitea.statuses.getLast().text("description")).startsWith("Tried on 1 copy");
+    assertThat(gitea.statuses.getLast().text("description")).startsWith("Tested on 1 copy");
   }
 
   private void say(String who, String text) {

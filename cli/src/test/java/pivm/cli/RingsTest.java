@@ -162,7 +162,7 @@ class RingsTest {
     assertThat(after(ExitCode.WRONG_USAGE, "staging", "live").err())
         .contains("gitops.after forms a loop");
     assertThat(after(ExitCode.WRONG_USAGE, "staging", "lab").err())
-        .contains("lab isn't a git-following cluster");
+        .contains("lab isn't one of this machine's clusters");
     look(ExitCode.DONE, "staging");
   }
 
@@ -177,7 +177,7 @@ class RingsTest {
     enable("live", live, "--after", "staging");
     run(ExitCode.DONE, "gitops", "disable", "--cluster", "staging", "--yes");
     assertThat(look(ExitCode.FAILED, "live").out())
-        .contains("staging isn't a git-following cluster", "--after none --cluster live");
+        .contains("staging isn't one of this machine's clusters", "--after none --cluster live");
     after(ExitCode.DONE, "live", "none");
     look(ExitCode.DONE, "live");
     assertThat(tags(live)).isEqualTo("one");

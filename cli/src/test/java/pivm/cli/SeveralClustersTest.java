@@ -152,7 +152,7 @@ class SeveralClustersTest {
         .contains("berlin: Commit", "clusters/berlin/variables.json");
     assertThat(run(ExitCode.DONE, "history", "--cluster", "hamburg").out()).contains("704");
     assertThat(run(ExitCode.WRONG_USAGE, "plan", "--cluster", "bremen").err())
-        .contains("There is no cluster bremen", "berlin, hamburg");
+        .contains("doesn't manage a cluster named bremen", "berlin, hamburg");
   }
 
   @Test

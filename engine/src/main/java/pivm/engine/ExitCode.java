@@ -11,7 +11,7 @@ public enum ExitCode {
    * A plan has differences (only with {@code --detailed-exitcode}), or {@code health} or {@code
    * drift} has found a problem.
    */
-  DIFFERENCES(2, "something differs or is at risk"),
+  DIFFERENCES(2, "differences or risks were found"),
   BLOCKED(3, "blocked"),
   UNCONFIRMED(4, "needs approval"),
   PARTLY_DONE(5, "partly done"),

@@ -39,7 +39,7 @@ class ScheduledPageTest {
       assertThat(root.get("/guests/102").body())
           .contains("git: <strong>absent", "No backup was found.");
       assertThat(root.get("/guests/101").body())
-          .contains("it could not start again")
+          .contains("it could not be restarted")
           .doesNotContain(">Apply now<", "Scheduled for");
       assertThat(root.get("/guests?q=zzz").body()).contains("No guest matches “zzz”");
 

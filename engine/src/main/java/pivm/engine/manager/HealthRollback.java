@@ -87,8 +87,8 @@ final class HealthRollback {
             site.remark(
                 subject
                     + (found.fails()
-                        ? " already fails its health check before this run"
-                        : " can't be checked before this run")
+                        ? " is already failing its health check"
+                        : " can't be checked before the change")
                     + ", so it won't be checked afterwards: "
                     + found.reason());
           }

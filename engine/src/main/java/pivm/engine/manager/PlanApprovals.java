@@ -250,7 +250,7 @@ public final class PlanApprovals {
     return new PivmException(
         ExitCode.UNCONFIRMED,
         List.of(
-            "There is no open confirmation "
+            "There is no pending confirmation "
                 + id
                 + ": an id can only be used once, and expires after 15 minutes.",
             "Run the command without --confirm to get a new one."),
@@ -291,7 +291,7 @@ public final class PlanApprovals {
     AccessRights rights =
         UserPermissions.rights(around.proxmox(), approval.by(), around.time().now());
     return rights == null
-        ? "That account can no longer log in, or PIVM isn't allowed to check it: grant Sys.Audit on /access."
+        ? "That account can no longer log in, or PIVM isn't allowed to check the account; to allow that, grant Sys.Audit on /access."
         : PermissionCheck.of(planned.request(), rights)
             .against("They", PermissionCheck.steps(planned.plan(), approval.question()));
   }

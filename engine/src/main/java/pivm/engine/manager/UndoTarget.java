@@ -57,7 +57,7 @@ public final class UndoTarget {
           ExitCode.WRONG_USAGE,
           List.of(
               word + " could mean run " + run.id() + " or guest " + word + ". Nothing was changed.",
-              "Enter more characters of the run id. If you mean the guest, enter a run id first, followed by the guest."),
+              "Enter more characters of the run id. If you mean the guest, put a run id before it."),
           null);
     }
     return run;

@@ -180,7 +180,7 @@ public record Answer(Question question, When when, String by, Instant at, boolea
     }
     if (!question.content().equals(asked.content())) {
       return isApproval()
-          ? "the plan would now do something else"
+          ? "the plan would now make different changes"
           : "the plan has changed since it was shown";
     }
     QuestionBinding before = question.binding();

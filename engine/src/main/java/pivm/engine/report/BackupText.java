@@ -111,7 +111,7 @@ public record BackupText(DateText dates) {
   public static String heading(State state) {
     return switch (state) {
       case NOT_BACKED_UP -> "No backup, and not in any job";
-      case NO_BACKUP_YET -> "No backup yet, but in a job";
+      case NO_BACKUP_YET -> "In a backup job, but not backed up yet";
       case OVERDUE -> "Last backup older than the job allows";
       case NO_JOB -> "Not in any job, so no new backups are made";
       case UNKNOWN -> "Not known";

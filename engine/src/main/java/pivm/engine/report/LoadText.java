@@ -190,7 +190,7 @@ public record LoadText(DateText dates, UnaryOperator<String> path) {
                   + dates.since(last.until()));
     }
     return from == null
-        ? "The CPU was never busy for long; Proxmox has no data on wait times."
+        ? "There was no sustained high CPU load; Proxmox has no data on wait times."
         : "Nothing unusual since " + dates.since(from) + ".";
   }
 

@@ -118,7 +118,7 @@ final class LossText {
                     : ", " + CountedNouns.of(age.toHours(), "hour"))
             : dates.day(taken) + ", " + CountedNouns.of(days, "day"))
         + " old"
-        + (last.certain() ? "." : ", perhaps from an earlier guest " + check.vmid() + ".")
+        + (last.certain() ? "." : "; it may belong to an earlier guest with VMID " + check.vmid() + ".")
         + " "
         + proof();
   }

@@ -141,7 +141,7 @@ public record OutageText(DateText dates) {
     if (from == null) {
       return one.reason();
     }
-    String loss = "loses data written since its replication on " + dates.moment(from);
+    String loss = "loses data written since its last replication on " + dates.moment(from);
     return one.reason().isEmpty() ? loss : one.reason() + "; " + loss;
   }
 }

@@ -59,7 +59,7 @@ public final class RehearsalText {
     };
   }
 
-  /** {@code Tried on 2 copies in 3 min 10 s: 1 works, 1 breaks.} */
+  /** {@code Tested on 2 copies in 3 min 10 s: 1 works, 1 breaks.} */
   public static String trials(Collection<RehearsalResult> results, Duration took) {
     if (results.isEmpty()) {
       return "Nothing was tested on a copy.";
@@ -76,7 +76,7 @@ public final class RehearsalText {
             });
       }
     }
-    return "Tried on "
+    return "Tested on "
         + CountedNouns.of(results.size(), "copy", "copies")
         + " in "
         + SpelledNumbers.took(took)

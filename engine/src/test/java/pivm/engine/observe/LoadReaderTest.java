@@ -81,7 +81,7 @@ final class LoadReaderTest {
     assertThat(text.summary(load(cluster(day(_ -> waiting(50))))))
         .isEqualTo("Waits for its disk 50 % of the time since yesterday 12:01 or earlier.");
     assertThat(text.summary(load(cluster(day(_ -> ",\"cpu\":0.04")))))
-        .isEqualTo("The CPU was never busy for long; Proxmox has no data on wait times.");
+        .isEqualTo("There was no sustained high CPU load; Proxmox has no data on wait times.");
     FakeProxmox refusing =
         cluster("[]")
             .answering(

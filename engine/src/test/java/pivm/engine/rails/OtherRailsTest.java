@@ -267,7 +267,7 @@ class OtherRailsTest {
         .contains("must have the tag pivm-auto");
     world.forbiddenTags = true;
     assertThat(said(world.review(), Rail.NAMING, "211/create"))
-        .contains("which the datacenter's user-tag-access forbids");
+        .contains("which the datacenter's user-tag-access setting forbids");
   }
 
   @Test

@@ -98,7 +98,7 @@ record ClusterRings(List<ManagedCluster> before, Duration rest, String version) 
                 + name
                 + " has applied them, but "
                 + name
-                + " isn't a git-following cluster that this machine manages. To stop waiting for it: "
+                + " isn't one of this machine's clusters that follow a repository. To stop waiting for it: "
                 + settings.command(
                     "gitops enable " + settings.settings().text(GitKeys.URL) + " --after none")),
         null);

@@ -155,7 +155,7 @@ record CommitResult(
     }
     return status(
         SyncStatus.State.APPLIED,
-        (again ? "is restored after a manual change: " : "is applied: ") + done() + ".",
+        (again ? "is applied again after a manual change: " : "is applied: ") + done() + ".",
         List.of(),
         at);
   }

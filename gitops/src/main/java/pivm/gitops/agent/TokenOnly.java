@@ -29,7 +29,7 @@ final class TokenOnly {
               "A cluster that follows a repository needs its own API token: if PIVM ran as root, a commit could do anything.",
               byCommands
                   ? "These settings make PIVM act as root (via cli). Remove the 'via' setting."
-                  : "Set PIVM_ENDPOINT and PIVM_TOKEN. On a node, pivm setup does this;"
+                  : "Set PIVM_ENDPOINT and PIVM_TOKEN. On a node, pivm setup sets them;"
                       + " elsewhere, run pivm setup --token-only."),
           null);
     }

@@ -228,9 +228,9 @@ public final class ManagedClusters {
             new PivmException(
                 ExitCode.WRONG_USAGE,
                 List.of(
-                    "There is no cluster "
+                    "This machine doesn't manage a cluster named "
                         + name
-                        + " among the git-following clusters that this machine manages.",
+                        + " that follows a repository.",
                     all.isEmpty() ? "No cluster does." : "There are: " + names(all)),
                 null));
   }

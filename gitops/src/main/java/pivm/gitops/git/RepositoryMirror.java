@@ -319,7 +319,7 @@ public final class RepositoryMirror {
     String[] parts = result.text().strip().split("\0", -1);
     boolean good = parts[0].equals("G") || (!ssh && parts[0].equals("U"));
     if (!result.done() || !good || parts.length < 2 || parts[1].isEmpty()) {
-      throw new GitException(GitException.Kind.UNUSABLE, "it is not signed by an allowed signer");
+      throw new GitException(GitException.Kind.UNUSABLE, "it is not signed with a trusted key");
     }
     return parts[1];
   }

@@ -110,7 +110,7 @@ final class AssistantRequests {
       case "change" -> absent;
       default -> {
         if (absent) {
-          throw AssistantChanges.refused("To remove a guest, use the action remove.");
+          throw AssistantChanges.refused("To remove a guest, use the remove action.");
         }
         yield false;
       }

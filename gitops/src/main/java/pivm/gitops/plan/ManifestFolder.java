@@ -49,7 +49,7 @@ record ManifestFolder(Workspace site, Path root) {
       throw new PivmException(
           ExitCode.BAD_MANIFEST,
           List.of(
-              "An assistant needs a manifest folder, and " + root + " is not one.",
+              "An assistant needs a manifest folder, but " + root + " isn't one.",
               "A person can create one with: pivm init"),
           null);
     }

@@ -194,14 +194,14 @@ record MergeEffects(
           .append("\n");
     }
     return statuses.isEmpty()
-        ? new Answer(true, true, "Nothing changes.", "**The clusters stay as they are.**\n")
+        ? new Answer(true, true, "Nothing changes.", "**The clusters won't change.**\n")
         : new Answer(
             good, whole, String.join("; ", statuses), text.toString().stripTrailing() + "\n");
   }
 
   private Answer planned(@Nullable PlanningResult planned) {
     if (planned == null) {
-      return new Answer(true, true, "Nothing changes.", "**The cluster stays as it is.**\n");
+      return new Answer(true, true, "Nothing changes.", "**The cluster won't change.**\n");
     }
     PlanReport report =
         PlanReport.of(

@@ -144,7 +144,7 @@ public final class ReasonFinder {
       if (!explained) {
         unknown.addAll(activity.gapsFor(guest.type()));
         if (last.run() == null || last.run().at().isBefore(since)) {
-          unknown.add("changes more than " + RECENT.toDays() + " days ago");
+          unknown.add("changes made more than " + RECENT.toDays() + " days ago");
         }
       }
       reasons.add(reason(one, declared, last));

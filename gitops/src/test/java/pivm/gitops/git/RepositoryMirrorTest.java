@@ -219,7 +219,7 @@ class RepositoryMirrorTest {
     anna.git("config", "gpg.format", "ssh");
 
     assertThat(signer(signers, "-S" + boss)).isEqualTo("boss@example.org");
-    assertUnusable(() -> signer(signers, "-S" + stranger), "is not signed by an allowed signer");
+    assertUnusable(() -> signer(signers, "-S" + stranger), "is not signed with a trusted key");
     assertUnusable(() -> signer(signers), "it is not signed");
     assertUnusable(
         () -> signer(new AllowedSigners(null, folder.resolve("keyring")), "-S" + boss),
@@ -272,7 +272,7 @@ class RepositoryMirrorTest {
       Commit commit = mirror.fetch("main");
       assertUnusable(
           () -> mirror.signer(commit, new AllowedSigners(null, others)),
-          "is not signed by an allowed signer");
+          "is not signed with a trusted key");
     } finally {
       Author.run(List.of("gpgconf", "--kill", "all"), signs.environment());
     }
@@ -306,7 +306,7 @@ class RepositoryMirrorTest {
       Path others = Files.createTempDirectory(Path.of("/tmp"), "gpg");
       assertUnusable(
           () -> mirror.signer(commit, new AllowedSigners(null, others)),
-          "is not signed by an allowed signer");
+          "is not signed with a trusted key");
     } finally {
       Author.run(List.of("gpgconf", "--kill", "all"), signs.environment());
     }

@@ -116,7 +116,7 @@ public final class KeyPermissions {
             "only root may pass through a device without a mapping (" + key.pattern() + ")");
       }
       if (parts.get("romfile") != null) {
-        return Requirement.root("only root may set romfile of " + key.pattern());
+        return Requirement.root("only root may set the romfile option of " + key.pattern());
       }
       if (mapping != null) {
         needs.add(Need.of(mappings + mapping, "Mapping.Use"));

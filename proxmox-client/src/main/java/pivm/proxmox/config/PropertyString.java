@@ -157,7 +157,7 @@ public record PropertyString(
           if (equals < 0) {
             unnamed(piece);
           } else if (equals == 0 || equals == piece.length() - 1) {
-            refuse("'" + piece + "' has no name or no value");
+            refuse("'" + piece + "' is missing a name or a value");
           } else {
             named(piece.substring(0, equals), piece.substring(equals + 1));
           }

@@ -282,7 +282,7 @@ public record ClusterConnection(
     @Override
     public Answer answer(ApiCall call) {
       throw new ProxmoxException.Unreachable(
-          call, folder + " only contains files, so there is no Proxmox VE to query", false, null);
+          call, folder + " only contains files, so PIVM can't call the Proxmox VE API", false, null);
     }
 
     @Override

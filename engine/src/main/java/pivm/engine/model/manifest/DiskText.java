@@ -147,7 +147,7 @@ public final class DiskText {
     }
     if (!Size.isSize(named.name)) {
       if (Size.isMeantAsSize(named.name)) {
-        throw wrong("has an invalid size; write GiB (12), or a unit (2252M)");
+        throw wrong("has an invalid size; use a number of GiB (12), or add a unit (2252M)");
       }
       return new DiskSetting.Attach(file, bytes, options);
     }
@@ -171,7 +171,7 @@ public final class DiskText {
       return new DiskSetting.Allocate(storage, null, options);
     }
     if (bytes == 0 && type == GuestType.QEMU) {
-      throw wrong("has size 0; write its size in GiB, or add import-from=VOLUME");
+      throw wrong("has size 0; specify its size in GiB, or add import-from=VOLUME");
     }
     return new DiskSetting.Allocate(storage, bytes, options);
   }

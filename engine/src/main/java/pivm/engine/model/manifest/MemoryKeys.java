@@ -56,7 +56,7 @@ public final class MemoryKeys {
     long bytes = Size.isSize(size) ? Size.parseMemory(size) : 1;
     if (bytes % Size.MIB != 0) {
       throw new IllegalArgumentException(
-          "is '" + amount + "'; write whole MiB (2048), or a unit (2G)");
+          "is '" + amount + "'; use a whole number of MiB (2048), or add a unit (2G)");
     }
     return Long.toString(bytes / Size.MIB);
   }

@@ -86,7 +86,7 @@ final class HaPlacement {
     }
     return preferred.isEmpty()
         ? "its strict HA rule allows no other node"
-        : "an HA rule forbids it from sharing a node with guests that run on "
+        : "an HA rule keeps it apart from guests that are running on "
             + String.join(", ", preferred);
   }
 }

@@ -64,7 +64,7 @@ public sealed interface MaintenanceOperation extends Work {
   @Override
   default List<RequiredPrivileges> privileges(String node, boolean byCommit) {
     List<RequiredPrivileges> all = new ArrayList<>();
-    all.add(RequiredPrivileges.on("/vms", "see all guests of the node", "VM.Audit"));
+    all.add(RequiredPrivileges.on("/vms", "see all guests on the node", "VM.Audit"));
     all.add(RequiredPrivileges.on("/vms", "move guests", "VM.Migrate"));
     all.add(RequiredPrivileges.on("/vms", "shut down and start guests", "VM.PowerMgmt"));
     all.add(RequiredPrivileges.on("/vms", "switch the start at boot", "VM.Config.Options"));

@@ -106,7 +106,7 @@ public sealed interface PatchOperation extends Work {
             new UndoRemainder(
                 subject(),
                 "its packages stay updated",
-                "pivm rollback " + vmid() + " goes back to the snapshot from before"),
+                "pivm rollback " + vmid() + " restores the snapshot taken before the update"),
             traits);
       }
       case Restarting _ -> {

@@ -156,7 +156,7 @@ public record Plan(
             .map(Change::subject)
             .findFirst()
             .orElse("guest " + vmid);
-    return new Obstacle(vmid, subject, "it depends on " + step + ", which is left out");
+    return new Obstacle(vmid, subject, "it depends on " + step + ", which is left out of the plan");
   }
 
   /**

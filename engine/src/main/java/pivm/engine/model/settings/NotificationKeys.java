@@ -58,7 +58,7 @@ public final class NotificationKeys {
           "events",
           new SettingType.Text(),
           "approval blocked failed drift backup",
-          "events to report; the event 'done' is also available");
+          "events to report; you can also add 'done'");
 
   static final List<SettingKey> ALL =
       List.of(MAIL, SENDMAIL, SMTP, SMTP_PASSWORD, FROM, WEBHOOK, TOKEN, TEMPLATE, EVENTS);

@@ -73,7 +73,7 @@ public final class SettingKeys {
           "requireBackupBeforeDestroy",
           new SettingType.Choice(List.of("warn", "block")),
           "warn",
-          "what to do if a guest that is to be destroyed has no recent backup");
+          "what to do if a guest has no recent backup before it is destroyed");
   public static final SettingKey RECENT_BACKUP =
       key(
           "rails",
@@ -134,21 +134,21 @@ public final class SettingKeys {
           "cpuPercent",
           new SettingType.Whole(1, 100),
           "80",
-          "CPU usage that counts as a risk");
+          "CPU usage at which a risk is reported");
   public static final SettingKey MEMORY_LIMIT =
       key(
           "health",
           "memoryUsedPercent",
           new SettingType.Whole(1, 100),
           "90",
-          "memory usage that counts as a risk");
+          "memory usage at which a risk is reported");
   public static final SettingKey PROMISED_LIMIT =
       key(
           "health",
           "memoryPromisedPercent",
           new SettingType.Whole(1, 1000),
           "80",
-          "level of memory allocation that counts as a risk");
+          "memory allocation at which a risk is reported");
   public static final SettingKey STORAGE_LIMIT =
       key(
           "health",
@@ -157,7 +157,7 @@ public final class SettingKeys {
           "90",
           "usage at which a storage counts as full");
   public static final SettingKey TASK_LIMIT =
-      key("health", "longTask", new SettingType.Duration(), "12h", "when a task counts as stuck");
+      key("health", "longTask", new SettingType.Duration(), "12h", "time after which a task counts as stuck");
 
   public static final SettingKey INSTALL_DIR =
       key(
@@ -229,7 +229,7 @@ public final class SettingKeys {
           "realms",
           new SettingType.Text(),
           null,
-          "realms whose users are the same on every cluster that this manager manages");
+          "realms whose users are the same on every cluster that this machine manages");
 
   public static final SettingKey NETWORK_MANIFEST =
       key("proxmox_network", "MANIFEST", new SettingType.Text(), null, "the network manifest");

@@ -69,7 +69,7 @@ public final class BackupFirst {
                 ? ""
                 : " It doesn't contain "
                     + SpelledNumbers.list(lacks)
-                    + ", which backups don't include."),
+                    + ", which Proxmox leaves out of backups."),
         "");
   }
 
@@ -135,7 +135,7 @@ public final class BackupFirst {
       made.blocked(
           first,
           guest.subject()
-              + " may only be destroyed after a backup, according to its approval, but no backup is possible: "
+              + " may be destroyed only if it is backed up first (a condition of the approval), but no backup is possible: "
               + backup.refusal()
               + "; to decide again, withdraw that approval: pivm approve");
       return;

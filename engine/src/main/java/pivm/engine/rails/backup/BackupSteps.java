@@ -156,7 +156,7 @@ final class BackupSteps {
       Step first = changes.getFirst();
       String said =
           vmid
-              + " is changed without protection, as its manifest accepts (snapshot: "
+              + " is changed without protection, as its manifest allows (snapshot: "
               + "unavailable-accepted): "
               + why
               + ", and "

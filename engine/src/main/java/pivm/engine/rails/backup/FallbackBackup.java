@@ -181,7 +181,7 @@ sealed interface FallbackBackup {
       Long available = available(storage, node);
       String full = ProtectedBackups.full(guest, storage, served.inventory());
       if (served.isBy(guest, storage)) {
-        reasons.add(storage.id() + " is hosted in " + guest.subject() + " itself");
+        reasons.add(storage.id() + " is served by " + guest.subject() + " itself");
       } else if (available == null) {
         reasons.add("the free space of " + storage.id() + " on " + node + " is unknown");
       } else if (available < bytes) {

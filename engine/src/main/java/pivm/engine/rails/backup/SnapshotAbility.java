@@ -55,7 +55,7 @@ public record SnapshotAbility(List<String> obstacles) {
   /** Returns why the disk can't be included in a snapshot; null if it can. */
   static @Nullable String obstacle(GuestDisk disk, Inventory inventory) {
     if (disk.isPath()) {
-      return "is the host's " + disk.volume() + ", which is not a volume";
+      return "is the host path " + disk.volume() + ", not a storage volume";
     }
     String id = disk.storage();
     Storage storage = id == null ? null : inventory.storage(id);

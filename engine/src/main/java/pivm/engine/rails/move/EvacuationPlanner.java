@@ -157,7 +157,7 @@ public record EvacuationPlanner(
       return refusal(
           guest,
           reason,
-          "it can't stay, because HA would keep trying to move it; shut it down, or pin it"
+          "it can't stay on the node, because HA would keep trying to move it; shut it down, or pin it"
               + " to its node with a strict HA rule");
     }
     return new Fate(guest, way, "", reason, 0);

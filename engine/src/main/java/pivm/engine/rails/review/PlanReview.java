@@ -246,7 +246,7 @@ final class PlanReview {
                   Rail.PLAN,
                   stop.id(),
                   request.subject(stop.vmid())
-                      + " is not stopped, because "
+                      + " won't be stopped, because "
                       + start.id()
                       + ", which would start it again, is blocked"));
           found = true;

@@ -103,8 +103,8 @@ public final class PreflightText {
                 + " old"
                 + (last.certain()
                     ? ""
-                    : "; this guest's creation time is unknown, so it may belong to an"
-                        + " earlier "
+                    : "; this guest's creation time is unknown, so the backup may belong to an"
+                        + " earlier guest with VMID "
                         + check.vmid());
       }
     };

@@ -303,7 +303,7 @@ public final class RailChecks {
               + limit
               + " % must stay free");
     } else if (hidden) {
-      add(Rail.RAM, true, "at least " + limit + " % of each node stays free");
+      add(Rail.RAM, true, "at least " + limit + " % of each node's memory stays free");
     } else if (!told(Rail.RAM)) {
       add(Rail.RAM, true, "no guest needs more memory");
     }

@@ -120,7 +120,7 @@ public final class DestructiveRail implements RailRule {
       if (before.request().policy().requireBackupBeforeDestroy()
           && backupAge(step.vmid(), before.request()) == null) {
         return before.subject(step)
-            + " has no backup younger than "
+            + " has no backup newer than "
             + SpelledNumbers.age(before.request().policy().recentBackup())
             + ", but rails.requireBackupBeforeDestroy requires one; back it up first";
       }
@@ -193,7 +193,7 @@ public final class DestructiveRail implements RailRule {
     List<String> remarks = new ArrayList<>();
     List<String> unread = SharedVolumes.unread(step, before);
     if (!unread.isEmpty()) {
-      remarks.add("it is unknown whether its volumes are used by " + SpelledNumbers.list(unread));
+      remarks.add("PIVM can't tell whether its volumes are used by " + SpelledNumbers.list(unread));
     }
     if (step.operation().destroysGuest()) {
       remarks.addAll(declaredClones(step.vmid(), before));
@@ -209,7 +209,7 @@ public final class DestructiveRail implements RailRule {
     Duration age = backupAge(step.vmid(), request);
     return List.of(
         age == null
-            ? "no backup younger than "
+            ? "no backup newer than "
                 + SpelledNumbers.age(request.policy().recentBackup())
                 + " was found"
             : "the last backup is " + SpelledNumbers.age(age) + " old");

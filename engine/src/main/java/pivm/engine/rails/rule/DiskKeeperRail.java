@@ -28,7 +28,7 @@ public final class DiskKeeperRail implements RailRule {
             Rail.DECISION,
             step.id(),
             before.subject(step)
-                + " was interrupted while being re-created, and its data disks are in "
+                + " was only partly re-created, and its data disks are in "
                 + keeper.subject()
                 + "; finish the re-creation first: pivm guest recreate "
                 + vmid));

@@ -57,7 +57,7 @@ public final class ExistenceRail implements RailRule {
   private static Verdict clone(Step step, Operation.Clone clone, ProjectedCluster before) {
     ProjectedGuest source = before.guest(clone.source());
     if (source == null) {
-      return blocked(step, "the guest " + clone.source() + " to be cloned does not exist");
+      return blocked(step, "the clone's source, guest " + clone.source() + ", does not exist");
     }
     if (source.type() != clone.type()) {
       return blocked(
@@ -90,7 +90,7 @@ public final class ExistenceRail implements RailRule {
             blocked(
                 step,
                 guest.subject()
-                    + " is a different type of guest than in the plan, so it is left unchanged"));
+                    + " is not the type of guest that the plan expects, so it is left unchanged"));
   }
 
   private static Verdict free(Step step, String node, String name, ProjectedCluster before) {

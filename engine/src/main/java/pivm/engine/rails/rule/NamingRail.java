@@ -59,7 +59,7 @@ public final class NamingRail implements RailRule {
               name
                   + " must have the tag "
                   + AutoName.TAG
-                  + ", which the datacenter's user-tag-access forbids; allow the tag in that setting"));
+                  + ", which the datacenter's user-tag-access setting forbids; allow the tag in that setting"));
     } else if (!tags.contains(AutoName.TAG)) {
       verdicts.add(
           blocked(

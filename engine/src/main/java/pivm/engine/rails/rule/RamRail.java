@@ -56,7 +56,7 @@ public final class RamRail implements RailRule {
                 step.id(),
                 "with "
                     + SpelledNumbers.memory(wanted)
-                    + " it could not start again: "
+                    + " of memory, it could not be restarted: "
                     + node
                     + " has "
                     + SpelledNumbers.memory(memory.total())

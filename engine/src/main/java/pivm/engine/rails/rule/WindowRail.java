@@ -109,7 +109,7 @@ public final class WindowRail implements RailRule {
     if (window.open()) {
       return "closes in "
           + CountedNouns.of(window.left().toSeconds(), "second")
-          + ", and it may take "
+          + ", but the step may take "
           + takes.toSeconds()
           + (opens == null ? "" : "; the next one opens at " + opens);
     }

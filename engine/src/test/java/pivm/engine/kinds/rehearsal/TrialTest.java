@@ -44,7 +44,7 @@ class TrialTest {
 
     TrialReport report = world.tryOut(false);
 
-    assertThat(report.summary()).matches("Tried on 1 copy in .*: 1 works.");
+    assertThat(report.summary()).matches("Tested on 1 copy in .*: 1 works.");
     assertThat(report.lines().getFirst())
         .startsWith("web works with the change: port 22 answers after ");
     assertThat(report.untried()).containsExactly("lxc 202 web: rootfs can't be tested on a copy");

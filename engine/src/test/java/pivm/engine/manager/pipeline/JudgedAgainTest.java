@@ -110,7 +110,7 @@ class JudgedAgainTest {
     Manager manager = manager("101/status/reboot", () -> cluster.advance(Duration.ofMinutes(28)));
 
     assertThat(step(manager.apply(CHANGED), "102/reboot").message())
-        .contains("closes in ", "and it may take 180");
+        .contains("closes in ", "but the step may take 180");
   }
 
   @Test

@@ -153,7 +153,7 @@ class SharedVolumeTest {
     // Without quorum, the change can only be approved for later.
     assertThat(planned.reviewed().laterConfirmations()).isNotEmpty();
     assertThat(planned.reviewed().verdicts())
-        .anyMatch(one -> one.message().contains("it is unknown whether"));
+        .anyMatch(one -> one.message().contains("PIVM can't tell whether"));
   }
 
   @Test

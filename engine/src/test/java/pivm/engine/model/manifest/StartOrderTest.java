@@ -54,11 +54,11 @@ class StartOrderTest {
     assertThat(read.findings()).allMatch(Finding::isError);
     assertThat(read.findings().stream().map(Finding::message))
         .containsExactly(
-            "needs refers to db1, which is not declared; did you mean db-1?",
-            "needs refers to 999, which is not declared; declare it (pivm import), or remove it from needs",
-            "needs forms a cycle: web-1 → app-1 → db-1 → web-1; remove one of these"
+            "the needs field refers to db1, which is not declared; did you mean db-1?",
+            "the needs field refers to 999, which is not declared; declare it (pivm import), or remove it from that field",
+            "the needs fields form a cycle: web-1 → app-1 → db-1 → web-1; remove one of these"
                 + " dependencies",
-            "needs forms a cycle: alone → alone; remove one of these dependencies");
+            "the needs fields form a cycle: alone → alone; remove one of these dependencies");
   }
 
   @Test

@@ -156,7 +156,7 @@ class PreflightReaderTest {
             "  disk        unused0 zfs:disk-1 (size unknown)",
             "  snapshots   mine",
             "  backup      local:backup/new, 3 h old; this guest's creation time is"
-                + " unknown, so it may belong to an earlier 210",
+                + " unknown, so the backup may belong to an earlier guest with VMID 210",
             "  HA          not managed",
             "  protection  on",
             "  replication 210-0 to pve-02",

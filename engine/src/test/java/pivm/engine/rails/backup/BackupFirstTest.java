@@ -108,7 +108,7 @@ class BackupFirstTest {
     assertThat(said(reviewed, Rail.SNAPSHOT, "210/shutdown"))
         .startsWith("blocked: ")
         .contains(
-            "according to its approval, but no backup is possible: there is no storage for backups");
+            "(a condition of the approval), but no backup is possible: there is no storage for backups");
   }
 
   private static BackupFirst.Offer offer(World world) {
@@ -128,11 +128,11 @@ class BackupFirstTest {
                         "unused0: zfs:subvol-210-disk-2"))
                 .terms())
         .isEqualTo(
-            "To local, at most 8 GiB; it keeps running. It doesn't contain mp0 and unused0, which backups"
-                + " don't include.");
+            "To local, at most 8 GiB; it keeps running. It doesn't contain mp0 and unused0, which Proxmox"
+                + " leaves out of backups.");
     World taken = destroyed().snapshots(210, World.ours(), World.snapshot("before-12", "mine"));
     assertThat(offer(taken).terms())
-        .endsWith(" It doesn't contain the snapshot before-12, which backups don't include.");
+        .endsWith(" It doesn't contain the snapshot before-12, which Proxmox leaves out of backups.");
     World full = destroyed("rootfs: thin:vm-210-disk-0,size=9000G");
     assertThat(offer(full).possible()).isFalse();
     assertThat(offer(full).refusal()).contains("local has 500 GiB free");
@@ -152,7 +152,7 @@ class BackupFirstTest {
             "rootfs: thin:vm-210-disk-0,size=8G", "net0: name=eth0,bridge=vmbr0,ip=10.0.0.8/24");
     BackupFirst.Offer offer = offer(world.served("local", server));
     assertThat(offer.possible()).isEqualTo(possible);
-    assertThat(offer.refusal()).isEqualTo(possible ? "" : "local is hosted in lxc 210 web itself");
+    assertThat(offer.refusal()).isEqualTo(possible ? "" : "local is served by lxc 210 web itself");
     assertThat(answered(world, true).review().runnable().isEmpty()).isNotEqualTo(possible);
   }
 

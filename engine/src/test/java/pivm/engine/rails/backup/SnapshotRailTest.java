@@ -210,7 +210,7 @@ public class SnapshotRailTest {
     ReviewedPlan reviewed = world.configure(210, "cores=2").review();
     assertThat(said(reviewed, Rail.SNAPSHOT, "210/configure"))
         .startsWith(
-            "allowed: no snapshot is possible (mp0 is the host's /srv/data, which is not a volume)")
+            "allowed: no snapshot is possible (mp0 is the host path /srv/data, not a storage volume)")
         .contains("210 is backed up to local first (snapshot mode: it keeps running")
         .contains("at most 8 GiB of 500 GiB free");
   }

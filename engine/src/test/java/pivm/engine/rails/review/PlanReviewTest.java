@@ -71,7 +71,7 @@ class PlanReviewTest {
     world.create(400, "pve-01", 512);
     ReviewedPlan reviewed = world.review();
     assertThat(ids(reviewed.runnable())).containsExactly("400/create", "400/start");
-    assertThat(said(reviewed, Rail.PLAN, "210/shutdown")).contains("is not stopped, because");
+    assertThat(said(reviewed, Rail.PLAN, "210/shutdown")).contains("won't be stopped, because");
   }
 
   @Test

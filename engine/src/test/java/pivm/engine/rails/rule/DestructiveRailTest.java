@@ -196,7 +196,7 @@ public class DestructiveRailTest {
   void aMissingBackupIsStatedOrBlocksByPolicy() {
     World world = destroy();
     assertThat(said(world.review(), Rail.DESTRUCTIVE, "210/destroy"))
-        .contains("no backup younger than 7 d was found");
+        .contains("no backup newer than 7 d was found");
     world.policy =
         new RailPolicy(
             20,
@@ -257,7 +257,7 @@ public class DestructiveRailTest {
   void theAgeOfTheYoungestBackupIsTold() {
     World world = destroy();
     assertThat(said(world.review(), Rail.DESTRUCTIVE, "210/destroy"))
-        .contains("no backup younger than");
+        .contains("no backup newer than");
     world.storage("local", "dir", "backup");
     backup(world, "backup", 210, 7200);
     backup(world, "backup", 210, 3 * 3600);
@@ -324,6 +324,6 @@ public class DestructiveRailTest {
     assertThat(said(world.review(), Rail.DESTRUCTIVE, "210/destroy")).contains("the last backup");
     World late = destroy().storage("local", "dir", "backup");
     backup(late, "backup", 210, recent.toSeconds() + 1);
-    assertThat(said(late.review(), Rail.DESTRUCTIVE, "210/destroy")).contains("no backup younger");
+    assertThat(said(late.review(), Rail.DESTRUCTIVE, "210/destroy")).contains("no backup newer");
   }
 }

@@ -123,7 +123,7 @@ class ExistenceRailTest {
     World world = world().vm(9000, "golden", "pve-01", false, "template: 1");
     world.on("pve-01", "clone", clone(210, 9001), ChangeEffect.NONE, 0);
     assertThat(World.said(world.review(), Rail.EXISTENCE, "210/clone"))
-        .startsWith("blocked: the guest 9001 to be cloned does not exist");
+        .startsWith("blocked: the clone's source, guest 9001, does not exist");
     World other = world().vm(9000, "golden", "pve-01", false, "template: 1");
     other.on("pve-01", "clone", clone(210, 9000), ChangeEffect.NONE, 0);
     assertThat(World.said(other.review(), Rail.EXISTENCE, "210/clone"))
@@ -143,7 +143,7 @@ class ExistenceRailTest {
     World other = world().vm(210, "db", "pve-01", false);
     other.step("start", new Operation.Start(GuestType.LXC, 210));
     assertThat(World.said(other.review(), Rail.EXISTENCE, "210/start"))
-        .contains("is a different type of guest than in the plan");
+        .contains("is not the type of guest that the plan expects");
   }
 
   @Test
@@ -215,7 +215,7 @@ class ExistenceRailTest {
     world.step("it", new PatchOperation.Upgrade(210, "apt", false, terms));
     world.step("it", new PatchOperation.Upgrade(211, "apt", false, terms));
     assertThat(World.said(world.review(), Rail.EXISTENCE, "210/it"))
-        .startsWith("blocked: vm 210 db is a different type");
+        .startsWith("blocked: vm 210 db is not the type of guest");
     assertThat(World.said(world.review(), Rail.EXISTENCE, "211/it")).isEmpty();
   }
 }

@@ -145,7 +145,7 @@ class SharedVolumesTest {
     world.uses = new VolumeUses(List.of(), List.of(unread));
     assertThat(judged(world))
         .contains(
-            "it is unknown whether its volumes are used by lxc 211 other (the node is offline)");
+            "PIVM can't tell whether its volumes are used by lxc 211 other (the node is offline)");
     World stop = DestructiveRailTest.world().step("it", new Operation.Stop(LXC, 210));
     stop.uses = world.uses;
     assertThat(judged(stop)).doesNotContain("can't be told");

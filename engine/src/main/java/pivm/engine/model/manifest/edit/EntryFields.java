@@ -75,7 +75,7 @@ public final class EntryFields {
       if (addition != null) {
         throw new IllegalArgumentException(
             addition
-                + ": a new guest has no current value that this amount could be added to; write an absolute value, without the"
+                + ": a new guest has no current value to add this amount to; use an absolute value, without the"
                 + " sign");
       }
     }

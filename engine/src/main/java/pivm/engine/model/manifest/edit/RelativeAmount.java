@@ -120,7 +120,7 @@ record RelativeAmount(List<String> path, String amount) {
           this
               + (Size.isSize(size)
                   ? ": a disk can only grow"
-                  : " is not a valid size increase; write an amount such as +10G"));
+                  : " is not a valid size increase; use an amount such as +10G"));
     }
     long more = Size.parse(size);
     return switch (disk) {
@@ -137,7 +137,7 @@ record RelativeAmount(List<String> path, String amount) {
 
   private IllegalArgumentException refused(int vmid, String why) {
     return new IllegalArgumentException(
-        this + ": guest " + vmid + " " + why + "; write an absolute value, without the sign");
+        this + ": guest " + vmid + " " + why + "; use an absolute value, without the sign");
   }
 
   @Override

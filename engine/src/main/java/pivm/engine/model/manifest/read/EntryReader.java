@@ -227,7 +227,7 @@ final class EntryReader {
     String key = type == GuestType.LXC ? "rootfs" : "scsi0";
     if (value instanceof JsonTree.Num) {
       findings.error(
-          value.start(), "storage doesn't specify a storage; write STORAGE:" + value.what());
+          value.start(), "storage is missing the storage name; use STORAGE:" + value.what());
       return;
     }
     keep(key, "storage", member);
@@ -333,7 +333,7 @@ final class EntryReader {
         && !(origin instanceof Origin.Clone)) {
       findings.error(
           clone.start(),
-          "clone requires a VMID as template; remove clone, or set template to a VMID");
+          "clone only applies if template is a VMID; remove clone, or set template to a VMID");
     }
   }
 

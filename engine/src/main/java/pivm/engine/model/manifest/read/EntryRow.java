@@ -109,7 +109,7 @@ public record EntryRow(
     private @Nullable String unknown(String name) {
       return name.matches("[1-9]\\d{0,8}") && vmids.contains(Integer.parseInt(name))
           ? null
-          : "except lists " + name + ", which is not one of " + vmids + "; remove it";
+          : "the except field lists " + name + ", which is not one of " + vmids + "; remove it";
     }
 
     private void one(JsonTree.Member member) {

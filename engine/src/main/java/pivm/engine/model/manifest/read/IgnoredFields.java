@@ -30,7 +30,7 @@ record IgnoredFields(GuestType type, KnownKeys keys, Findings findings, FieldRea
       if (member != null && !known) {
         findings.error(
             member.value().start(),
-            "ignore lists "
+            "the ignore field lists "
                 + name
                 + ", which PIVM never compares; list only fields such as memory, net0 or state");
       }

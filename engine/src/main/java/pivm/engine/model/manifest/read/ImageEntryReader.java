@@ -60,7 +60,7 @@ final class ImageEntryReader {
     boolean unknownFields = found.errors() > before;
     String os = reader.text(fields.get("os"));
     if (!fields.containsKey("os")) {
-      found.error(entry.start(), "os is missing; write a name for the image");
+      found.error(entry.start(), "os is missing; specify a name for the image");
     }
     String version = version();
     ImageSource source = unknownFields ? null : source(version);
@@ -118,7 +118,7 @@ final class ImageEntryReader {
         JsonTree.Member member = fields.get("node");
         found.error(
             member == null ? entry.start() : member.value().start(),
-            "node is '" + node + "'; write node names");
+            "node is '" + node + "'; use valid node names");
       }
     }
     return nodes;
@@ -259,7 +259,7 @@ final class ImageEntryReader {
     if (checksum == null) {
       found.error(
           member.value().start(),
-          "checksum is " + member.value().what() + "; write sha256: and 64 hexadecimal digits");
+          "checksum is " + member.value().what() + "; use sha256: followed by 64 hexadecimal digits");
     } else if (source != null && !(source instanceof ImageSource.Address)) {
       found.error(
           member.start(),

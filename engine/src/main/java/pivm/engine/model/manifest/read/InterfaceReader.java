@@ -73,7 +73,7 @@ final class InterfaceReader {
     }
     return switch (name) {
       case "bond_slaves", "bond-slaves" ->
-          name + " is called slaves in Proxmox's API; write slaves";
+          name + " is called slaves in Proxmox's API; use that name instead";
       default ->
           name.startsWith("ovs_")
               ? name + " belongs to Open vSwitch, which PIVM doesn't manage; remove it"
@@ -93,7 +93,7 @@ final class InterfaceReader {
         "type is "
             + text
             + (text.startsWith("OVS") ? "; Open vSwitch" : "; such an interface")
-            + " is left as it is");
+            + " is left unchanged");
     return true;
   }
 
@@ -269,7 +269,7 @@ final class InterfaceReader {
         if (address == null || (address.indexOf(':') >= 0) != six) {
           findings.error(
               member.value().start(),
-              member.name() + " is '" + text + "'; write an " + family(six) + " address");
+              member.name() + " is '" + text + "'; use an " + family(six) + " address");
         }
         yield address;
       }
@@ -285,7 +285,7 @@ final class InterfaceReader {
           member.name()
               + " is '"
               + text
-              + "'; write an "
+              + "'; use an "
               + family(six)
               + " address with its prefix");
       return null;

@@ -50,7 +50,7 @@ public final class NeedsCheck {
           finding(
               Finding.Severity.ERROR,
               guests.getFirst(),
-              "needs forms a cycle: " + names + "; remove one of these dependencies"));
+              "the needs fields form a cycle: " + names + "; remove one of these dependencies"));
     }
     return findings;
   }
@@ -69,11 +69,11 @@ public final class NeedsCheck {
           finding(
               Finding.Severity.ERROR,
               guest,
-              "needs refers to "
+              "the needs field refers to "
                   + name
                   + ", which is not declared"
                   + (hint.isEmpty()
-                      ? "; declare it (pivm import), or remove it from needs"
+                      ? "; declare it (pivm import), or remove it from that field"
                       : hint)));
     } else if (vmids.stream()
         .allMatch(vmid -> entry(desired, vmid).power() == DesiredGuest.Power.ABSENT)) {
@@ -81,7 +81,7 @@ public final class NeedsCheck {
           finding(
               Finding.Severity.WARNING,
               guest,
-              "needs refers to " + name + ", whose state is absent"));
+              "the needs field refers to " + name + ", whose state is absent"));
     }
   }
 

@@ -185,7 +185,7 @@ public final class NetworkReader {
         Place first = names.putIfAbsent(text, place(entry));
         if (first != null) {
           found.error(
-              name.start(), text + " is already declared in line " + first.line() + "; remove one");
+              name.start(), text + " is already declared on line " + first.line() + "; remove one");
         }
       }
       found.about("");
@@ -220,7 +220,7 @@ public final class NetworkReader {
     for (String text : texts) {
       String address = Subnet.address(text);
       if (address == null) {
-        found.error(member.value().start(), "dns.servers has '" + text + "'; write IP addresses");
+        found.error(member.value().start(), "dns.servers contains '" + text + "'; use only IP addresses");
       } else if (!servers.contains(address)) {
         servers.add(address);
       }
@@ -228,7 +228,7 @@ public final class NetworkReader {
     if (found.errors() == before && (servers.isEmpty() || servers.size() > 3)) {
       found.error(
           member.value().start(),
-          "dns.servers has " + servers.size() + " servers; write one to three");
+          "dns.servers has " + servers.size() + " servers; specify one to three");
     }
     return servers;
   }
@@ -271,7 +271,7 @@ public final class NetworkReader {
     String written = reader.text(addressMember);
     String address = written == null ? null : Subnet.address(written);
     if (address == null) {
-      found.error(entry.start(), "address is missing or not an IP address; write one");
+      found.error(entry.start(), "address is missing or invalid; specify an IP address");
       return null;
     }
     boolean absent = "absent".equals(reader.choice(members.get("state")));

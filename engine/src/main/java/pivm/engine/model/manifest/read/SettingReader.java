@@ -93,7 +93,7 @@ public final class SettingReader {
     if ((kind == ValueKind.INTEGER || kind == ValueKind.NUMBER)
         && !MemoryKeys.contains(key.pattern())
         && !NUMBER.matcher(text).matches()) {
-      throw new IllegalArgumentException("is '" + text + "'; write the number itself, such as 2");
+      throw new IllegalArgumentException("is '" + text + "'; use a plain number, such as 2");
     }
     return MemoryKeys.inMib(key.pattern(), text);
   }
@@ -164,7 +164,7 @@ public final class SettingReader {
     List<JsonTree> values = value instanceof JsonTree.Arr list ? list.elements() : List.of(value);
     for (JsonTree element : values) {
       if (!(element instanceof JsonTree.Text text)) {
-        findings.error(element.start(), shown + " has " + element.what() + "; write public keys");
+        findings.error(element.start(), shown + " has " + element.what() + "; specify public keys as strings");
         return null;
       }
       if (!publicKeys(shown, text.value(), element.start())) {

@@ -38,7 +38,7 @@ final class SetupReader {
       if (!name.matches(PACKAGE) && named != null) {
         findings.error(
             named.value().start(),
-            "setup.packages has '"
+            "setup.packages contains '"
                 + name
                 + "', which is not a package name; list only package names");
       }

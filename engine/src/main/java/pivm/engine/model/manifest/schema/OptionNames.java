@@ -24,10 +24,10 @@ public final class OptionNames {
           Map.entry("running-nets-host-mtu", MARK),
           Map.entry("force", HOW),
           Map.entry("skiplock", HOW),
-          Map.entry("delete", " is written as null: \"KEY\": null"),
+          Map.entry("delete", " isn't supported; to delete a key, set it to null: \"KEY\": null"),
           Map.entry("name", " must be set as hostname, outside options"),
           Map.entry("rootfs", " must be set as storage, outside options"),
-          Map.entry("template", " is written as \"state\": \"template\", outside options"));
+          Map.entry("template", " must be set as \"state\": \"template\", outside options"));
 
   private final GuestType type;
   private final KnownKeys keys;
@@ -65,7 +65,7 @@ public final class OptionNames {
     }
     GuestType other = type == GuestType.LXC ? GuestType.QEMU : GuestType.LXC;
     if (keys.knows(other, name)) {
-      return shown + " is only a key of " + plural(other);
+      return shown + " only applies to " + plural(other);
     }
     String range = range(name);
     if (range != null) {

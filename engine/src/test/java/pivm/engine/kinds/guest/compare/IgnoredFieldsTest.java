@@ -58,6 +58,6 @@ class IgnoredFieldsTest {
   void aNameThatNothingHasIsAnError() {
     var source = new ManifestReader.Source("guests.json", ENTRY.formatted("\"memroy\""));
     assertThat(ManifestReader.read(List.of(source), KnownKeys.builtIn()).findings())
-        .anySatisfy(found -> assertThat(found.message()).contains("ignore lists memroy"));
+        .anySatisfy(found -> assertThat(found.message()).contains("the ignore field lists memroy"));
   }
 }

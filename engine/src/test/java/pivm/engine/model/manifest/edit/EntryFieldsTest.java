@@ -79,10 +79,10 @@ class EntryFieldsTest {
       delimiter = '|',
       textBlock =
           """
-          swap=+256        | swap=+256: guest 100 declares none; write an absolute value
-          memory=-5000     | memory=-5000: guest 100 has only 4096; write an absolute value
+          swap=+256        | swap=+256: guest 100 declares none; use an absolute value
+          memory=-5000     | memory=-5000: guest 100 has only 4096; use an absolute value
           storage=-10G     | storage=-10G: a disk can only grow
-          options.scsi2=+1 | options.scsi2=+1: guest 100 declares none; write an absolute value
+          options.scsi2=+1 | options.scsi2=+1: guest 100 declares none; use an absolute value
           """)
   void whatCannotBeAddedIsRefused(String field, String why) {
     assertThatThrownBy(() -> set(field, 100))

@@ -136,7 +136,7 @@ class ImageReaderTest {
         "{'os': 'a', 'url': 'https://x/y.iso', 'keep': 0} | 1:48 | from 1 to 100",
         "{'os': 'a', 'url': 'https://x/y.iso', 'filename': '../x.iso'} | 1:52 | letters, digits",
         "{'os': 'a', 'url': 'https://x/y.iso', 'type': 'is'} | 1:48 | did you mean iso?",
-        "{'os': 'a', 'url': 'https://x/y.iso', 'node': 'a b'} | 1:48 | write node names",
+        "{'os': 'a', 'url': 'https://x/y.iso', 'node': 'a b'} | 1:48 | use valid node names",
         "{'os': 'a', 'url': 'https://x/y.iso', 'os': 'b'} | 1:40 | is a duplicate",
         "7                                      | 1:2 | an entry is 7",
       })

@@ -19,7 +19,7 @@ class ManifestErrorsTest extends ManifestScene {
       assertThat(ManifestReader.read("g", vm(key)).findings())
           .singleElement()
           .asString()
-          .contains("; write whole MiB (2048), or a unit (2G)");
+          .contains("; use a whole number of MiB (2048), or add a unit (2G)");
     }
   }
 
@@ -78,7 +78,7 @@ class ManifestErrorsTest extends ManifestScene {
                 .findings())
         .singleElement()
         .asString()
-        .contains("cores is '+2'; write the number itself");
+        .contains("cores is '+2'; use a plain number");
   }
 
   @Test
@@ -135,9 +135,9 @@ class ManifestErrorsTest extends ManifestScene {
         "\"options\": {\"digest\": \"x\"} | options.digest is set by Proxmox itself",
         "\"options\": {\"force\": 1}      | options.force is an option of the API call",
         "\"options\": {\"skiplock\": 1}   | options.skiplock is an option of the API call",
-        "\"options\": {\"delete\": \"net0\"} | options.delete is written as null",
-        "\"options\": {\"template\": 1}   | options.template is written as \"state\": \"template\"",
-        "\"options\": {\"features\": \"nesting=1\"} | is only a key of containers",
+        "\"options\": {\"delete\": \"net0\"} | options.delete isn't supported; to delete a key, set it to null",
+        "\"options\": {\"template\": 1}   | options.template must be set as \"state\": \"template\"",
+        "\"options\": {\"features\": \"nesting=1\"} | only applies to containers",
         "\"options\": {\"cipassword\": \"hunter2\"} | must not be stored in a manifest",
         "\"options\": {\"args\": {\"secret\": \"env:X\"}} | options.args can't be a secret",
         "\"options\": {\"scsi40\": \"local:1\"} | options.scsi40 is out of range: VMs can have"
@@ -146,13 +146,13 @@ class ManifestErrorsTest extends ManifestScene {
         "\"options\": {\"scsi1\": \"local:1,cach=none\"} | unknown part 'cach'",
         "\"options\": {\"scsi1\": \"local:\"} | scsi1 has no size",
         "\"options\": {\"scsi0\": \"local:1\"}, \"storage\": \"local:1\" | declared twice",
-        "\"storage\": 32                  | storage doesn't specify a storage; write"
+        "\"storage\": 32                  | storage is missing the storage name; use"
             + " STORAGE:32",
         "\"password\": \"hunter2\"        | password must not be stored in a manifest",
         "\"password\": {\"secret\": \"hunter2\"} | the reference is not env:NAME",
         "\"ssh_keys\": \"-----BEGIN OPENSSH PRIVATE KEY-----\" | contains a private key",
         "\"ssh_keys\": [], \"cloud_init\": {\"sshkeys\": []} | is declared twice",
-        "\"clone\": \"linked\"            | clone requires a VMID",
+        "\"clone\": \"linked\"            | clone only applies if template is a VMID",
         "\"template\": \"local:vztmpl/a.tar.zst\" | a VM can't be created from a container"
             + " template",
         "\"template\": \"local:iso/a.exe\" | this kind of file must end in .iso or .img",

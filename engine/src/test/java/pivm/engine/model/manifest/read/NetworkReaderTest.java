@@ -131,9 +131,9 @@ class NetworkReaderTest {
                 + " did you mean bridge?",
             "network.json:3:40: vmbr1 on pve-01: unknown field bridge_port; did you mean"
                 + " bridge_ports?",
-            "network.json:3:71: vmbr1 on pve-01: cidr is '10.0.0.300/24'; write an IPv4 address"
+            "network.json:3:71: vmbr1 on pve-01: cidr is '10.0.0.300/24'; use an IPv4 address"
                 + " with its prefix",
-            "network.json:4:4: vmbr1 on pve-01: vmbr1 is already declared in line 3; remove"
+            "network.json:4:4: vmbr1 on pve-01: vmbr1 is already declared on line 3; remove"
                 + " one",
             "network.json:4:40: vmbr1 on pve-01: slaves only applies to a bond; remove it",
             "network.json:5:4: '-' is not a valid node name; write a node name, or * for"
@@ -177,10 +177,10 @@ class NetworkReaderTest {
           "iface": "mgmt", "type": "vlan", "vlan-raw-device": "vmbr0" | vlan-id is missing
           "iface": "x", "type": "bridge" | iface is 'x'
           "iface": "averyveryverylongname", "type": "bridge" | the kernel's limit is 15
-          "iface": "vmbr0", "type": "OVSBridge" | Open vSwitch is left as it is
+          "iface": "vmbr0", "type": "OVSBridge" | Open vSwitch is left unchanged
           "iface": "vmbr0", "type": "bridge", "ovs_ports": "a" | Open vSwitch, which PIVM doesn't manage
           "iface": "vmbr0", "type": "bridge", "address": "10.0.0.1" | cidr: ADDRESS/PREFIX
-          "iface": "vmbr0", "type": "bridge", "cidr": "fd00::1/64" | write an IPv4 address
+          "iface": "vmbr0", "type": "bridge", "cidr": "fd00::1/64" | use an IPv4 address
           "iface": "vmbr0", "type": "bridge", "cidr": "10.0.0.2/24", "gateway": "10.0.1.1" | not in 10.0.0.2/24
           "iface": "vmbr0", "type": "bridge", "cidr": "10.0.0.2/24", "gateway": "10.0.0.2" | own address
           "iface": "vmbr0", "type": "bridge", "mtu": 100 | from 1280 to 65520

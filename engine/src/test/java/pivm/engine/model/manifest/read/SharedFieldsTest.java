@@ -151,7 +151,7 @@ final class SharedFieldsTest {
         "`[{'type': 'vm', 'vmid': '100-109', 'hostname': 'a{vmid}', 'except': {'105': {'memory':"
             + " 1}}}]` | vm 105: memory",
         "`[{'type': 'vm', 'vmid': '100-109', 'hostname': 'a{vmid}', 'except': {'110':"
-            + " null}}]` | except lists 110, which is not one of 100-109",
+            + " null}}]` | the except field lists 110, which is not one of 100-109",
         "`[{'type': 'vm', 'vmid': '100-109', 'hostname': 'a{vmid*2}'}]` | 1:48: vm 100: '{vmid*2}'"
             + " can't be read",
         "`[{'type': 'vm', 'vmid': '100-109', 'hostname': 'a{vmid-105}'}]` | vm 100: {vmid-105} is"
