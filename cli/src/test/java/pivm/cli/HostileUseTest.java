@@ -245,7 +245,8 @@ class HostileUseTest {
     declare();
 
     try (Simulation other = Simulation.start(Simulation.Options.standard().withSeed(2))) {
-      assertThat(check(at(other), ExitCode.DONE, "apply", "--yes").err()).doesNotContain("Checked interrupted run");
+      assertThat(check(at(other), ExitCode.DONE, "apply", "--yes").err())
+          .doesNotContain("Checked interrupted run");
       assertThat(journal).hasContent(killed);
     }
     check(here(), ExitCode.DONE, "resume", "--yes");

@@ -98,9 +98,7 @@ class PagesTest {
     assertThat(root.post("/apply", root.answers()).statusCode()).isEqualTo(303);
     site.await(() -> root.get("/run").body().contains("<h2>Not done</h2>"));
     assertThat(root.get("/run").body())
-        .contains(
-            "disk full",
-            "it was not destroyed, because the required backup failed")
+        .contains("disk full", "it was not destroyed, because the required backup failed")
         .doesNotContain("it depends on");
     assertThat(site.value(102, "memory")).isEqualTo("512");
   }

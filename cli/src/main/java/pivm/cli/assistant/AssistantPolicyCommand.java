@@ -52,7 +52,8 @@ public final class AssistantPolicyCommand implements Command {
           .values(
               "--kind",
               "KIND",
-              "limit assistants to these kinds of resources: " + String.join(", ", AssistantLimits.KINDS))
+              "limit assistants to these kinds of resources: "
+                  + String.join(", ", AssistantLimits.KINDS))
           .value(
               "--per-hour",
               "N",

@@ -61,7 +61,8 @@ final class DemoScript {
   }
 
   private void drift() {
-    stage.tell("A colleague changes jellyfin in Proxmox. PIVM takes a snapshot and reverts the change");
+    stage.tell(
+        "A colleague changes jellyfin in Proxmox. PIVM takes a snapshot and reverts the change");
     stage.changeManually(DemoCluster.JELLYFIN, 6144);
     stage.type(ExitCode.DONE, "drift");
     stage.type(ExitCode.DONE, "apply", "--yes");

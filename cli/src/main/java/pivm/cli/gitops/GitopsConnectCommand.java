@@ -34,7 +34,10 @@ public final class GitopsConnectCommand implements Command {
   public void declare(CommandOptions options) {
     options
         .value(TOKEN, "WHERE", "API token of PIVM's account on the forge: file:PATH or env:NAME")
-        .value("--forge", "URL", "the forge's address (default: https:// plus the repository's host name)")
+        .value(
+            "--forge",
+            "URL",
+            "the forge's address (default: https:// plus the repository's host name)")
         .connection();
   }
 

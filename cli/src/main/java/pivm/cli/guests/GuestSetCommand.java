@@ -151,9 +151,7 @@ public final class GuestSetCommand implements Command {
       throw new PivmException(
           ExitCode.FAILED,
           List.of(
-              "Guest "
-                  + vmid
-                  + " is declared in git, so a direct change would be reverted.",
+              "Guest " + vmid + " is declared in git, so a direct change would be reverted.",
               "Leave out " + DIRECT + " to propose the change in git."),
           null);
     }
@@ -162,7 +160,8 @@ public final class GuestSetCommand implements Command {
           ExitCode.FAILED,
           List.of(
               "Guest " + vmid + " is declared in " + call.shell().relative(declaring) + ".",
-              "The next plan would revert a direct change; to edit the manifest instead, leave out " + DIRECT),
+              "The next plan would revert a direct change; to edit the manifest instead, leave out "
+                  + DIRECT),
           null);
     }
     call.say(

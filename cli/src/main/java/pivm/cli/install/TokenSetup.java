@@ -77,7 +77,8 @@ final class TokenSetup {
       SetupCommand.show(call, plan);
     }
     if (call.parsed().has("--dry-run")) {
-      call.say("\nNothing was changed. The list above shows what pivm setup --token-only would do.");
+      call.say(
+          "\nNothing was changed. The list above shows what pivm setup --token-only would do.");
       return ExitCode.DONE;
     }
     if (!makes) {

@@ -74,7 +74,7 @@ final class NetworkSettleCommand implements Command {
     if (exit == ExitCode.DONE && !call.output().json()) {
       call.say(
           "The manifest still declares the newer network configuration, so pivm network apply would"
-                + " apply it again. Change "
+              + " apply it again. Change "
               + ResourceKinds.NETWORK.path()
               + " first.");
     }

@@ -65,8 +65,7 @@ public final class ApplyFlow implements ApplyClient {
     return options
         .values("--confirm", "ID", "approve a change by giving the id that an earlier run printed")
         .flag(
-            Prompt.BACKUP_FIRST,
-            "automatically back up guests and disks before they are destroyed")
+            Prompt.BACKUP_FIRST, "automatically back up guests and disks before they are destroyed")
         .flag(
             "-y --yes",
             "don't ask about changes that need no approval; required without a terminal")

@@ -40,8 +40,7 @@ public final class ApproveCommand implements Command {
             "ID",
             "withdraw an unused approval or a decline, or cancel a scheduled plan")
         .flag(
-            Prompt.BACKUP_FIRST,
-            "automatically back up guests and disks before they are destroyed")
+            Prompt.BACKUP_FIRST, "automatically back up guests and disks before they are destroyed")
         // This option isn't needed any more: the plan is stored with its manifests.
         .former("--updates", "FILE", "the update manifest that the plan was made from")
         .manifest()
@@ -193,7 +192,9 @@ public final class ApproveCommand implements Command {
     }
     List<Question> standing = Rails.consents(proposal.planned().request());
     if (!standing.isEmpty() && !call.output().json()) {
-      call.output().line("\nYou are also approving the following for as long as these manifest entries stay the same:");
+      call.output()
+          .line(
+              "\nYou are also approving the following for as long as these manifest entries stay the same:");
       standing.forEach(one ->
           call.output().line("  " + one.subject() + ": " + PrintableText.text(one.question())));
     }

@@ -130,7 +130,8 @@ public final class PlanPrinter {
   public static String next(PlanningResult planned) {
     ReviewedPlan reviewed = planned.reviewed();
     if (reviewed.onlyLooks()) {
-      return APPLY + "     with PIVM_TOKEN set to the read-write token; the current token is read-only";
+      return APPLY
+          + "     with PIVM_TOKEN set to the read-write token; the current token is read-only";
     }
     boolean runs = !reviewed.runnable().isEmpty() || !reviewed.openConfirmations().isEmpty();
     if (runs && !reviewed.stopped()) {

@@ -43,7 +43,8 @@ public final class SecretInitCommand implements Command {
     }
     // Print the offline key first, because it isn't stored anywhere and is never shown again.
     call.output()
-        .line("Keep this second key offline. If you lose this machine, you can use this key to decrypt all secrets:");
+        .line(
+            "Keep this second key offline. If you lose this machine, you can use this key to decrypt all secrets:");
     call.output().line("");
     call.output().line(offline.secret());
     call.output().line("");

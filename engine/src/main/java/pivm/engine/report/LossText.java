@@ -118,7 +118,9 @@ final class LossText {
                     : ", " + CountedNouns.of(age.toHours(), "hour"))
             : dates.day(taken) + ", " + CountedNouns.of(days, "day"))
         + " old"
-        + (last.certain() ? "." : "; it may belong to an earlier guest with VMID " + check.vmid() + ".")
+        + (last.certain()
+            ? "."
+            : "; it may belong to an earlier guest with VMID " + check.vmid() + ".")
         + " "
         + proof();
   }

@@ -23,7 +23,10 @@ public final class MannerNotes {
     for (Operation one : all) {
       if (one instanceof HealthOperation check
           && all.stream().noneMatch(SetupOperation.class::isInstance)) {
-        notes.add("One by one: the run continues only after checking that " + check.health().words() + ".");
+        notes.add(
+            "One by one: the run continues only after checking that "
+                + check.health().words()
+                + ".");
       }
       if (one instanceof Operation.Resize(var type, int vmid, String disk, _)
           && type == GuestType.QEMU

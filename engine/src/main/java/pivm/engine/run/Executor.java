@@ -231,9 +231,7 @@ public final class Executor {
 
     private StepResult without(Step first, Step dependent) {
       return first.operation() instanceof Operation.Backup && dependent.operation().destroysGuest()
-          ? skipped(
-              dependent,
-              "it was not destroyed, because the required backup failed")
+          ? skipped(dependent, "it was not destroyed, because the required backup failed")
           : skipped(dependent, "it depends on " + first.id() + ", which was not completed")
               .because(StepOmission.DEPENDENT);
     }

@@ -80,6 +80,6 @@ class CollectionFilesTest {
     return text
         + (others.isEmpty()
             ? ""
-            : "\nFurther options of Proxmox: " + String.join(", ", others) + ".\n");
+            : "\nOther supported Proxmox options: " + String.join(", ", others) + ".\n");
   }
 }

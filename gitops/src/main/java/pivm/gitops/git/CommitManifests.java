@@ -107,7 +107,9 @@ public final class CommitManifests {
     if (wanted.size() > MOST_FILES) {
       throw new GitException(
           GitException.Kind.UNUSABLE,
-          "it has " + wanted.size() + " files, which is too many; keep the manifests in a separate folder");
+          "it has "
+              + wanted.size()
+              + " files, which is too many; keep the manifests in a separate folder");
     }
     return wanted;
   }

@@ -32,7 +32,8 @@ public final class CollectionSchema {
         new SchemaFields()
             .plain(
                 "id",
-                new FieldShape.Pattern(row.ids(), "a name made up of letters, digits, dots and dashes"),
+                new FieldShape.Pattern(
+                    row.ids(), "a name made up of letters, digits, dots and dashes"),
                 false,
                 "Name of the " + row.kind().noun())
             .plain(

@@ -164,10 +164,7 @@ final class NetworkChecks {
     } else if (reachesCard(before, had.name(), new HashSet<>())
         && !reachesCard(after, has.name(), new HashSet<>())) {
       problems.add(
-          subject
-              + ", and "
-              + has.name()
-              + " would have no physical network card; add one to it");
+          subject + ", and " + has.name() + " would have no physical network card; add one to it");
     } else {
       sameNetwork(address, had, has);
     }

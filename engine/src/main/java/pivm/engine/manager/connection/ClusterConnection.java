@@ -282,7 +282,10 @@ public record ClusterConnection(
     @Override
     public Answer answer(ApiCall call) {
       throw new ProxmoxException.Unreachable(
-          call, folder + " only contains files, so PIVM can't call the Proxmox VE API", false, null);
+          call,
+          folder + " only contains files, so PIVM can't call the Proxmox VE API",
+          false,
+          null);
     }
 
     @Override

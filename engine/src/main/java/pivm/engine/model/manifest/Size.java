@@ -102,7 +102,9 @@ public final class Size {
     Matcher size = SIZE.matcher(text);
     if (!size.matches()) {
       throw new IllegalArgumentException(
-          "'" + text + "' is not a size; use a number of GiB (12), or add the unit K, M, G or T (2252M)");
+          "'"
+              + text
+              + "' is not a size; use a number of GiB (12), or add the unit K, M, G or T (2252M)");
     }
     String unit = size.group(2);
     var bytes = new BigDecimal(size.group(1)).multiply(BigDecimal.valueOf(unit(unit, bare)));

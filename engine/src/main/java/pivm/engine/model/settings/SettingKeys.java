@@ -157,7 +157,12 @@ public final class SettingKeys {
           "90",
           "usage at which a storage counts as full");
   public static final SettingKey TASK_LIMIT =
-      key("health", "longTask", new SettingType.Duration(), "12h", "time after which a task counts as stuck");
+      key(
+          "health",
+          "longTask",
+          new SettingType.Duration(),
+          "12h",
+          "time after which a task counts as stuck");
 
   public static final SettingKey INSTALL_DIR =
       key(

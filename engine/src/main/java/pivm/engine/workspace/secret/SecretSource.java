@@ -158,8 +158,7 @@ public final class SecretSource implements SecretReader {
           file,
           "write the secret into that file, and make the file readable only by PIVM's user (mode 0600)");
     } catch (InvalidPathException noPath) {
-      throw new SecretUnavailable(
-          reference, "it is not a path", "use the form file:PATH");
+      throw new SecretUnavailable(reference, "it is not a path", "use the form file:PATH");
     }
   }
 

@@ -132,7 +132,8 @@ class BackupFirstTest {
                 + " leaves out of backups.");
     World taken = destroyed().snapshots(210, World.ours(), World.snapshot("before-12", "mine"));
     assertThat(offer(taken).terms())
-        .endsWith(" It doesn't contain the snapshot before-12, which Proxmox leaves out of backups.");
+        .endsWith(
+            " It doesn't contain the snapshot before-12, which Proxmox leaves out of backups.");
     World full = destroyed("rootfs: thin:vm-210-disk-0,size=9000G");
     assertThat(offer(full).possible()).isFalse();
     assertThat(offer(full).refusal()).contains("local has 500 GiB free");

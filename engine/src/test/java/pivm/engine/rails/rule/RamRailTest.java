@@ -315,7 +315,8 @@ class RamRailTest extends RamRailFixture {
     World world = world(10).vm(310, "db", "pve-01", true, "memory: 2048");
     assertThat(
             said(world.configure(310, "memory=" + 101 * 1024).review(), Rail.RAM, "310/configure"))
-        .startsWith("blocked: with 101.0 GiB of memory, it could not be restarted: pve-01 has 100.0 GiB;");
+        .startsWith(
+            "blocked: with 101.0 GiB of memory, it could not be restarted: pve-01 has 100.0 GiB;");
     World fits = world(10).vm(310, "db", "pve-01", true, "memory: 2048");
     assertThat(fits.configure(310, "memory=" + 99 * 1024).review().blocked()).isFalse();
     World stopped = world(10).lxc(210, "web", "pve-01", false, "memory: 2048");

@@ -61,7 +61,8 @@ class WindowRailTest {
             "which closes in 59 seconds, but the step may take 60; the next one opens at"
                 + " 2026-01-17T13:00:00Z");
     var last = new WindowState(Duration.ofSeconds(59), null);
-    assertThat(judged(REBOOT, ChangeEffect.RESTART, true, last)).endsWith("but the step may take 60");
+    assertThat(judged(REBOOT, ChangeEffect.RESTART, true, last))
+        .endsWith("but the step may take 60");
     var shutdown = new Operation.Shutdown(GuestType.LXC, 210, 60);
     assertThat(judged(shutdown, ChangeEffect.RESTART, true, last)).startsWith("blocked: ");
   }

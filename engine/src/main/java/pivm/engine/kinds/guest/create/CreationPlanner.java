@@ -355,7 +355,10 @@ public final class CreationPlanner {
         .forEach((key, setting) -> {
           if (key.startsWith("unused") && setting instanceof Setting.Value(String volume)) {
             lost.add(
-                key + " is not re-created, so the data on the detached volume " + volume + " will be lost");
+                key
+                    + " is not re-created, so the data on the detached volume "
+                    + volume
+                    + " will be lost");
           }
         });
     return lost;

@@ -48,7 +48,8 @@ public record RestoreOptions(
     if (as != null
         && !as.matches("[1-9]\\d{2,8}|(?!\\d+$)\\p{Alnum}([\\p{Alnum}.-]*\\p{Alnum})?")) {
       throw new IllegalArgumentException(
-          as + " is neither a VMID (100 or more) nor a name made up of letters, digits, dots and dashes");
+          as
+              + " is neither a VMID (100 or more) nor a name made up of letters, digits, dots and dashes");
     }
   }
 

@@ -178,7 +178,9 @@ public final class UndoPlanner {
           now.vmid(),
           config == null
               ? "its configuration could not be read"
-              : "the run changed " + done.subject() + ", but its VMID now belongs to a different guest");
+              : "the run changed "
+                  + done.subject()
+                  + ", but its VMID now belongs to a different guest");
       return;
     }
     DesiredGuest entry = declared.guest(now.vmid());

@@ -179,7 +179,9 @@ public final class ImageFetcher {
       long done = copy(wanted, answer, part, hashing, progress);
       if (total != null && done < total) {
         throw new WebException(
-            "the download of " + shown + " ended after " + done + " of " + total + " bytes", false, null);
+            "the download of " + shown + " ended after " + done + " of " + total + " bytes",
+            false,
+            null);
       }
       return hashing.end();
     }

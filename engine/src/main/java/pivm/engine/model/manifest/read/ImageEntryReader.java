@@ -259,7 +259,9 @@ final class ImageEntryReader {
     if (checksum == null) {
       found.error(
           member.value().start(),
-          "checksum is " + member.value().what() + "; use sha256: followed by 64 hexadecimal digits");
+          "checksum is "
+              + member.value().what()
+              + "; use sha256: followed by 64 hexadecimal digits");
     } else if (source != null && !(source instanceof ImageSource.Address)) {
       found.error(
           member.start(),

@@ -282,12 +282,7 @@ final class InterfaceReader {
     if (subnet == null || subnet.isV6() != six) {
       findings.error(
           member.value().start(),
-          member.name()
-              + " is '"
-              + text
-              + "'; use an "
-              + family(six)
-              + " address with its prefix");
+          member.name() + " is '" + text + "'; use an " + family(six) + " address with its prefix");
       return null;
     }
     return subnet.toString();

@@ -220,7 +220,8 @@ public final class NetworkReader {
     for (String text : texts) {
       String address = Subnet.address(text);
       if (address == null) {
-        found.error(member.value().start(), "dns.servers contains '" + text + "'; use only IP addresses");
+        found.error(
+            member.value().start(), "dns.servers contains '" + text + "'; use only IP addresses");
       } else if (!servers.contains(address)) {
         servers.add(address);
       }

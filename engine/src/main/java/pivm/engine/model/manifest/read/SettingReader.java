@@ -164,7 +164,8 @@ public final class SettingReader {
     List<JsonTree> values = value instanceof JsonTree.Arr list ? list.elements() : List.of(value);
     for (JsonTree element : values) {
       if (!(element instanceof JsonTree.Text text)) {
-        findings.error(element.start(), shown + " has " + element.what() + "; specify public keys as strings");
+        findings.error(
+            element.start(), shown + " has " + element.what() + "; specify public keys as strings");
         return null;
       }
       if (!publicKeys(shown, text.value(), element.start())) {

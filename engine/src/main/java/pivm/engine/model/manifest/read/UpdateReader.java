@@ -130,7 +130,8 @@ public final class UpdateReader {
     for (String name : names) {
       if (member != null && !PACKAGE.matcher(name).matches()) {
         found.error(
-            member.value().start(), "the hold field contains '" + name + "', which is not a valid package name");
+            member.value().start(),
+            "the hold field contains '" + name + "', which is not a valid package name");
       }
     }
     return names;

@@ -154,8 +154,7 @@ class RecreationPlannerTest {
     world.stoppedVm(310, VM + DATA);
     assertThat(refusal(recreate(world, vm(""))))
         .contains(
-            "keeps-disks-of-310 still holds the guest's scsi1",
-            "the guest has another scsi1 now");
+            "keeps-disks-of-310 still holds the guest's scsi1", "the guest has another scsi1 now");
     world.stoppedVm(998, "name: keeps-disks-of-310").stoppedVm(310, VM);
     assertThat(stepIds(recreate(world, vm("")))).endsWith("310/create", "998/destroy");
   }
