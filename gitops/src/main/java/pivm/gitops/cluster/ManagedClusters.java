@@ -146,7 +146,7 @@ public final class ManagedClusters {
     }
     for (SettingKey key : SettingKeys.ALL) {
       if (OWN.contains(key.section()) && said.contains(key.path())) {
-        SettingKeys.variables(key).forEach(around::remove);
+        key.variables().forEach(around::remove);
       }
     }
     around.put(SettingKeys.STATE_DIR.variable(), state.toString());

@@ -1,5 +1,6 @@
 package pivm.engine.model.settings;
 
+import java.util.List;
 import java.util.Locale;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -49,5 +50,24 @@ public record SettingKey(
   @Override
   public int hashCode() {
     return name.hashCode();
+  }
+
+  /** Returns the environment variables for this setting, in order of precedence. */
+  public List<String> variables() {
+    String shortName = shortVariable();
+    return shortName == null ? List.of(variable()) : List.of(shortName, variable());
+  }
+
+  /**
+   * Returns the short name that other programs rely on: PIVM_ENDPOINT, PIVM_TOKEN,
+   * PIVM_FINGERPRINT.
+   */
+  private @Nullable String shortVariable() {
+    return switch (path()) {
+      case "proxmox.endpoint" -> "PIVM_ENDPOINT";
+      case "proxmox.token" -> "PIVM_TOKEN";
+      case "proxmox.fingerprint" -> "PIVM_FINGERPRINT";
+      default -> null;
+    };
   }
 }

@@ -377,25 +377,6 @@ public final class SettingKeys {
           "assistant",
           "dashboard");
 
-  /** Returns the environment variables for a setting, in order of precedence. */
-  public static List<String> variables(SettingKey key) {
-    String shortName = shortVariable(key);
-    return shortName == null ? List.of(key.variable()) : List.of(shortName, key.variable());
-  }
-
-  /**
-   * Returns the short name that other programs rely on: PIVM_ENDPOINT, PIVM_TOKEN,
-   * PIVM_FINGERPRINT.
-   */
-  private static @Nullable String shortVariable(SettingKey key) {
-    return switch (key.path()) {
-      case "proxmox.endpoint" -> "PIVM_ENDPOINT";
-      case "proxmox.token" -> "PIVM_TOKEN";
-      case "proxmox.fingerprint" -> "PIVM_FINGERPRINT";
-      default -> null;
-    };
-  }
-
   private static SettingKey key(
       String section, String name, SettingType kind, @Nullable String otherwise, String help) {
     return new SettingKey(section, name, kind, otherwise, help);

@@ -82,7 +82,7 @@ public final class Settings {
     if (option != null) {
       return new Value(key, option.getValue(), new SettingSource.Option(option.getKey()));
     }
-    for (String variable : SettingKeys.variables(key)) {
+    for (String variable : key.variables()) {
       String set = environment.get(variable);
       if (set != null && !set.isEmpty()) {
         return new Value(key, set, new SettingSource.Environment(variable));

@@ -329,7 +329,7 @@ final class ClonePlanner {
         .settings()
         .forEach((name, setting) -> {
           if (setting instanceof Setting.Secret && set.put(name, setting) == null) {
-            CreationPlanner.addShown(fields, name, setting);
+            CreationFields.add(fields, name, setting);
           }
         });
   }

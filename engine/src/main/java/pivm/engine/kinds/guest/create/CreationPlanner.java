@@ -171,7 +171,7 @@ public final class CreationPlanner {
         new StorageLanes(inventory, choice.node()).allocated(guest.type(), settings));
     growImported(guest, settings, chain);
     complete(guest, settings, chain);
-    List<FieldChange> fields = shown(guest, settings);
+    List<FieldChange> fields = CreationFields.of(guest, settings);
     ObservedGuest made = PredictedGuest.made(guest, chain.node(), settings, memory);
     finish(guest, made, chain, memory, fields, obstacles);
     predictions.put(guest.vmid(), () -> made);
@@ -362,35 +362,6 @@ public final class CreationPlanner {
           }
         });
     return lost;
-  }
-
-  private static List<FieldChange> shown(DesiredGuest guest, Map<String, Setting> settings) {
-    List<FieldChange> fields = new ArrayList<>();
-    switch (guest.origin()) {
-      case Origin.ContainerTemplate(String volume) -> fields.add(field("template", volume));
-      case Origin.Iso(String volume) -> fields.add(field("template", volume));
-      case Origin.DiskImage(String volume) -> fields.add(field("template", volume));
-      case Origin.Clone _, Origin.Existing _, Origin.Blank _ -> {}
-    }
-    settings.forEach((name, setting) -> addShown(fields, name, setting));
-    guest.creation().forEach((name, setting) -> addShown(fields, name, setting));
-    if (guest.pool() != null && !guest.pool().isEmpty()) {
-      fields.add(field("pool", guest.pool()));
-    }
-    return fields;
-  }
-
-  static void addShown(List<FieldChange> fields, String name, Setting setting) {
-    switch (setting) {
-      case Setting.Value(String text) -> fields.add(field(name, text));
-      case Setting.Secret(var reference) ->
-          fields.add(field(name, "(secret " + reference.shown() + ")"));
-      case Setting.Unset _ -> {}
-    }
-  }
-
-  private static FieldChange field(String path, String to) {
-    return new FieldChange(path, null, to, ChangeEffect.NONE, "");
   }
 
   private static long memory(Map<String, Setting> settings) {
