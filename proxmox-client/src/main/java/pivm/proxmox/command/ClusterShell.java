@@ -47,7 +47,7 @@ record ClusterShell(String local, Path pmxcfs, @Nullable Path folder) implements
   private List<String> there(String node, List<String> command) throws IOException {
     String address = address(node);
     if (address == null) {
-      throw new IOException("no shell on " + node + ": its address is unknown");
+      throw new Missing("no shell on " + node + ": its address is unknown");
     }
     List<String> line = new ArrayList<>(List.of("ssh", "-e", "none", "-o", "BatchMode=yes"));
     line.addAll(List.of("-o", "ConnectTimeout=10", "-o", "ServerAliveInterval=10"));

@@ -29,6 +29,13 @@ public interface NodeShell {
   Result run(String node, Task task, Consumer<String> lines)
       throws IOException, InterruptedException;
 
+  /** Thrown if PIVM has no way to run commands on a node. */
+  final class Missing extends IOException {
+    Missing(String message) {
+      super(message);
+    }
+  }
+
   /**
    * A command to run.
    *
@@ -99,7 +106,7 @@ public interface NodeShell {
 
       @Override
       public Result run(String node, Task task, Consumer<String> lines) throws IOException {
-        throw new IOException("no shell on " + node);
+        throw new Missing("no shell on " + node);
       }
     };
   }

@@ -107,9 +107,8 @@ final class HostPlan {
     if (said == null || facts == null) {
       // If PIVM has no shell access to the node, the permissions rail reports this and explains how
       // to fix it.
-      String reason = said == null ? "" : said.reason();
-      if (!reason.startsWith("no shell") && !reason.isEmpty()) {
-        obstacle(node, "it can't be queried: " + reason);
+      if (said != null && !said.noShell() && !said.reason().isEmpty()) {
+        obstacle(node, "it can't be queried: " + said.reason());
       }
     } else {
       sources(node, said, facts);

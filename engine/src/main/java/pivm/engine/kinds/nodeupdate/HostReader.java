@@ -36,6 +36,7 @@ public final class HostReader {
    * A node's system information, or the reason why it is not available.
    *
    * @param facts null if not available
+   * @param noShell true if the reason is that PIVM has no shell on the node
    * @param stale why the package lists could not be updated; null on success
    * @param subscription the subscription's state in Proxmox, for example {@code active} or {@code
    *     notfound}; null if not known
@@ -43,14 +44,15 @@ public final class HostReader {
   record Report(
       @Nullable HostFacts facts,
       String reason,
+      boolean noShell,
       @Nullable String stale,
       @Nullable String subscription) {
-    Report(@Nullable HostFacts facts, String reason) {
-      this(facts, reason, null, null);
+    Report(@Nullable HostFacts facts, String reason, boolean noShell) {
+      this(facts, reason, noShell, null, null);
     }
 
     Report with(@Nullable String notRefreshed, @Nullable String state) {
-      return new Report(facts, reason, notRefreshed, state);
+      return new Report(facts, reason, noShell, notRefreshed, state);
     }
   }
 
@@ -72,9 +74,10 @@ public final class HostReader {
 
   private Report asked(String node, String verb, Duration limit) throws InterruptedException {
     try {
-      return new Report(HostFacts.parse(script.run(node, limit, verb)), "");
+      return new Report(HostFacts.parse(script.run(node, limit, verb)), "", false);
     } catch (IOException failed) {
-      return new Report(null, String.valueOf(failed.getMessage()));
+      return new Report(
+          null, String.valueOf(failed.getMessage()), failed instanceof NodeShell.Missing);
     }
   }
 
