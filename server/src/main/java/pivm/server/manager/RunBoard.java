@@ -41,7 +41,6 @@ import pivm.server.service.RunView.StepView;
 /** Tracks the current run or, if no run is in progress, the most recent run of this process. */
 final class RunBoard implements RunEventListener {
   private static final int MOST_LINES = 12;
-  private static final String UNTOUCHED = "Nothing has run yet";
 
   private final ChangeCounter changes;
   private final TimeSource time;
@@ -52,7 +51,8 @@ final class RunBoard implements RunEventListener {
   private final List<RunView.Note> remarks = new ArrayList<>();
   private String run = "";
   private @Nullable String commit;
-  private String title = UNTOUCHED;
+  private String title = "Nothing has run yet";
+  private boolean untouched = true;
   private Instant began = Instant.EPOCH;
   private Instant latest = Instant.EPOCH;
   private boolean going;
@@ -88,7 +88,7 @@ final class RunBoard implements RunEventListener {
 
   /** True if no run has been started or refused since this process started. */
   synchronized boolean untouched() {
-    return title.equals(UNTOUCHED);
+    return untouched;
   }
 
   /** True if this process knows the plan of the last run. */
@@ -127,6 +127,7 @@ final class RunBoard implements RunEventListener {
     remarks.clear();
     run = "";
     title = "The run is starting";
+    untouched = false;
     going = true;
   }
 
@@ -158,6 +159,7 @@ final class RunBoard implements RunEventListener {
   void refused(String sentence) {
     synchronized (this) {
       title = sentence;
+      untouched = false;
       going = false;
     }
     changes.note();
@@ -213,6 +215,7 @@ final class RunBoard implements RunEventListener {
         going = false;
         stop = null;
         title = now.summary(end).answer();
+        untouched = false;
       }
     }
   }

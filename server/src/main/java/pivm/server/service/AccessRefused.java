@@ -5,18 +5,39 @@ package pivm.server.service;
  * the user.
  */
 public final class AccessRefused extends RuntimeException {
-  private final boolean unknown;
+  /** The causes of a refusal. */
+  private enum Cause {
+    /** The user isn't known, so logging in again may help. */
+    UNKNOWN_USER,
+    NO_PAGE,
+    OTHER
+  }
+
+  private final Cause why;
 
   /**
    * @param unknown true if logging in again may help
    */
   public AccessRefused(boolean unknown, String sentence) {
+    this(unknown ? Cause.UNKNOWN_USER : Cause.OTHER, sentence);
+  }
+
+  private AccessRefused(Cause why, String sentence) {
     super(sentence);
-    this.unknown = unknown;
+    this.why = why;
+  }
+
+  /** Refuses a request for an address that doesn't exist. */
+  public static AccessRefused noPage() {
+    return new AccessRefused(Cause.NO_PAGE, "There is no such page.");
+  }
+
+  public boolean isNoPage() {
+    return why == Cause.NO_PAGE;
   }
 
   public boolean unknown() {
-    return unknown;
+    return why == Cause.UNKNOWN_USER;
   }
 
   public String sentence() {

@@ -61,7 +61,7 @@ record DeclarationForms(ClusterService service) {
         seen.lists().stream()
             .filter(one -> one.word().equals(given.text("kind")))
             .findFirst()
-            .orElseThrow(() -> new AccessRefused(false, PageViews.NO_PAGE));
+            .orElseThrow(AccessRefused::noPage);
     Map<String, String> sent = new HashMap<>();
     given.fields().keySet().stream()
         .filter(name -> submitted || name.equals("id"))

@@ -80,7 +80,7 @@ record FormActions(ClusterService service) {
         if (path.startsWith(PageViews.PLANS)) {
           yield answer(path.substring(PageViews.PLANS.length()), form, visitor);
         }
-        throw new AccessRefused(false, PageViews.NO_PAGE);
+        throw AccessRefused.noPage();
       }
     };
   }

@@ -33,7 +33,7 @@ record MaintenanceForms(ClusterService service) {
   private static Matcher parts(String path) {
     Matcher parts = PATH.matcher(path);
     if (!parts.matches()) {
-      throw new AccessRefused(false, PageViews.NO_PAGE);
+      throw AccessRefused.noPage();
     }
     return parts;
   }

@@ -164,9 +164,7 @@ final class PageRoutes extends Handler.Abstract {
       show(
           response,
           callback,
-          refused.sentence().equals(PageViews.NO_PAGE)
-              ? HttpStatus.NOT_FOUND_404
-              : HttpStatus.FORBIDDEN_403,
+          refused.isNoPage() ? HttpStatus.NOT_FOUND_404 : HttpStatus.FORBIDDEN_403,
           problem(refused.sentence(), request));
     }
   }

@@ -47,8 +47,6 @@ record PageViews(ClusterService service) {
   /** Prefix of the address of an assistant's plan. */
   static final String PLANS = "/plans/";
 
-  static final String NO_PAGE = "There is no such page.";
-
   /** Returns a page without a tab. */
   String around(Html body, Request request, Session session) {
     return frame(request, session).page("/problem", "PIVM", body);
@@ -127,7 +125,7 @@ record PageViews(ClusterService service) {
         }
         int vmid = path.startsWith("/guests/") ? number(path.substring(8), 0) : 0;
         if (vmid == 0) {
-          throw new AccessRefused(false, NO_PAGE);
+          throw AccessRefused.noPage();
         }
         yield frame.page(
             GUESTS, "Guest " + vmid, GuestPage.of(service.guests().guest(visitor, vmid), frame));
