@@ -2,6 +2,7 @@ package pivm.cli.nodes;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.Objects;
 import java.util.TreeSet;
 import pivm.cli.gitops.FollowedRepository;
 import pivm.cli.terminal.Command;
@@ -11,6 +12,7 @@ import pivm.cli.terminal.DisplayUnits;
 import pivm.cli.terminal.VisibilityNote;
 import pivm.engine.ExitCode;
 import pivm.engine.kinds.ResourceKinds;
+import pivm.engine.kinds.image.ImagePlace;
 import pivm.engine.kinds.image.ImageState;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.model.inventory.Inventory;
@@ -52,8 +54,9 @@ public final class ImagesListCommand implements Command {
 
   private static String storage(List<ImageState> states) {
     return states.stream()
-        .map(one -> one.place().replaceFirst("[ :,].*", ""))
-        .filter(place -> !place.isEmpty())
+        .map(ImageState::at)
+        .filter(Objects::nonNull)
+        .map(ImagePlace::storage)
         .findFirst()
         .orElse("STORAGE");
   }

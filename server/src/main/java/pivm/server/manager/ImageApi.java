@@ -8,7 +8,9 @@ import java.util.List;
 import java.util.SequencedMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.ResourceKinds;
+import pivm.engine.kinds.image.ImagePlace;
 import pivm.engine.kinds.image.ImageState;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.model.inventory.AccessRights;
@@ -73,14 +75,20 @@ final class ImageApi implements ManagedKinds.Source {
   }
 
   private static boolean sees(AccessRights rights, ImageState one) {
-    String storage = one.place().replaceFirst(" on .*", "");
-    return one.place().isEmpty() || rights.has("/storage/" + storage, "Datastore.Audit");
+    ImagePlace place = one.at();
+    return place == null || rights.has("/storage/" + place.storage(), "Datastore.Audit");
+  }
+
+  /** Returns the file's column. A shared storage has one, whichever node it was read from. */
+  private static @Nullable ImagePlace column(ImageState one) {
+    ImagePlace place = one.at();
+    return place == null ? null : new ImagePlace(place.storage(), place.owner(), place.shared());
   }
 
   ImagesView images(AccessRights rights) {
     var inventory = latest.view().planned().inventory();
     Seen seen = latest.look("images", FRESH, manager -> seen(manager, inventory));
-    var places = new TreeSet<String>();
+    var places = new TreeSet<ImagePlace>();
     List<ImageState> declared = new ArrayList<>();
     List<ImageState> obsolete = new ArrayList<>();
     for (ImageState one : seen.states()) {
@@ -89,8 +97,9 @@ final class ImageApi implements ManagedKinds.Source {
       }
       boolean old = one.state() == ImageState.State.OBSOLETE;
       (old ? obsolete : declared).add(one);
-      if (!old && !one.place().isEmpty()) {
-        places.add(one.place());
+      ImagePlace place = column(one);
+      if (!old && place != null) {
+        places.add(place);
       }
     }
     return new ImagesView(
@@ -122,7 +131,7 @@ final class ImageApi implements ManagedKinds.Source {
       }
       Long here = one.size();
       size = here == null ? size : here;
-      spots.add(new Spot(one.place(), one.state()));
+      spots.add(new Spot(column(one), one.state()));
     }
     return new Image(
         first.os(),

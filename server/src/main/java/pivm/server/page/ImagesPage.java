@@ -5,6 +5,8 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import pivm.engine.kinds.image.ImagePlace;
 import pivm.engine.kinds.image.ImageState.State;
 import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.rails.SpelledNumbers;
@@ -58,27 +60,22 @@ public final class ImagesPage {
         + (blocked == 0 ? "" : ", " + blocked + " blocked");
   }
 
-  private static String storage(String place) {
-    return place.replaceFirst(" on .*", "");
-  }
-
   /** Groups the columns by storage. */
-  private static Html storages(List<String> places) {
+  private static Html storages(List<ImagePlace> places) {
     Map<String, Integer> widths = new LinkedHashMap<>();
-    places.forEach(place -> widths.merge(storage(place), 1, Integer::sum));
+    places.forEach(place -> widths.merge(place.storage(), 1, Integer::sum));
     List<Html> heads = new ArrayList<>();
     widths.forEach((storage, width) ->
         heads.add(Html.of("<th colspan=\"{}\" class=\"span\">{}</th>", width, storage)));
     return Html.of("<tr><th colspan=\"3\"></th>{}<th colspan=\"3\"></th></tr>", Html.all(heads));
   }
 
-  private static Html place(String place) {
+  private static Html place(ImagePlace place) {
     return Html.of(
-        "<th scope=\"col\" class=\"at\">{}</th>",
-        place.contains(" on ") ? place.replaceFirst(".* on ", "") : "shared");
+        "<th scope=\"col\" class=\"at\">{}</th>", place.shared() ? "shared" : place.node());
   }
 
-  private static Html row(Image image, List<String> places) {
+  private static Html row(Image image, List<ImagePlace> places) {
     return Html.of(
         """
         <tr><td><strong>{}</strong><small class="soft cut">{}</small></td><td>{}</td><td>{}</td>{}<td class="num">{}</td><td class="soft">{}</td><td>{}<small class="soft">{}</small></td></tr>
@@ -96,10 +93,10 @@ public final class ImagesPage {
         image.note());
   }
 
-  private static Html cell(Image image, String place) {
+  private static Html cell(Image image, ImagePlace place) {
     Html mark = new Html("<span class=\"hide\">not declared there</span>");
     for (Spot spot : image.spots()) {
-      if (spot.place().equals(place)) {
+      if (place.equals(spot.place())) {
         Html sign =
             switch (spot.state()) {
               case PRESENT -> Icons.icon("ok", "calm");
@@ -134,7 +131,11 @@ public final class ImagesPage {
                     "<li class=\"done two\"><div><strong>{}</strong> <span class=\"soft\">{},"
                         + " {}</span></div><span class=\"soft\">{}</span></li>",
                     image.file(),
-                    String.join(", ", image.spots().stream().map(Spot::place).toList()),
+                    String.join(
+                        ", ",
+                        image.spots().stream()
+                            .map(spot -> Objects.toString(spot.place(), ""))
+                            .toList()),
                     SpelledNumbers.roughly(image.size()),
                     image.note()))
             .toList();

@@ -1,17 +1,19 @@
 package pivm.server.service;
 
 import java.util.List;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.kinds.image.ImagePlace;
 import pivm.engine.kinds.image.ImageState.State;
 
 /**
  * The declared images and their locations.
  *
- * @param places the storages; a local storage is listed once per node: {@code local on pve-1}
+ * @param places the storages; a local storage is listed once per node
  * @param obsolete files that are no longer declared
  * @param asked seconds since the sources were last checked
  */
 public record ImagesView(
-    List<String> places, List<Image> images, List<Image> obsolete, long asked) {
+    List<ImagePlace> places, List<Image> images, List<Image> obsolete, long asked) {
 
   /**
    * An image file.
@@ -32,8 +34,8 @@ public record ImagesView(
       List<Spot> spots,
       String note) {}
 
-  /** The state of an image at one place. */
-  public record Spot(String place, State state) {
+  /** The state of an image at one place; the place is null if it isn't known. */
+  public record Spot(@Nullable ImagePlace place, State state) {
 
     /** True if the file has to be downloaded. */
     public boolean isDue() {

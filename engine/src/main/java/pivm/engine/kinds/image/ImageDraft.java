@@ -87,7 +87,7 @@ final class ImageDraft {
 
   private void image(DesiredImage image) {
     ImagePlaces places = ImagePlaces.of(image, declared, storage, inventory);
-    places.problems().forEach(problem -> impossible(image, "", "", problem));
+    places.problems().forEach(problem -> impossible(image, "", null, problem));
     places
         .unknown()
         .forEach(one ->
@@ -117,12 +117,13 @@ final class ImageDraft {
     try {
       return ImageFile.of(offer.name(), image.filename(), image.content());
     } catch (ImageFile.Unfit unfit) {
-      impossible(image, "", "", String.valueOf(unfit.getMessage()));
+      impossible(image, "", null, String.valueOf(unfit.getMessage()));
       return null;
     }
   }
 
-  private void impossible(DesiredImage image, String volume, String place, String problem) {
+  private void impossible(
+      DesiredImage image, String volume, @Nullable ImagePlace place, String problem) {
     obstacles.add(new Obstacle(null, image.subject(), image.subject() + ": " + problem));
     states.add(
         new ImageState(
@@ -180,7 +181,7 @@ final class ImageDraft {
         new ImageState(
             image.os(),
             volume == null ? "" : volume,
-            place.toString(),
+            place,
             version(image),
             "",
             there == null ? null : (Long) there.size(),
@@ -221,7 +222,7 @@ final class ImageDraft {
       impossible(
           image,
           fetching.volume(),
-          place.toString(),
+          place,
           "another entry downloads "
               + WebAddresses.shown(other)
               + " to the same file name; set a different \"filename\"");
@@ -245,7 +246,7 @@ final class ImageDraft {
     long promised = coming.getOrDefault(place, 0L);
     String problem = found == null ? null : fetching.problem(found, promised);
     if (problem != null) {
-      impossible(image, fetching.volume(), place.toString(), problem);
+      impossible(image, fetching.volume(), place, problem);
       return;
     }
     coming.merge(place, offer.size() == null ? 0 : offer.size(), Long::sum);
@@ -314,7 +315,7 @@ final class ImageDraft {
         new ImageState(
             entry.image().os(),
             fetching.volume(),
-            place.toString(),
+            place,
             kept != null && !kept.version().isEmpty() ? kept.version() : offer.version(),
             offer.version(),
             there == null ? null : (Long) there.size(),
@@ -339,7 +340,7 @@ final class ImageDraft {
           new ImageState(
               record == null ? "" : record.os(),
               old.volume(),
-              place.toString(),
+              place,
               record == null ? "" : record.version(),
               "",
               there == null ? null : (Long) there.size(),

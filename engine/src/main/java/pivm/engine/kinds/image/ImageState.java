@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param os the name of its entry; empty if no entry declares it
  * @param volume the file; empty if not known
- * @param place the storage and node; empty if not known
+ * @param at the storage and node; null if not known
  * @param version the stored or planned version; empty if not known
  * @param newest the latest version at the source; empty if not known
  * @param size size of the stored file in bytes; null if it doesn't exist
@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 public record ImageState(
     String os,
     String volume,
-    String place,
+    @Nullable ImagePlace at,
     String version,
     String newest,
     @Nullable Long size,
@@ -27,6 +27,11 @@ public record ImageState(
     String note) {
   public ImageState {
     usedBy = List.copyOf(usedBy);
+  }
+
+  /** Returns the storage and node for display; empty if not known. */
+  public String place() {
+    return at == null ? "" : at.toString();
   }
 
   /** The state of a file. These values also appear in JSON output. */
