@@ -119,9 +119,8 @@ public final class PlanCommand implements Command {
 
   /** On a cluster that follows git, a manual apply would be refused. */
   private static String next(CommandCall call, PlanningResult planned, boolean follows) {
-    String next = PlanPrinter.next(planned);
-    if (!follows || !next.startsWith(PlanPrinter.APPLY)) {
-      return next;
+    if (!follows || !PlanPrinter.isApplyNext(planned.reviewed())) {
+      return PlanPrinter.next(planned);
     }
     return FollowedCluster.meant(call)
         ? "Next: pivm drift     shows how to resolve the drift"

@@ -32,7 +32,7 @@ import pivm.proxmox.config.GuestConfig;
 
 /** Shows judged plans. */
 public final class PlanPrinter {
-  static final String APPLY = "Next: pivm apply";
+  private static final String APPLY = "Next: pivm apply";
 
   /**
    * Matches the commands that the safety rails suggest in their messages. Granting privileges may
@@ -133,8 +133,7 @@ public final class PlanPrinter {
       return APPLY
           + "     with PIVM_TOKEN set to the read-write token; the current token is read-only";
     }
-    boolean runs = !reviewed.runnable().isEmpty() || !reviewed.openConfirmations().isEmpty();
-    if (runs && !reviewed.stopped()) {
+    if (isApplyNext(reviewed)) {
       return APPLY + about(planned);
     }
     if (reviewed.blocked()) {
@@ -155,6 +154,12 @@ public final class PlanPrinter {
             && !planned.plan().foreign().isEmpty()
         ? "Next: pivm import"
         : "";
+  }
+
+  /** True if {@link #next} suggests applying the plan. */
+  static boolean isApplyNext(ReviewedPlan reviewed) {
+    boolean runs = !reviewed.runnable().isEmpty() || !reviewed.openConfirmations().isEmpty();
+    return reviewed.onlyLooks() || (runs && !reviewed.stopped());
   }
 
   private static String about(PlanningResult planned) {

@@ -72,12 +72,8 @@ public final class PlanHtml {
 
   private void counts() {
     html.append("<ul class=\"counts\">\n");
-    for (String part : PlanWords.totals(report.summary()).split(", ")) {
-      String tone =
-          part.startsWith("0 ")
-              ? "faint"
-              : part.endsWith("blocked") || part.endsWith("destroy") ? "bad" : "";
-      element("li", tone, part);
+    for (PlanWords.Total total : PlanWords.counts(report.summary())) {
+      element("li", total.count() == 0 ? "faint" : total.grave() ? "bad" : "", total.text());
     }
     html.append("</ul>\n");
   }

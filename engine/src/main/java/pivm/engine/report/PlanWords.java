@@ -20,21 +20,36 @@ final class PlanWords {
 
   /** {@code 2 to create, 1 to change, 0 to destroy}, followed by other numbers. */
   static String totals(PlanReport.Summary summary) {
-    var parts = new ArrayList<String>();
-    parts.add(summary.create() + " to create");
-    parts.add(summary.change() + " to change");
-    parts.add(summary.destroy() + " to destroy");
-    more(parts, summary.start(), " to start");
-    more(parts, summary.stop(), " to stop");
-    more(parts, summary.blocked(), " blocked");
-    more(parts, summary.confirm(), " to confirm");
-    more(parts, summary.unknown(), " unknown");
-    return String.join(", ", parts);
+    return String.join(", ", counts(summary).stream().map(Total::text).toList());
   }
 
-  private static void more(List<String> parts, int count, String words) {
-    if (count > 0) {
-      parts.add(count + words);
+  /**
+   * One number of a plan's summary.
+   *
+   * @param grave true if it counts changes that are blocked or that destroy something
+   */
+  record Total(int count, String words, boolean grave) {
+    String text() {
+      return count + words;
+    }
+  }
+
+  static List<Total> counts(PlanReport.Summary summary) {
+    var parts = new ArrayList<Total>();
+    parts.add(new Total(summary.create(), " to create", false));
+    parts.add(new Total(summary.change(), " to change", false));
+    parts.add(new Total(summary.destroy(), " to destroy", true));
+    more(parts, new Total(summary.start(), " to start", false));
+    more(parts, new Total(summary.stop(), " to stop", false));
+    more(parts, new Total(summary.blocked(), " blocked", true));
+    more(parts, new Total(summary.confirm(), " to confirm", false));
+    more(parts, new Total(summary.unknown(), " unknown", false));
+    return parts;
+  }
+
+  private static void more(List<Total> parts, Total total) {
+    if (total.count() > 0) {
+      parts.add(total);
     }
   }
 
