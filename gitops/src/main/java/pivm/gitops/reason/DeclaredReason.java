@@ -19,6 +19,7 @@ import pivm.gitops.git.Commit;
 import pivm.gitops.git.FileHistory;
 import pivm.gitops.git.GitException;
 import pivm.gitops.reason.GuestReasons.Declared;
+import pivm.gitops.reason.GuestReasons.InGit;
 import pivm.gitops.reason.GuestReasons.Origin;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.config.RedactedValue;
@@ -29,6 +30,7 @@ final class DeclaredReason {
   private final int vmid;
   private final GuestType type;
   private final Set<String> unknown;
+  private boolean unreadable;
 
   // Cached because all of a guest's fields are in one file, and most of them come from the same
   // commit.
@@ -65,15 +67,21 @@ final class DeclaredReason {
         }
       }
     } catch (IOException | IllegalArgumentException | PivmException unreadable) {
-      unknown.add(GuestReasons.MANIFEST + String.valueOf(unreadable.getMessage()).strip());
+      this.unreadable = true;
+      unknown.add("the manifest: " + String.valueOf(unreadable.getMessage()).strip());
     }
     return null;
+  }
+
+  /** True if the manifest could not be read for one of the fields. */
+  boolean isUnreadable() {
+    return unreadable;
   }
 
   private Declared declared(Path file, FieldSource source, List<String> path, String field)
       throws InterruptedException {
     Origin commit = null;
-    String history = "unknown";
+    InGit history = InGit.UNKNOWN;
     String name = site.relative(file);
     try {
       RepositorySettings followed = ManifestCommits.followed(site);
@@ -95,10 +103,10 @@ final class DeclaredReason {
         FileHistory.Origin found = origin(versions, source, path);
         commit = found == null ? null : commit(found, found.commit());
       }
-      history = commit == null ? "not committed" : "committed";
+      history = commit == null ? InGit.UNCOMMITTED : InGit.COMMITTED;
     } catch (GitException unreadable) {
       if (unreadable.kind() == GitException.Kind.MISSING) {
-        history = "not in git";
+        history = InGit.NO_REPOSITORY;
       } else {
         unknown.add("the commit: " + unreadable.reason());
       }

@@ -4,7 +4,9 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.run.activity.OwnChange;
 import pivm.engine.store.RecordCodec;
+import pivm.engine.store.RecordCodec.Spelling;
 import pivm.proxmox.json.Json;
 
 /**
@@ -12,11 +14,10 @@ import pivm.proxmox.json.Json;
  *
  * @param guest its name
  * @param unknown what could not be looked up, with the reason
+ * @param manifestUnreadable true if it is unknown what the manifest declares; not part of the JSON
  */
-public record GuestReasons(int vmid, String guest, List<Reason> fields, List<String> unknown) {
-  /** The prefix of the message that reports an unreadable manifest. */
-  static final String MANIFEST = "the manifest: ";
-
+public record GuestReasons(
+    int vmid, String guest, List<Reason> fields, List<String> unknown, boolean manifestUnreadable) {
   public GuestReasons {
     fields = List.copyOf(fields);
     unknown = List.copyOf(unknown);
@@ -43,11 +44,29 @@ public record GuestReasons(int vmid, String guest, List<Reason> fields, List<Str
    *
    * @param part {@code its entry}, {@code profile web} or {@code defaults}
    * @param value as it is written there
-   * @param history {@code committed}, {@code not committed}, {@code not in git} or {@code unknown}
    * @param commit the commit that introduced the value; null if there is none, or it is unknown
    */
   public record Declared(
-      String file, int line, String part, String value, String history, @Nullable Origin commit) {}
+      String file, int line, String part, String value, InGit history, @Nullable Origin commit) {}
+
+  /** The state of a declared value in git. */
+  public enum InGit {
+    COMMITTED("committed"),
+    UNCOMMITTED("not committed"),
+    NO_REPOSITORY("not in git"),
+    UNKNOWN("unknown");
+
+    private final String word;
+
+    InGit(String word) {
+      this.word = word;
+    }
+
+    /** Returns the word in JSON. */
+    String word() {
+      return word;
+    }
+  }
 
   /**
    * A commit.
@@ -66,7 +85,6 @@ public record GuestReasons(int vmid, String guest, List<Reason> fields, List<Str
   /**
    * A run that set a value.
    *
-   * @param did {@code set}, {@code created} or {@code rolled back}, if it affected all fields
    * @param from the earlier value; null if there was none, or it is unknown
    * @param to the new value; null if it was removed, or is unknown
    */
@@ -75,7 +93,7 @@ public record GuestReasons(int vmid, String guest, List<Reason> fields, List<Str
       Instant at,
       String by,
       List<String> approvedBy,
-      String did,
+      OwnChange.Action did,
       @Nullable String from,
       @Nullable String to) {}
 
@@ -89,8 +107,19 @@ public record GuestReasons(int vmid, String guest, List<Reason> fields, List<Str
 
   /** The reasons as data. */
   public Json.Obj json() {
-    return RecordCodec.COMMON
+    Json.Builder form = Json.object();
+    RecordCodec.COMMON
         .withNames(Map.of("mergedBy", "merged_by", "approvedBy", "approved_by"))
-        .write(this);
+        .with(
+            Spelling.word(InGit.class, InGit::word),
+            Spelling.word(OwnChange.Action.class, OwnChange.Action::word))
+        .write(this)
+        .members()
+        .forEach((name, value) -> {
+          if (!name.equals("manifestUnreadable")) {
+            form.put(name, value);
+          }
+        });
+    return form.build();
   }
 }

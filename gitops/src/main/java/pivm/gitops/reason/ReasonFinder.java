@@ -150,7 +150,8 @@ public final class ReasonFinder {
       reasons.add(reason(one, declared, last));
     }
     String name = guest.name().isEmpty() ? String.valueOf(guest.vmid()) : guest.name();
-    return new GuestReasons(guest.vmid(), name, reasons, List.copyOf(unknown));
+    return new GuestReasons(
+        guest.vmid(), name, reasons, List.copyOf(unknown), manifest.isUnreadable());
   }
 
   private void requireField(String field, String named) {
@@ -177,11 +178,11 @@ public final class ReasonFinder {
     List<Named> all = new ArrayList<>();
     for (ActivityEntry deed : deeds) {
       if (LastChange.isAbout(deed, guest.vmid()) && !deed.failed()) {
-        LastChange.keys(deed).forEach(key -> all.add(new Named(deed.at(), key)));
+        deed.keys().forEach(key -> all.add(new Named(deed.at(), key)));
       }
     }
     for (OwnChange one : own) {
-      if (one.whole().isEmpty()) {
+      if (one.action() == OwnChange.Action.SET) {
         one.fields().keySet().stream()
             .sorted()
             .map(path -> path.startsWith("ha.") ? path : path.replaceFirst("\\..*", ""))
@@ -232,7 +233,7 @@ public final class ReasonFinder {
         change.at(),
         start == null ? "an unknown user" : Actor.parse(start.actor()).displayName(),
         new PlanRecords(manager.around().store()).approvers(change.run(), guest.vmid()),
-        change.whole().isEmpty() ? "set" : change.whole(),
+        change.action(),
         set == null ? null : set.from(),
         set == null ? null : set.to());
   }

@@ -27,8 +27,7 @@ public record ReasonText(DateText dates, UnaryOperator<String> foreign) {
   public List<String> lines(GuestReasons reasons) {
     List<String> lines = new ArrayList<>();
     String guest = foreign.apply(reasons.guest());
-    boolean read =
-        reasons.unknown().stream().noneMatch(one -> one.startsWith(GuestReasons.MANIFEST));
+
     for (Reason one : reasons.fields()) {
       String value = one.value() == null ? "not set" : counted(one.field(), one.value());
       lines.add(one.field().isEmpty() ? guest : guest + ": " + one.field() + " " + value);
@@ -36,7 +35,7 @@ public record ReasonText(DateText dates, UnaryOperator<String> foreign) {
       Declared declared = one.declared();
       if (declared != null) {
         declared(declared).forEach(line -> lines.add("  " + line));
-      } else if (read) {
+      } else if (!reasons.manifestUnreadable()) {
         lines.add("  Not declared in a manifest");
       }
     }
@@ -75,9 +74,9 @@ public record ReasonText(DateText dates, UnaryOperator<String> foreign) {
   private String run(SetByRun run, String field) {
     String did =
         switch (run.did()) {
-          case "created" -> "Created";
-          case "rolled back" -> "Rolled back to a snapshot";
-          default -> run.to() == null ? "Removed" : "Set to " + counted(field, run.to());
+          case CREATED -> "Created";
+          case ROLLED_BACK -> "Rolled back to a snapshot";
+          case SET -> run.to() == null ? "Removed" : "Set to " + counted(field, run.to());
         };
     return did
         + " by run "
@@ -101,7 +100,11 @@ public record ReasonText(DateText dates, UnaryOperator<String> foreign) {
             + " ("
             + source.part()
             + ")"
-            + (source.history().startsWith("not ") ? ", " + source.history() : ""));
+            + switch (source.history()) {
+              case UNCOMMITTED -> ", not committed";
+              case NO_REPOSITORY -> ", not in git";
+              case COMMITTED, UNKNOWN -> "";
+            });
     Origin commit = source.commit();
     if (commit != null) {
       String title = foreign.apply(commit.title());

@@ -59,7 +59,11 @@ final class FieldReasons {
       return ReasonFinder.of(manager, guest.vmid(), names);
     } catch (PivmException | ProxmoxException failed) {
       return new GuestReasons(
-          guest.vmid(), guest.name(), List.of(), List.of("the reasons: " + failed.getMessage()));
+          guest.vmid(),
+          guest.name(),
+          List.of(),
+          List.of("the reasons: " + failed.getMessage()),
+          true);
     }
   }
 

@@ -1,6 +1,9 @@
 package pivm.engine.run.activity;
 
 import java.time.Instant;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A change to the cluster by a user or program.
@@ -10,6 +13,59 @@ import java.time.Instant;
  * @param what {@code started}, {@code memory 2048}
  * @param failed true if Proxmox reported an error
  * @param task its UPID; for an edit by PIVM without a task, the ID of its run; empty for others
+ * @param type null if PIVM only displays changes of this type
+ * @param edits the settings that Proxmox logged for the change; empty if it logged none
  */
 public record ActivityEntry(
-    Instant at, String by, String about, String what, boolean failed, String task) {}
+    Instant at,
+    String by,
+    String about,
+    String what,
+    boolean failed,
+    String task,
+    @Nullable ActivityType type,
+    List<Edit> edits) {
+
+  /**
+   * A change to one setting.
+   *
+   * @param value null if the setting was removed
+   */
+  public record Edit(String key, @Nullable String value) {
+    private String words() {
+      return value == null ? "no " + key : key + " " + value;
+    }
+  }
+
+  public ActivityEntry {
+    edits = List.copyOf(edits);
+  }
+
+  /** Creates an entry that is only displayed. */
+  ActivityEntry(Instant at, String by, String about, String what, boolean failed, String task) {
+    this(at, by, about, what, failed, task, null, List.of());
+  }
+
+  /** Returns the entry for a change without a task. */
+  static ActivityEntry of(Instant at, String by, String about, ActivityType type) {
+    return new ActivityEntry(at, by, about, type.words(), false, "", type, List.of());
+  }
+
+  /** Returns the entry for an edit of settings; the list is empty if they weren't logged. */
+  static ActivityEntry of(Instant at, String by, String about, List<Edit> edits) {
+    if (edits.isEmpty()) {
+      return of(at, by, about, ActivityType.CONFIGURED);
+    }
+    String what = String.join("; ", edits.stream().map(Edit::words).toList());
+    return new ActivityEntry(at, by, about, what, false, "", null, edits);
+  }
+
+  /** Returns the keys of the settings that were logged for the change. */
+  public List<String> keys() {
+    return edits.stream().map(Edit::key).toList();
+  }
+
+  boolean isAny(Set<ActivityType> types) {
+    return type != null && types.contains(type);
+  }
+}

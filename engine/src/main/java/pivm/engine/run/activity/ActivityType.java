@@ -1,9 +1,7 @@
 package pivm.engine.run.activity;
 
-import java.util.Set;
-
-/** The types of activity that can explain why a guest's settings or power state changed. */
-enum ActivityType {
+/** The types of activity that PIVM draws conclusions from, such as why a guest has changed. */
+public enum ActivityType {
   CONFIGURED("settings changed"),
   RESTORED("restored from a backup"),
   ROLLED_BACK("rolled back to a snapshot"),
@@ -12,7 +10,9 @@ enum ActivityType {
   RESTARTED("restarted"),
   SUSPENDED("suspended"),
   SHUT_DOWN("shut down"),
-  POWERED_OFF("powered off");
+  POWERED_OFF("powered off"),
+  /** An object other than a guest was added. */
+  ADDED("added");
 
   private final String words;
 
@@ -23,13 +23,5 @@ enum ActivityType {
   /** Returns the text for {@link ActivityEntry#what}. */
   String words() {
     return words;
-  }
-
-  boolean describes(ActivityEntry entry) {
-    return entry.what().equals(words);
-  }
-
-  static boolean any(Set<ActivityType> types, ActivityEntry entry) {
-    return types.stream().anyMatch(type -> type.describes(entry));
   }
 }

@@ -10,6 +10,7 @@ import java.util.function.IntFunction;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.run.activity.ActivityEntry.Edit;
 
 /**
  * Reads a node's API access log. This log shows changes that create neither a task nor a cluster
@@ -55,6 +56,9 @@ final class ApiLog {
   /** Identifies a manager's cluster lock, which doesn't count as a change to the cluster. */
   private static final String LOCK = "?poolid=pivm-lock-";
 
+  /** The log doesn't show what was changed in a guest's firewall. */
+  private static final Edit FIREWALL = new Edit("firewall", "changed");
+
   private ApiLog() {}
 
   static List<ActivityEntry> of(String log, Instant since, IntFunction<String> name) {
@@ -84,7 +88,7 @@ final class ApiLog {
       ActivityEntry deed = deeds.get(i);
       if (deed.by().equals(by) && deed.about().equals("pools")) {
         deeds.remove(i);
-        if (deed.what().equals("added")) {
+        if (deed.type() == ActivityType.ADDED) {
           return;
         }
       }
@@ -96,21 +100,17 @@ final class ApiLog {
     for (Pattern guest : List.of(CONTAINER, VM)) {
       Matcher about = guest.matcher(path);
       if (about.matches()) {
-        String what =
-            about.group(2).equals("config") ? ActivityType.CONFIGURED.words() : "firewall changed";
-        return new ActivityEntry(
-            at, by, name.apply(Integer.parseInt(about.group(1))), what, false, "");
+        List<Edit> edits = about.group(2).equals("config") ? List.of() : List.of(FIREWALL);
+        return ActivityEntry.of(at, by, name.apply(Integer.parseInt(about.group(1))), edits);
       }
     }
     if (ELSEWHERE.matcher(path).matches()) {
       return null;
     }
-    String what =
-        switch (method) {
-          case "DELETE" -> "removed";
-          case "POST" -> "added";
-          default -> "changed";
-        };
+    if (method.equals("POST")) {
+      return ActivityEntry.of(at, by, path.substring(1), ActivityType.ADDED);
+    }
+    String what = method.equals("DELETE") ? "removed" : "changed";
     return new ActivityEntry(at, by, path.substring(1), what, false, "");
   }
 

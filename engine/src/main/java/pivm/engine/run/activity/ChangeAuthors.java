@@ -9,7 +9,6 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.run.history.DriftLog;
@@ -120,17 +119,13 @@ public final class ChangeAuthors {
 
   private static boolean isAbout(ActivityEntry deed, Field field) {
     return field.path().equals("power")
-        ? ActivityType.any(POWER, deed)
-        : ActivityType.CONFIGURED.describes(deed) || isCertain(deed, field);
+        ? deed.isAny(POWER)
+        : deed.type() == ActivityType.CONFIGURED || isCertain(deed, field);
   }
 
   /** Some records name the changed setting, others only the changed object. */
   private static boolean isCertain(ActivityEntry deed, Field field) {
     String key = field.path().replaceFirst("\\..*", "");
-    return field.path().equals("power")
-        || (!key.isEmpty()
-            && Pattern.compile("(?:^|; )(?:no )?" + Pattern.quote(key) + "(?: |$)")
-                .matcher(deed.what())
-                .find());
+    return field.path().equals("power") || deed.keys().contains(key);
   }
 }

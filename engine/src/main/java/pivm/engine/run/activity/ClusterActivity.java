@@ -250,7 +250,9 @@ public record ClusterActivity(List<ActivityEntry> deeds, List<Gap> unread) {
               && !status.equals("OK")
               && !status.equals("RUNNING")
               && !status.startsWith("WARNINGS"),
-          row.text("upid", ""));
+          row.text("upid", ""),
+          TaskWords.activity(type),
+          List.of());
     }
 
     private static String kind(String type) {

@@ -74,16 +74,6 @@ public record LastChange(@Nullable OwnChange run, @Nullable Manual manual) {
     return new Search(guest, field, now, own).run();
   }
 
-  /** Returns the config keys that are mentioned in the record of a change. */
-  public static List<String> keys(ActivityEntry deed) {
-    return ActivityType.any(ANY_SETTING, deed) || !deed.task().isEmpty()
-        ? List.of()
-        : List.of(deed.what().split("; ")).stream()
-            .map(one -> one.replaceFirst("^no ", "").replaceFirst("(?s) .*", ""))
-            .filter(key -> key.matches("[a-z][a-z0-9_-]*"))
-            .toList();
-  }
-
   /** Returns true if a recorded change is about a guest. */
   public static boolean isAbout(ActivityEntry deed, int vmid) {
     return deed.about().matches("\\S+ " + vmid + "(?: .*)?");
@@ -98,7 +88,7 @@ public record LastChange(@Nullable OwnChange run, @Nullable Manual manual) {
         boolean effective =
             one.done()
                 || (change != null && !Objects.equals(change.from(), change.to()) && isNow(change));
-        if (effective && (change != null || !one.whole().isEmpty())) {
+        if (effective && (change != null || one.action() != OwnChange.Action.SET)) {
           return one;
         }
       }
@@ -133,7 +123,7 @@ public record LastChange(@Nullable OwnChange run, @Nullable Manual manual) {
     private Manual unnamed(OwnChange run, List<ActivityEntry> others) {
       List<ActivityEntry> possible =
           others.stream()
-              .filter(deed -> ActivityType.any(ANY_SETTING, deed) && !deed.by().equals(user(run)))
+              .filter(deed -> deed.isAny(ANY_SETTING) && !deed.by().equals(user(run)))
               .toList();
       List<String> people = possible.stream().map(ActivityEntry::by).distinct().toList();
       return new Manual(possible.size() == 1 ? possible.getFirst().at() : null, people);
@@ -164,17 +154,13 @@ public record LastChange(@Nullable OwnChange run, @Nullable Manual manual) {
 
     private void add(ActivityEntry deed, List<Edit> edits) {
       if (field.equals("power")) {
-        if (ActivityType.any(STARTS, deed) || ActivityType.any(STOPS, deed)) {
-          edits.add(new Edit(deed, ActivityType.any(STARTS, deed) ? "running" : "stopped"));
+        if (deed.isAny(STARTS) || deed.isAny(STOPS)) {
+          edits.add(new Edit(deed, deed.isAny(STARTS) ? "running" : "stopped"));
         }
-      } else if (keys(deed).contains(field)) {
-        for (String one : deed.what().split("; ")) {
-          if (one.startsWith(field + " ")) {
-            edits.add(new Edit(deed, one.substring(field.length() + 1)));
-          } else if (one.startsWith("no ") && one.endsWith(" " + field)) {
-            edits.add(new Edit(deed, null));
-          }
-        }
+      } else {
+        deed.edits().stream()
+            .filter(one -> one.key().equals(field))
+            .forEach(one -> edits.add(new Edit(deed, one.value())));
       }
     }
 

@@ -7,6 +7,7 @@ import java.util.function.IntFunction;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.run.activity.ActivityEntry.Edit;
 import pivm.proxmox.config.RedactedValue;
 import pivm.proxmox.json.Json;
 
@@ -44,8 +45,8 @@ final class LoggedEdits {
       Matcher edit = EDIT.matcher(entry.text("msg", ""));
       if (!at.isBefore(since) && edit.matches()) {
         String about = name.apply(Integer.parseInt(edit.group(1)));
-        String what = settings(edit.group(2).replace(LINE_BREAK, "\n"));
-        deeds.add(new ActivityEntry(at, entry.text("user", ""), about, what, false, ""));
+        List<Edit> edits = edits(edit.group(2).replace(LINE_BREAK, "\n"));
+        deeds.add(ActivityEntry.of(at, entry.text("user", ""), about, edits));
       }
     }
     return deeds;
@@ -59,19 +60,19 @@ final class LoggedEdits {
         .orElse(null);
   }
 
-  private static String settings(String parameters) {
-    List<String> settings = new ArrayList<>();
+  private static List<Edit> edits(String parameters) {
+    List<Edit> edits = new ArrayList<>();
     Matcher one = PARAMETER.matcher(parameters);
     while (one.find()) {
       String key = one.group(1);
       if (key.equals("delete")) {
         for (String deleted : one.group(2).strip().split("[,;\\s]+")) {
-          settings.add("no " + deleted);
+          edits.add(new Edit(deleted, null));
         }
       } else if (!NO_SETTING.matcher(key).matches()) {
-        settings.add(key + " " + RedactedValue.of(key, one.group(2).strip()));
+        edits.add(new Edit(key, RedactedValue.of(key, one.group(2).strip())));
       }
     }
-    return settings.isEmpty() ? ActivityType.CONFIGURED.words() : String.join("; ", settings);
+    return edits;
   }
 }

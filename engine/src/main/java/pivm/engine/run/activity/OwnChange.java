@@ -19,12 +19,29 @@ import pivm.engine.run.history.Run;
 /**
  * A change to a guest, made by a PIVM run.
  *
- * @param whole {@code created} or {@code rolled back} if it affected all fields; otherwise empty
  * @param fields the known new values by field, as in the journal
  * @param done false if the result is unknown, or it failed and may have partly taken effect
  */
 public record OwnChange(
-    Run run, Instant at, String whole, Map<String, FieldChange> fields, boolean done) {
+    Run run, Instant at, Action action, Map<String, FieldChange> fields, boolean done) {
+  /** The ways in which a run changes a guest. All except {@link #SET} affect every field. */
+  public enum Action {
+    SET("set"),
+    CREATED("created"),
+    ROLLED_BACK("rolled back");
+
+    private final String word;
+
+    Action(String word) {
+      this.word = word;
+    }
+
+    /** Returns the word in JSON. */
+    public String word() {
+      return word;
+    }
+  }
+
   public OwnChange {
     fields = Map.copyOf(fields);
   }
@@ -35,7 +52,7 @@ public record OwnChange(
     for (Run run : history.runsAbout(vmid)) {
       for (OwnChange one : of(run, vmid).reversed()) {
         all.add(one);
-        if (one.done() && one.whole().equals("created")) {
+        if (one.done() && one.action() == Action.CREATED) {
           return all;
         }
       }
@@ -73,13 +90,13 @@ public record OwnChange(
               }
             });
       }
-      String whole =
+      Action action =
           intent.operation().makesGuest()
-              ? "created"
-              : intent.operation() instanceof Operation.Rollback ? "rolled back" : "";
-      if (!whole.isEmpty() || !fields.isEmpty()) {
+              ? Action.CREATED
+              : intent.operation() instanceof Operation.Rollback ? Action.ROLLED_BACK : Action.SET;
+      if (action != Action.SET || !fields.isEmpty()) {
         Instant at = outcome == null ? intent.at() : outcome.at();
-        changes.add(new OwnChange(run, at, whole, fields, result.equals("done")));
+        changes.add(new OwnChange(run, at, action, fields, result.equals("done")));
       }
     }
     return changes;

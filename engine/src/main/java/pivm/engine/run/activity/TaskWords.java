@@ -2,6 +2,7 @@ package pivm.engine.run.activity;
 
 import java.util.Map;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /** Describes Proxmox tasks by their type. */
 final class TaskWords {
@@ -23,24 +24,37 @@ final class TaskWords {
   private static final Map<String, String> GUESTS =
       Map.ofEntries(
           Map.entry("create", "created"),
-          Map.entry("restore", ActivityType.RESTORED.words()),
           Map.entry("clone", "copied"),
-          Map.entry("config", ActivityType.CONFIGURED.words()),
-          Map.entry("start", ActivityType.STARTED.words()),
-          Map.entry("shutdown", ActivityType.SHUT_DOWN.words()),
-          Map.entry("stop", ActivityType.POWERED_OFF.words()),
-          Map.entry("reboot", ActivityType.RESTARTED.words()),
           Map.entry("reset", "reset"),
-          Map.entry("suspend", ActivityType.SUSPENDED.words()),
-          Map.entry("resume", ActivityType.RESUMED.words()),
           Map.entry("migrate", "moved to another node"),
           Map.entry("igrate", "moved to another node"),
           Map.entry("move", "disk moved"),
           Map.entry("snapshot", "snapshot taken"),
           Map.entry("delsnapshot", "snapshot removed"),
-          Map.entry("rollback", ActivityType.ROLLED_BACK.words()),
           Map.entry("template", "made a template"),
           Map.entry("destroy", "destroyed"));
+
+  /** The other task types of guests, without their prefix as well. */
+  private static final Map<String, ActivityType> TYPES =
+      Map.of(
+          "restore",
+          ActivityType.RESTORED,
+          "config",
+          ActivityType.CONFIGURED,
+          "start",
+          ActivityType.STARTED,
+          "shutdown",
+          ActivityType.SHUT_DOWN,
+          "stop",
+          ActivityType.POWERED_OFF,
+          "reboot",
+          ActivityType.RESTARTED,
+          "suspend",
+          ActivityType.SUSPENDED,
+          "resume",
+          ActivityType.RESUMED,
+          "rollback",
+          ActivityType.ROLLED_BACK);
 
   private static final Map<String, String> OTHERS =
       Map.ofEntries(
@@ -74,10 +88,21 @@ final class TaskWords {
 
   /** Returns a description of the task type, or the type itself if it is unknown. */
   static String of(String type) {
-    String known = OTHERS.get(type);
-    if (known == null && (type.startsWith("qm") || type.startsWith("vz"))) {
-      known = GUESTS.get(type.substring(2));
+    ActivityType activity = activity(type);
+    if (activity != null) {
+      return activity.words();
     }
+    String known = OTHERS.getOrDefault(type, GUESTS.get(ofGuest(type)));
     return known == null ? "task " + type : known;
+  }
+
+  /** Returns null if PIVM only displays tasks of this type. */
+  static @Nullable ActivityType activity(String type) {
+    return TYPES.get(ofGuest(type));
+  }
+
+  /** Removes the prefix from the type of a guest's task; empty for other tasks. */
+  private static String ofGuest(String type) {
+    return type.startsWith("qm") || type.startsWith("vz") ? type.substring(2) : "";
   }
 }

@@ -93,7 +93,7 @@ class ClusterActivityTest {
             .with("description", "two\nlines"));
     ActivityEntry edit = activity(shell("")).deeds().getFirst();
     assertThat(edit.what()).isEqualTo("no onboot; no tags; description two\nlines");
-    assertThat(LastChange.keys(edit)).containsExactly("onboot", "tags", "description");
+    assertThat(edit.keys()).containsExactly("onboot", "tags", "description");
   }
 
   @Test
