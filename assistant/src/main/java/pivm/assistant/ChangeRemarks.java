@@ -21,6 +21,7 @@ import pivm.engine.model.plan.Change;
 import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.model.plan.FieldChange;
+import pivm.engine.model.plan.MarkedNote;
 import pivm.engine.model.plan.Operation;
 import pivm.engine.model.plan.Step;
 import pivm.engine.rails.OwnSnapshot;
@@ -45,7 +46,7 @@ record ChangeRemarks(PlanningResult planned) {
     Integer vmid = change.vmid();
     List<String> remarks = new ArrayList<>();
     if (vmid == null) {
-      change.notes().stream().filter(note -> !note.endsWith(": none")).forEach(remarks::add);
+      remarks.addAll(change.notesWithout(MarkedNote.Mark.EMPTY));
 
     } else {
       List<Step> steps =

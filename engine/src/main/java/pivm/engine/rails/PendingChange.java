@@ -39,7 +39,6 @@ public record PendingChange(
     @Nullable String to,
     @Nullable Losing losing,
     String lost) {
-  private static final String WARNING = "its next restart will ";
 
   /** The ways in which a pending change can remove a device. */
   public enum Losing {
@@ -127,7 +126,7 @@ public record PendingChange(
     if (losses.isEmpty()) {
       return "";
     }
-    return WARNING
+    return "its next restart will "
         + String.join(" and ", losses.stream().map(PendingChange::loss).toList())
         + "; to prevent that: "
         + (losses.getFirst().type() == GuestType.QEMU ? "qm" : "pct")
@@ -135,11 +134,6 @@ public record PendingChange(
         + vmid
         + " --revert "
         + String.join(",", losses.stream().map(PendingChange::key).toList());
-  }
-
-  /** True if a note in a plan warns that the guest will lose a device at its next restart. */
-  public static boolean isWarning(String note) {
-    return note.startsWith(WARNING);
   }
 
   /** Returns the changed fields. A key with several parts yields one field per part. */

@@ -15,19 +15,18 @@ import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import pivm.engine.model.inventory.UnreadPart;
-import pivm.engine.model.manifest.GuestHealth;
-import pivm.engine.model.manifest.NewGuestNotes;
 import pivm.engine.model.plan.Change;
 import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.FieldChange;
+import pivm.engine.model.plan.MarkedNote;
+import pivm.engine.model.plan.MarkedNote.Mark;
 import pivm.engine.model.plan.Obstacle;
 import pivm.engine.model.plan.Operation;
 import pivm.engine.model.plan.PowerOperation;
 import pivm.engine.model.plan.Step;
 import pivm.engine.model.plan.Work;
 import pivm.engine.rails.Hold;
-import pivm.engine.rails.PendingChange;
 import pivm.engine.rails.Preflight;
 import pivm.engine.rails.Question;
 import pivm.engine.rails.Rail;
@@ -135,9 +134,9 @@ final class PlanLines {
     if (change.kind().ofNode()
         || change.kind().equals(PowerOperation.KIND)
         || (isOfBackup(change) && category == Category.FREE)) {
-      change.notes().stream()
+      change.notesWithout(Mark.EMPTY).stream()
           .map(LossText::sentence)
-          .filter(note -> !notes.contains(note) && !note.endsWith(": none."))
+          .filter(note -> !notes.contains(note))
           .forEach(notes::add);
     }
     lines.add(
@@ -287,9 +286,7 @@ final class PlanLines {
       }
     }
     if (happening != ChangeImpact.DESTROYED && !change.kind().ofNode()) {
-      change.notes().stream()
-          .filter(note -> !GuestHealth.isPromise(note) && !NewGuestNotes.isTold(note))
-          .forEach(note -> notes.add(LossText.sentence(note)));
+      change.notesWithout(Mark.PROMINENT).forEach(note -> notes.add(LossText.sentence(note)));
     }
     notes.addAll(harmless(change, happening, steps));
     return notes;
@@ -298,9 +295,7 @@ final class PlanLines {
   /** Warns about devices that the guest's next restart would remove. */
   private List<String> waiting(Change change, ChangeImpact happening, List<StepLine> steps) {
     List<String> notes = new ArrayList<>(harmless(change, happening, steps));
-    change.notes().stream()
-        .filter(PendingChange::isWarning)
-        .forEach(note -> notes.add(sentence(note)));
+    change.notesWith(Mark.DEVICE_LOSS).forEach(note -> notes.add(sentence(note.text())));
     return notes;
   }
 
@@ -308,9 +303,8 @@ final class PlanLines {
     List<String> notes = new ArrayList<>(protection(steps));
     MannerNotes.of(change, steps.stream().map(StepLine::step).toList())
         .forEach(note -> notes.add(PrintableText.line(note)));
-    change.notes().stream()
-        .filter(note -> GuestHealth.isPromise(note) || NewGuestNotes.isTold(note))
-        .map(NewGuestNotes::ofSeveral)
+    change.notesWith(Mark.PROMINENT).stream()
+        .map(MarkedNote::general)
         .map(LossText::sentence)
         .forEach(notes::add);
     change.fields().stream()

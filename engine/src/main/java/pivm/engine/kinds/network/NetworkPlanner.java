@@ -137,7 +137,7 @@ public final class NetworkPlanner implements KindPlanner {
             "asked",
             List.of(),
             notes,
-            network.momentaryLines()));
+            network.preflightNotes()));
     return Planner.assemble(
         changes,
         steps,
@@ -293,7 +293,7 @@ public final class NetworkPlanner implements KindPlanner {
           change.reason(),
           change.fields(),
           notes,
-          network.momentaryLines());
+          network.preflightNotes());
     }
 
     private void apply(String node, List<ApiCall> calls, ObservedNetwork network) {

@@ -2,6 +2,7 @@ package pivm.engine.kinds.network;
 
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.plan.MarkedNote;
 import pivm.engine.rails.review.HostPreflight;
 
 /**
@@ -44,11 +45,8 @@ public record ObservedNetwork(
     return preflight == null ? List.of() : preflight.lines();
   }
 
-  /**
-   * Returns the preflight lines whose content can change at any time, without anyone changing the
-   * configuration.
-   */
-  List<String> momentaryLines() {
-    return preflight == null ? List.of() : preflight.momentary();
+  /** Returns the same lines as notes of a change. */
+  List<MarkedNote> preflightNotes() {
+    return preflight == null ? List.of() : preflight.notes();
   }
 }

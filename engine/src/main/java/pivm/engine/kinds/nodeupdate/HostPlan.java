@@ -382,6 +382,6 @@ final class HostPlan {
             "asked",
             fields,
             notes,
-            preflight == null ? List.of() : preflight.momentary()));
+            preflight == null ? List.of() : preflight.notes()));
   }
 }

@@ -19,16 +19,9 @@ public record GuestHealth(
     @Nullable String command,
     Duration within) {
 
-  private static final String BACK = " before but not after it, it reverts";
-
   /** Returns the plan's note about the guest's automatic rollback. */
   public String promise() {
-    return "if " + words() + BACK;
-  }
-
-  /** True if a plan's note is about an automatic rollback. */
-  public static boolean isPromise(String note) {
-    return note.endsWith(BACK);
+    return "if " + words() + " before but not after it, it reverts";
   }
 
   /** {@code port 80 answers}. */

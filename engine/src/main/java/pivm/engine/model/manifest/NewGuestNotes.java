@@ -8,7 +8,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class NewGuestNotes {
   private static final String MISSING = "no password or ssh_keys declared: ";
-  private static final String STORAGE = "no storage declared: ";
 
   private NewGuestNotes() {}
 
@@ -43,18 +42,14 @@ public final class NewGuestNotes {
 
   /** Returns the note about the storage that was chosen for the disk. */
   public static String storage(String id) {
-    return STORAGE + "its disk goes to " + id + ", which supports snapshots";
+    return "no storage declared: its disk goes to " + id + ", which supports snapshots";
   }
 
-  /** True if this note must be shown in every view of a plan. */
-  public static boolean isTold(String note) {
-    return note.startsWith(MISSING) || note.startsWith(STORAGE);
-  }
-
-  /** Removes the VMID from a note, so that the notes of similar guests can be combined. */
-  public static String ofSeveral(String note) {
-    return note.startsWith(MISSING)
-        ? note.replaceFirst("log in with 'pivm guest console \\d+'", "use pivm guest console")
+  /** Returns the same note as {@link #login}, but without the VMID. */
+  public static @Nullable String generalLogin(DesiredGuest guest) {
+    String note = login(guest);
+    return note != null && guest.origin() instanceof Origin.ContainerTemplate
+        ? MISSING + "use pivm guest console"
         : note;
   }
 }

@@ -15,8 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param reason a fixed word: {@code declared}, {@code drift}, {@code absent}, {@code power},
  *     {@code pinned}, {@code pending}, {@code undeclared}
  * @param notes information for the user, such as the reason for choosing a node, or how to log in
- * @param momentary the notes whose text changes over time, such as one that shows the uptime. An
- *     approval doesn't depend on them
+ * @param marked those of the notes that are treated in a special way
  */
 public record Change(
     ObjectKind kind,
@@ -27,15 +26,15 @@ public record Change(
     String reason,
     List<FieldChange> fields,
     List<String> notes,
-    List<String> momentary) {
+    List<MarkedNote> marked) {
 
   public Change {
     fields = List.copyOf(fields);
     notes = List.copyOf(notes);
-    momentary = List.copyOf(momentary);
+    marked = List.copyOf(marked);
   }
 
-  /** Variant without momentary notes. */
+  /** Variant without marked notes. */
   public Change(
       ObjectKind kind,
       String subject,
@@ -50,13 +49,24 @@ public record Change(
 
   /** Returns the notes that an approval depends on. */
   public List<String> lastingNotes() {
-    return notes.stream().filter(note -> !momentary.contains(note)).toList();
+    return notesWithout(MarkedNote.Mark.MOMENTARY);
+  }
+
+  /** Returns the notes that have the given mark. */
+  public List<MarkedNote> notesWith(MarkedNote.Mark mark) {
+    return marked.stream().filter(note -> note.marks().contains(mark)).toList();
+  }
+
+  /** Returns the notes that don't have the given mark. */
+  public List<String> notesWithout(MarkedNote.Mark mark) {
+    List<String> omitted = notesWith(mark).stream().map(MarkedNote::text).toList();
+    return notes.stream().filter(note -> !omitted.contains(note)).toList();
   }
 
   /** Returns a copy with the given field added. */
   public Change with(FieldChange field) {
     List<FieldChange> all = Stream.concat(fields.stream(), Stream.of(field)).toList();
-    return new Change(kind, subject, vmid, node, action, reason, all, notes, momentary);
+    return new Change(kind, subject, vmid, node, action, reason, all, notes, marked);
   }
 
   /**

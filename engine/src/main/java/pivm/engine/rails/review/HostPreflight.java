@@ -2,8 +2,9 @@ package pivm.engine.rails.review;
 
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
+import pivm.engine.model.plan.MarkedNote;
+import pivm.engine.model.plan.MarkedNote.Mark;
 import pivm.engine.rails.Preflight;
 
 /**
@@ -45,21 +46,33 @@ public record HostPreflight(
 
   /** Formats the facts for display, one per line. */
   public List<String> lines() {
-    List<String> lines = new ArrayList<>(momentary());
-    lines.add("guests that run: " + list(guests));
-    lines.add("HA brings elsewhere: " + list(failover));
-    lines.add("quorum: " + quorum);
-    lines.add("held packages: " + said(held, HostPreflight::list));
-    lines.add(
-        "pending network changes: " + said(pendingNetwork, pending -> pending ? "yes" : "none"));
-    return lines;
+    return notes().stream().map(MarkedNote::text).toList();
   }
 
-  /** Returns the lines whose content changes over time, even if nobody changes the node. */
-  public List<String> momentary() {
+  /** Returns the lines as notes of a change. */
+  public List<MarkedNote> notes() {
+    String running = "services: " + said(services, HostPreflight::list);
     return List.of(
-        "up for " + said(uptime, HostPreflight::days),
-        "services: " + said(services, HostPreflight::list));
+        MarkedNote.of("up for " + said(uptime, HostPreflight::days), Mark.MOMENTARY),
+        isNone(services)
+            ? MarkedNote.of(running, Mark.MOMENTARY, Mark.EMPTY)
+            : MarkedNote.of(running, Mark.MOMENTARY),
+        note("guests that run: " + list(guests), guests.isEmpty()),
+        note("HA brings elsewhere: " + list(failover), failover.isEmpty()),
+        MarkedNote.of("quorum: " + quorum),
+        note("held packages: " + said(held, HostPreflight::list), isNone(held)),
+        note(
+            "pending network changes: " + said(pendingNetwork, pending -> pending ? "yes" : "none"),
+            pendingNetwork instanceof Preflight.Reading.Known<Boolean>(Boolean pending)
+                && !pending));
+  }
+
+  private static MarkedNote note(String text, boolean empty) {
+    return empty ? MarkedNote.of(text, Mark.EMPTY) : MarkedNote.of(text);
+  }
+
+  private static boolean isNone(Preflight.Reading<List<String>> reading) {
+    return reading instanceof Preflight.Reading.Known<List<String>>(var items) && items.isEmpty();
   }
 
   private static String days(Duration time) {

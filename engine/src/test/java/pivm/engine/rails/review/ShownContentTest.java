@@ -15,6 +15,7 @@ import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.FieldChange;
 import pivm.engine.model.plan.HostOperation;
 import pivm.engine.model.plan.ImageOperation;
+import pivm.engine.model.plan.MarkedNote;
 import pivm.engine.model.plan.NetworkOperation;
 import pivm.engine.model.plan.ObjectKind;
 import pivm.engine.model.plan.Operation;
@@ -83,7 +84,7 @@ class ShownContentTest {
         node.reason(),
         node.fields(),
         notes,
-        momentary);
+        momentary.stream().map(note -> MarkedNote.of(note, MarkedNote.Mark.MOMENTARY)).toList());
   }
 
   @Test

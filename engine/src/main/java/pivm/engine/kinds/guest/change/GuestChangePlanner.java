@@ -21,6 +21,7 @@ import pivm.engine.model.plan.Change;
 import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.FieldChange;
+import pivm.engine.model.plan.MarkedNote;
 import pivm.engine.model.plan.ObjectKind;
 import pivm.engine.model.plan.Obstacle;
 import pivm.engine.model.plan.Operation;
@@ -41,6 +42,7 @@ public final class GuestChangePlanner {
   private final List<Obstacle> obstacles = new ArrayList<>();
   private final List<FieldChange> fields = new ArrayList<>();
   private final List<String> notes = new ArrayList<>();
+  private final List<MarkedNote> marked = new ArrayList<>();
   private final StepChain chain;
   private final ConfigSteps steps;
   private boolean running;
@@ -289,7 +291,7 @@ public final class GuestChangePlanner {
   private GuestPlan result(List<KeyDifference> differences) {
     UnreadPart unseen = unseenPower();
     notes.addAll(ReportedDifferenceAdvice.of(desired, fields));
-    new UnrelatedPendingChanges(desired, observed, config).tell(chain.steps(), fields, notes);
+    new UnrelatedPendingChanges(desired, observed, config).tell(chain.steps(), fields, this::note);
     if (fields.isEmpty() && obstacles.isEmpty() && unseen == null) {
       return GuestPlan.NOTHING;
     }
@@ -307,8 +309,13 @@ public final class GuestChangePlanner {
   private void announceRollback() {
     GuestHealth health = desired.health();
     if (health != null && observed.running() && desired.power() != Power.STOPPED) {
-      notes.add(health.promise());
+      note(MarkedNote.of(health.promise(), MarkedNote.Mark.PROMINENT));
     }
+  }
+
+  private void note(MarkedNote note) {
+    notes.add(note.text());
+    marked.add(note);
   }
 
   private Change change(ChangeAction action) {
@@ -331,7 +338,8 @@ public final class GuestChangePlanner {
         action,
         reason,
         fields,
-        notes);
+        notes,
+        marked);
   }
 
   private @Nullable UnreadPart unseenPower() {

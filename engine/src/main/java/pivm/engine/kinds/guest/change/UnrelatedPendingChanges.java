@@ -1,12 +1,14 @@
 package pivm.engine.kinds.guest.change;
 
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.PowerState;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.FieldChange;
+import pivm.engine.model.plan.MarkedNote;
 import pivm.engine.model.plan.Operation;
 import pivm.engine.model.plan.Step;
 import pivm.engine.rails.PendingChange;
@@ -34,7 +36,7 @@ final class UnrelatedPendingChanges {
    * @param steps the planned steps of the guest
    * @param fields the changes reported so far; new ones are added
    */
-  void tell(List<Step> steps, List<FieldChange> fields, List<String> notes) {
+  void tell(List<Step> steps, List<FieldChange> fields, Consumer<MarkedNote> notes) {
     ChangeEffect active = appliedEffect(steps);
     boolean restarts =
         active != null || fields.stream().anyMatch(field -> field.effect() == ChangeEffect.PENDING);
@@ -51,7 +53,7 @@ final class UnrelatedPendingChanges {
     }
     String warning = PendingChange.warning(desired.vmid(), told);
     if (active == null && !warning.isEmpty()) {
-      notes.add(warning);
+      notes.accept(MarkedNote.of(warning, MarkedNote.Mark.DEVICE_LOSS));
     }
   }
 

@@ -31,6 +31,8 @@ import pivm.engine.model.plan.Change;
 import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.FieldChange;
+import pivm.engine.model.plan.MarkedNote;
+import pivm.engine.model.plan.MarkedNote.Mark;
 import pivm.engine.model.plan.ObjectKind;
 import pivm.engine.model.plan.Obstacle;
 import pivm.engine.model.plan.Operation;
@@ -175,11 +177,12 @@ public final class CreationPlanner {
     ObservedGuest made = PredictedGuest.made(guest, chain.node(), settings, memory);
     finish(guest, made, chain, memory, fields, obstacles);
     predictions.put(guest.vmid(), () -> made);
-    List<String> notes = new ArrayList<>(awaiting(volume, choice.node()));
-    if (storage != null) {
-      notes.add(NewGuestNotes.storage(storage));
-    }
-    return created(guest, choice, chain, fields, obstacles, notes);
+    List<MarkedNote> chosen =
+        storage == null
+            ? List.of()
+            : List.of(MarkedNote.of(NewGuestNotes.storage(storage), Mark.PROMINENT));
+    return created(
+        guest, choice, chain, fields, obstacles, awaiting(volume, choice.node()), chosen);
   }
 
   /** Returns the step that downloads the image; empty if the image is already on the storage. */
@@ -271,7 +274,7 @@ public final class CreationPlanner {
     ObservedGuest made = cloning.made(chain.node(), memory);
     finish(guest, made, chain, memory, fields, obstacles);
     predictions.put(guest.vmid(), () -> made);
-    return created(guest, choice, chain, fields, obstacles, List.of());
+    return created(guest, choice, chain, fields, obstacles, List.of(), List.of());
   }
 
   private NodePlacement.Planned placedSoFar(DesiredGuest guest) {
@@ -319,8 +322,11 @@ public final class CreationPlanner {
       StepChain chain,
       List<FieldChange> fields,
       List<Obstacle> obstacles,
-      List<String> first) {
+      List<String> first,
+      List<MarkedNote> chosen) {
     List<String> notes = new ArrayList<>(first);
+    List<MarkedNote> marked = new ArrayList<>(chosen);
+    chosen.forEach(note -> notes.add(note.text()));
     if (!choice.reason().isEmpty()) {
       notes.add(choice.reason());
     }
@@ -331,8 +337,10 @@ public final class CreationPlanner {
               + guest.vmid());
     }
     String noLogin = NewGuestNotes.login(guest);
-    if (noLogin != null) {
+    String general = NewGuestNotes.generalLogin(guest);
+    if (noLogin != null && general != null) {
       notes.add(noLogin);
+      marked.add(new MarkedNote(noLogin, general, Set.of(Mark.PROMINENT)));
     }
     Change change =
         new Change(
@@ -343,7 +351,8 @@ public final class CreationPlanner {
             ChangeAction.CREATE,
             "declared",
             fields,
-            notes);
+            notes,
+            marked);
     return new GuestPlan(change, obstacles.isEmpty() ? chain.steps() : List.of(), obstacles, null);
   }
 

@@ -1,0 +1,31 @@
+package pivm.engine.model.plan;
+
+import java.util.Set;
+
+/**
+ * A note of a change that reports or approvals treat in a special way.
+ *
+ * @param general the same note without anything that is specific to one guest, so that the notes of
+ *     similar guests can be combined
+ */
+public record MarkedNote(String text, String general, Set<Mark> marks) {
+  /** The properties of a note. */
+  public enum Mark {
+    /** The text changes over time, like the uptime, so an approval doesn't depend on it. */
+    MOMENTARY,
+    /** The note reports that there is nothing of some kind, so short reports omit it. */
+    EMPTY,
+    /** The note is shown even if the change is harmless. */
+    PROMINENT,
+    /** The note warns that the guest will lose a device at its next restart. */
+    DEVICE_LOSS
+  }
+
+  public MarkedNote {
+    marks = Set.copyOf(marks);
+  }
+
+  public static MarkedNote of(String text, Mark... marks) {
+    return new MarkedNote(text, text, Set.of(marks));
+  }
+}
