@@ -41,6 +41,13 @@ public record MaintenanceForecast(
     afterwards = List.copyOf(afterwards);
   }
 
+  /** Returns the forecast for a node that can't be emptied because it is offline or unknown. */
+  static MaintenanceForecast offline(
+      Inventory inventory, @Nullable OutOfService out, Evacuation nobody, Plan plan) {
+    return new MaintenanceForecast(
+        inventory, out, false, nobody, DrainEstimate.NONE, List.of(), List.of(), List.of(), plan);
+  }
+
   /**
    * The obstacles that would remain even if the user decided what to do with every guest that can't
    * be migrated.

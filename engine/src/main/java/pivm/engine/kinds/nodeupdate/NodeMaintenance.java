@@ -119,16 +119,7 @@ public record NodeMaintenance(
       if (out == null) {
         plan.obstacle(absent(node, inventory));
       }
-      return new MaintenanceForecast(
-          inventory,
-          out,
-          false,
-          nobody,
-          DrainEstimate.NONE,
-          List.of(),
-          List.of(),
-          List.of(),
-          plan.withoutStep());
+      return MaintenanceForecast.offline(inventory, out, nobody, plan.withoutStep());
     }
     boolean usesHa = inventory.guests().values().stream().anyMatch(ObservedGuest::byHa);
     boolean ha = usesHa && shell.reaches(node);

@@ -1,5 +1,7 @@
 package pivm.engine.model.settings;
 
+import java.util.List;
+
 /** The settings that hold the names of the timers' systemd units. */
 public final class UnitKeys {
   public static final SettingKey DRIFT =
@@ -39,6 +41,9 @@ public final class UnitKeys {
           new SettingType.Unit(),
           "pivm-scheduled",
           "units that start scheduled plans");
+
+  static final List<SettingKey> ALL =
+      List.of(DRIFT, IAC, ISO, HOST_UP, LXC_UP, VM_UP, REHEARSE, SCHEDULED);
 
   private UnitKeys() {}
 }
