@@ -89,9 +89,12 @@ public final class PlanApprovals {
     approve(questions(planned), answers, around.time().now());
     Instant now = around.time().now();
     List<Answer> known = store.answers();
+    List<Question> consents = Rails.consents(planned.request());
+    List<Question> missing =
+        consents.stream().filter(one -> known.stream().noneMatch(old -> old.answers(one))).toList();
     List<Answer> standing =
-        Rails.consents(planned.request()).stream()
-            .filter(one -> known.stream().noneMatch(old -> old.answers(one)))
+        consents.stream()
+            .filter(one -> missing.stream().anyMatch(one::sameQuestion))
             .map(one -> Answer.standing(one, around.actor(), now))
             .toList();
     if (!standing.isEmpty()) {

@@ -8,7 +8,9 @@ import pivm.engine.manager.ApplyClient;
 import pivm.engine.manager.PlanDecision;
 import pivm.engine.manager.Proposal;
 import pivm.engine.model.plan.StepStatus;
+import pivm.engine.rails.Verdict;
 import pivm.engine.rails.review.ReviewedPlan;
+import pivm.engine.report.PrintableText;
 import pivm.engine.run.RunResumer;
 import pivm.engine.run.follow.StopSignal;
 import pivm.engine.run.progress.RunEvent;
@@ -78,7 +80,14 @@ final class WatchedRun implements ApplyClient {
     } else if (AssistantPolicy.of(store).stopped()) {
       left = "A person has stopped all assistants.";
     } else if (nothing && !proposal.planned().plan().steps().isEmpty()) {
-      left = "The whole plan is blocked now.";
+      left =
+          "The whole plan is blocked now"
+              + reviewed.verdicts().stream()
+                  .filter(one -> one.isBlocked() || one.result() == Verdict.Result.CONFIRM)
+                  .findFirst()
+                  .map(one -> ": " + PrintableText.line(one.message()))
+                  .orElse("")
+              + ".";
     }
     return left.isEmpty() ? new PlanDecision.Run() : new PlanDecision.Leave();
   }

@@ -128,8 +128,10 @@ public final class AnswerStore {
     change(entries -> {
       var kept = new ArrayList<>(entries);
       kept.removeIf(one -> one.kind().equals(APPROVAL) && !answer(one).isValid(now));
+      // One permission can cover several steps, each of which has its own standing approval.
+      answers.forEach(answer -> kept.removeIf(one -> isAbout(one, answer.question())));
       for (Answer answer : answers) {
-        kept.removeIf(one -> isAbout(one, answer.question()));
+        kept.removeIf(one -> !answer.isStanding() && isAbout(one, answer.question()));
         kept.add(entry(answer));
       }
       long most = kept.stream().filter(one -> one.kind().equals(DECLINE)).count() - MOST_DECLINES;
