@@ -3,12 +3,15 @@ package pivm.assistant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import pivm.engine.kinds.nodeupdate.MaintenanceForecast;
 import pivm.engine.manager.Proposal;
 import pivm.engine.manager.Request;
+import pivm.engine.rails.move.StayingGuests;
 import pivm.gitops.plan.LaterStart;
 import pivm.gitops.plan.PlanDraft;
 import pivm.gitops.plan.PlanNotes;
 import pivm.gitops.plan.ScheduleNotes;
+import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.json.Json;
 
 /** Builds the notes and suggested next steps that are shown after a plan. */
@@ -46,11 +49,34 @@ record NextSteps(ToolContext scene) {
   }
 
   /** Returns the lines for a plan that is done; usually empty. */
-  List<String> done(Json.Obj resolved) {
+  List<String> done(Json.Obj resolved) throws InterruptedException {
     List<String> lines = new ArrayList<>();
+    if (resolved.text("task", "").equals("empty_node")) {
+      lines.addAll(switchingOff(resolved));
+    }
     lines.addAll(scene.schedules().timers(ScheduleNotes.kinds(resolved)));
     lines.addAll(always(resolved));
     return lines;
+  }
+
+  /** Says whether an emptied node can be switched off now, and if not, why. */
+  private List<String> switchingOff(Json.Obj resolved) throws InterruptedException {
+    String node =
+        String.valueOf(resolved.list("targets").getFirst().asText()).replaceFirst("^node:", "");
+    try {
+      MaintenanceForecast now =
+          scene
+              .manager()
+              .maintenance()
+              .forecast(new Request.Maintenance(node, false, "", StayingGuests.NONE, false));
+      return now.out() == null
+          ? List.of()
+          : now.sentences().stream()
+              .map(line -> UntrustedText.sentence(line, now.inventory()) + ".")
+              .toList();
+    } catch (ProxmoxException unreadable) {
+      return List.of("Whether it can be switched off could not be checked.");
+    }
   }
 
   private List<String> always(Json.Obj resolved) {

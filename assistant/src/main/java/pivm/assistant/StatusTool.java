@@ -78,6 +78,13 @@ record StatusTool(ToolContext scene) {
         .filter(risk -> risk.node() == null)
         .forEach(risk -> lines.add("At risk: " + risk(risk, seen)));
     lines.addAll(UntrustedText.unread(health.unknown(), seen));
+    seen.cluster()
+        .outOfService()
+        .forEach(name ->
+            lines.add(
+                "Out of service: "
+                    + UntrustedText.name(name)
+                    + ", until plan_task bring_back_node."));
     lines.addAll(busy(seen));
     lines.addAll(storages(StoragePlace.of(roomy)));
     lines.add(guests(seen, states));

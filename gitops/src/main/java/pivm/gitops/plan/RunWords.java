@@ -105,7 +105,7 @@ record RunWords(State state, String run, String told, boolean untouched) {
           && LastBackup.isKept(backup.notes())) {
         working.add(
             backup.vmid()
-                + " was backed up to "
+                + " was backed up to the storage "
                 + PrintableText.line(backup.storage())
                 + " first. To get that state back: plan_task restore "
                 + backup.vmid());
