@@ -2,13 +2,15 @@ package pivm.engine.rails;
 
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.plan.CommandAdvice;
 
 /**
  * The verdict of a safety rail.
  *
  * @param step the id of the step; null for the whole plan, or a change without steps
  * @param finding a sentence with the relevant figures
- * @param remedy the suggested fix, as the end of the sentence; may be empty
+ * @param advice a command that resolves the finding and that reports may omit; null if there is
+ *     none
  * @param detail the facts in the finding, for reports that arrange them differently; null if none
  * @param approver the user who answered the question about the step; null if there is none
  */
@@ -17,12 +19,12 @@ public record Verdict(
     @Nullable String step,
     Result result,
     String finding,
-    String remedy,
+    @Nullable CommandAdvice advice,
     @Nullable VerdictDetail detail,
     @Nullable String approver) {
 
   public Verdict(Rail rail, @Nullable String step, Result result, String message) {
-    this(rail, step, result, message, "", null, null);
+    this(rail, step, result, message, null, null, null);
   }
 
   /**
@@ -52,7 +54,16 @@ public record Verdict(
   }
 
   public Verdict with(VerdictDetail facts) {
-    return new Verdict(rail, step, result, finding, remedy, facts, approver);
+    return new Verdict(rail, step, result, finding, advice, facts, approver);
+  }
+
+  public Verdict advising(@Nullable CommandAdvice command) {
+    return new Verdict(rail, step, result, finding, command, detail, approver);
+  }
+
+  /** Removes the advice if it has the given purpose. */
+  public Verdict without(CommandAdvice.Purpose purpose) {
+    return advice != null && advice.purpose() == purpose ? advising(null) : this;
   }
 
   /**
@@ -62,7 +73,7 @@ public record Verdict(
    * @param approver null if the answer was an id, which anyone may have passed on
    */
   public Verdict answered(String how, @Nullable String approver) {
-    return new Verdict(rail, step, Result.ALLOWED, message() + "; " + how, "", detail, approver);
+    return new Verdict(rail, step, Result.ALLOWED, message() + "; " + how, null, detail, approver);
   }
 
   /** Adds the reason why an earlier answer doesn't count. */
@@ -72,14 +83,14 @@ public record Verdict(
         step,
         result,
         message() + "; " + why,
-        "",
+        null,
         detail instanceof VerdictDetail.Disruption asked ? asked.and(why) : detail,
         null);
   }
 
-  /** Returns the finding together with its remedy. */
+  /** Returns the finding together with its advice. */
   public String message() {
-    return remedy.isEmpty() ? finding : finding + "; " + remedy;
+    return advice == null ? finding : advice.after(finding);
   }
 
   public boolean isBlocked() {

@@ -30,7 +30,7 @@ public final class PlanDetails {
   public static String of(PlanReport report, int vmid, OutputMedium screen) {
     var details = new PlanDetails(report, screen);
     List<PlanLine> lines =
-        PlanLines.each(report, screen.dates()).stream()
+        PlanLines.each(report.withOneGrant(), screen.dates()).stream()
             .filter(line -> line.things().getFirst().vmid() == vmid)
             .toList();
     lines.forEach(details::answer);
@@ -48,7 +48,7 @@ public final class PlanDetails {
     boolean said = line.cause() == BlockCause.OTHER || line.category() == PlanGroup.Category.LEFT;
     folded(thing.name() + ": " + line.word() + (said ? "" : ", " + group), 0);
     folded(PlanSubject.places(line.things()), 0);
-    line.notes().forEach(note -> folded("  " + report.said(note), 2));
+    line.notes().forEach(note -> folded("  " + note, 2));
   }
 
   private void fields(Change change) {
@@ -89,8 +89,9 @@ public final class PlanDetails {
     title("Checks");
     List<String> said = new ArrayList<>();
     for (Verdict verdict : report.verdicts()) {
-      String line =
-          sign(verdict) + " " + verdict.rail().word() + ": " + report.said(verdict.message());
+      Verdict shown = report.shown(verdict);
+      String message = shown.equals(verdict) ? verdict.message() : shown.message() + ".";
+      String line = sign(verdict) + " " + verdict.rail().word() + ": " + message;
       if (verdict.step() != null && ids.contains(verdict.step()) && !said.contains(line)) {
         said.add(line);
         folded("  " + line, 4);

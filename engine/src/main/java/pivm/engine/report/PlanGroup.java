@@ -64,6 +64,7 @@ public record PlanGroup(Category category, List<Line> lines) {
    * @param place {@code lxc 401, pve-3}
    * @param what the old and new values
    * @param notes the consequences
+   * @param pageNotes the same notes without the commands for which the web page has buttons
    * @param vmids the affected guests
    * @param steps the ids of the steps
    */
@@ -75,10 +76,12 @@ public record PlanGroup(Category category, List<Line> lines) {
       String place,
       String what,
       List<String> notes,
+      List<String> pageNotes,
       List<Integer> vmids,
       List<String> steps) {
     public Line {
       notes = List.copyOf(notes);
+      pageNotes = List.copyOf(pageNotes);
       vmids = List.copyOf(vmids);
       steps = List.copyOf(steps);
     }
@@ -100,7 +103,7 @@ public record PlanGroup(Category category, List<Line> lines) {
     }
 
     public Line withNotes(List<String> others) {
-      return new Line(sign, impact, cause, names, place, what, others, vmids, steps);
+      return new Line(sign, impact, cause, names, place, what, others, others, vmids, steps);
     }
   }
 
@@ -168,6 +171,7 @@ public record PlanGroup(Category category, List<Line> lines) {
         PlanSubject.places(line.things()).replace(LineWrapper.TIE, ' '),
         line.what().replace(LineWrapper.TIE, ' '),
         line.notes(),
+        line.pageNotes(),
         line.things().stream().filter(PlanSubject::isGuest).map(PlanSubject::vmid).toList(),
         line.steps());
   }

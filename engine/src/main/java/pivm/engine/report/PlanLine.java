@@ -12,6 +12,7 @@ import pivm.engine.report.PlanGroup.Category;
  * @param cause the reason why it can't be made; null if it can
  * @param what the old and new values
  * @param notes information for the decision, one sentence each
+ * @param pageNotes the same notes without the commands for which the web page has buttons
  * @param steps the ids of the steps
  */
 record PlanLine(
@@ -22,11 +23,13 @@ record PlanLine(
     List<PlanSubject> things,
     String what,
     List<String> notes,
+    List<String> pageNotes,
     List<String> steps) {
 
   PlanLine {
     things = List.copyOf(things);
     notes = List.copyOf(notes);
+    pageNotes = List.copyOf(pageNotes);
     steps = List.copyOf(steps);
   }
 
@@ -45,10 +48,6 @@ record PlanLine(
     return impact != null ? impact.word() : cause != null ? cause.word() : "";
   }
 
-  PlanLine withNotes(List<String> others) {
-    return new PlanLine(category, sign, impact, cause, things, what, others, steps);
-  }
-
   /** Combines similar lines into one. */
   static PlanLine of(List<PlanLine> alike) {
     PlanLine first = alike.getFirst();
@@ -60,6 +59,7 @@ record PlanLine(
         alike.stream().flatMap(line -> line.things.stream()).toList(),
         first.what,
         first.notes,
+        first.pageNotes,
         alike.stream().flatMap(line -> line.steps.stream()).toList());
   }
 }

@@ -14,14 +14,13 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import pivm.engine.model.inventory.UnreadPart;
 import pivm.engine.model.plan.Change;
 import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.ChangeEffect;
+import pivm.engine.model.plan.CommandAdvice.Purpose;
 import pivm.engine.model.plan.FieldChange;
 import pivm.engine.model.plan.MarkedNote;
 import pivm.engine.model.plan.MarkedNote.Mark;
-import pivm.engine.model.plan.Obstacle;
 import pivm.engine.model.plan.Operation;
 import pivm.engine.model.plan.PowerOperation;
 import pivm.engine.model.plan.Step;
@@ -81,8 +80,7 @@ final class PlanLines {
   static List<PlanLine> each(PlanReport report, DateText dates) {
     var made = new PlanLines(report, dates);
     report.changes().forEach(made::change);
-    made.obstacles();
-    made.unseen();
+    made.lines.addAll(new UnplannedLines(report, dates).all());
     made.lines.sort(Comparator.comparing(PlanLine::category));
     return made.lines;
   }
@@ -118,27 +116,8 @@ final class PlanLines {
     Verdict hindrance = against.isEmpty() ? null : against.getFirst();
     boolean later = hindrance != null && hindrance.rail() == Rail.WINDOW;
     var happening = ChangeImpact.of(change, steps);
-    List<String> notes =
-        new ArrayList<>(
-            switch (category) {
-              case APPROVAL -> lost(change, happening, steps);
-              case HELD -> held(change, against, steps);
-              case BLOCKED ->
-                  hindrance == null ? waitsFor(change, steps) : sentences(change, against);
-              case FREE, SCHEDULED, APPROVED, TOGETHER -> harmless(change, happening, steps);
-              case WAITING -> waiting(change, happening, steps);
-              case LEFT, UNCHECKED -> change.notes().stream().map(LossText::sentence).toList();
-            });
-    // Always show how work on a node affects the node's guests, and what a backup contains.
-
-    if (change.kind().ofNode()
-        || change.kind().equals(PowerOperation.KIND)
-        || (isOfBackup(change) && category == Category.FREE)) {
-      change.notesWithout(Mark.EMPTY).stream()
-          .map(LossText::sentence)
-          .filter(note -> !notes.contains(note))
-          .forEach(notes::add);
-    }
+    List<String> notes = notes(change, category, steps, against);
+    List<Verdict> plain = against.stream().map(one -> one.without(Purpose.GUEST_ACTION)).toList();
     lines.add(
         new PlanLine(
             later ? Category.WAITING : category,
@@ -157,7 +136,34 @@ final class PlanLines {
             (category == Category.BLOCKED && happening == ChangeImpact.CREATED ? "new, " : "")
                 + ValueText.of(change, report.preflights().get(vmid(change))),
             notes,
+            plain.equals(against) ? notes : notes(change, category, steps, plain),
             steps.stream().map(StepLine::id).toList()));
+  }
+
+  private List<String> notes(
+      Change change, Category category, List<StepLine> steps, List<Verdict> against) {
+    var happening = ChangeImpact.of(change, steps);
+    List<String> notes =
+        new ArrayList<>(
+            switch (category) {
+              case APPROVAL -> lost(change, happening, steps);
+              case HELD -> held(change, against, steps);
+              case BLOCKED ->
+                  against.isEmpty() ? waitsFor(change, steps) : sentences(change, against);
+              case FREE, SCHEDULED, APPROVED, TOGETHER -> harmless(change, happening, steps);
+              case WAITING -> waiting(change, happening, steps);
+              case LEFT, UNCHECKED -> change.notes().stream().map(LossText::sentence).toList();
+            });
+    // Always show how work on a node affects the node's guests, and what a backup contains.
+    if (change.kind().ofNode()
+        || change.kind().equals(PowerOperation.KIND)
+        || (isOfBackup(change) && category == Category.FREE)) {
+      change.notesWithout(Mark.EMPTY).stream()
+          .map(LossText::sentence)
+          .filter(note -> !notes.contains(note))
+          .forEach(notes::add);
+    }
+    return notes;
   }
 
   private static boolean isOfBackup(Change change) {
@@ -331,64 +337,7 @@ final class PlanLines {
     return steps.stream().map(step -> protection.get(step.id())).filter(Objects::nonNull).toList();
   }
 
-  private void obstacles() {
-    for (Verdict verdict : report.verdicts()) {
-      if (!verdict.isBlocked() || verdict.step() != null || verdict.rail() == Rail.TOKEN) {
-        continue;
-      }
-      Obstacle known =
-          report.obstacles().stream()
-              .filter(one -> one.sentence().equals(verdict.message()))
-              .findFirst()
-              .orElse(null);
-      String message = verdict.message();
-      if (known != null && message.startsWith(known.subject() + ": ")) {
-        message = message.substring(known.subject().length() + 2);
-      }
-      lines.add(
-          new PlanLine(
-              Category.BLOCKED,
-              PlanSign.BLOCKED,
-              null,
-              BlockCause.of(verdict.rail()),
-              List.of(known == null ? PlanSubject.ALL : PlanSubject.of(known.subject(), null)),
-              "",
-              List.of(sentence(message)),
-              List.of()));
-    }
-  }
-
-  private void unseen() {
-    var known = new ArrayList<String>();
-    for (UnreadPart one : report.coverage().unseen()) {
-      known.add(one.subject());
-      lines.add(unseen(one));
-    }
-    report.unknown().stream()
-        .filter(one -> !known.contains(one.subject()))
-        .forEach(one -> lines.add(unseen(one)));
-  }
-
-  private PlanLine unseen(UnreadPart one) {
-    return new PlanLine(
-        Category.UNCHECKED,
-        PlanSign.UNKNOWN,
-        null,
-        one.offline() ? BlockCause.OFFLINE : BlockCause.UNREADABLE,
-        List.of(PlanSubject.of(one.subject(), null)),
-        "",
-        List.of(sentence(one.reason())),
-        List.of());
-  }
-
-  /**
-   * Formats a sentence. If the text ends with a command, the full stop is omitted so that the
-   * command can be copied.
-   */
   private String sentence(String message) {
-    String sentence = dates.moments(LossText.sentence(message));
-    return RailRemarks.endsWithCommand(message)
-        ? sentence.substring(0, sentence.length() - 1)
-        : sentence;
+    return RailRemarks.sentence(message, dates);
   }
 }

@@ -11,6 +11,7 @@ import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.UnreadPart;
 import pivm.engine.model.plan.Change;
 import pivm.engine.model.plan.ChangeAction;
+import pivm.engine.model.plan.CommandAdvice;
 import pivm.engine.model.plan.Coverage;
 import pivm.engine.model.plan.Obstacle;
 import pivm.engine.model.plan.Step;
@@ -177,12 +178,27 @@ public record PlanReport(
     return steps.isEmpty() && summary.blocked() == 0;
   }
 
-  /**
-   * Removes the grant command from an individual message if the report already has one command that
-   * grants all missing permissions.
-   */
-  String said(String sentence) {
-    return grant.isEmpty() ? sentence : sentence.replaceFirst("(?s); grant (?:it|them): .*", ".");
+  /** Omits a verdict's grant command if the report has one that grants all missing privileges. */
+  Verdict shown(Verdict verdict) {
+    return grant.isEmpty() ? verdict : verdict.without(CommandAdvice.Purpose.GRANT);
+  }
+
+  /** Returns the report for a view that shows {@link #grant} instead of the individual commands. */
+  PlanReport withOneGrant() {
+    return new PlanReport(
+        id,
+        summary,
+        changes,
+        steps,
+        obstacles,
+        verdicts.stream().map(this::shown).toList(),
+        confirmations,
+        preflights,
+        foreign,
+        unknown,
+        coverage,
+        seen,
+        grant);
   }
 
   /** Changes that are complete in Proxmox but take effect only after the guest's next restart. */

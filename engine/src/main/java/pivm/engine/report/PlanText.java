@@ -73,10 +73,7 @@ public final class PlanText {
   private static String of(PlanText text, @Nullable Instant applied) {
     PlanReport report = text.report;
     OutputMedium screen = text.screen;
-    List<PlanLine> each =
-        PlanLines.each(report, screen.dates()).stream()
-            .map(line -> line.withNotes(line.notes().stream().map(report::said).toList()))
-            .toList();
+    List<PlanLine> each = PlanLines.each(report.withOneGrant(), screen.dates());
     if (screen.terminal()) {
       text.forPeople(PlanLines.joined(each), applied);
     } else {

@@ -36,9 +36,15 @@ final class RailRemarks {
     return remarks.stream().map(LossText::sentence).distinct().toList();
   }
 
-  /** True if the message ends with a command, which users may copy. */
-  static boolean endsWithCommand(String message) {
-    return COMMAND.matcher(message).matches();
+  /**
+   * Formats a sentence. If the text ends with a command, the full stop is omitted so that the
+   * command can be copied.
+   */
+  static String sentence(String message, DateText dates) {
+    String sentence = dates.moments(LossText.sentence(message));
+    return COMMAND.matcher(message).matches()
+        ? sentence.substring(0, sentence.length() - 1)
+        : sentence;
   }
 
   private RailRemarks() {}

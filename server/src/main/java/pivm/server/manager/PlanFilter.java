@@ -33,10 +33,6 @@ final class PlanFilter {
               + "|(?:/vms/)?(?<path>\\d{3,9})(?:/[a-z-]+)?(?![\\p{L}\\d._-])"
               + "|[\\p{L}\\d](?:[\\p{L}\\d._-]*[\\p{L}\\d])?");
 
-  /** Matches the terminal commands in messages; the page replaces these commands with buttons. */
-  private static final Pattern BUTTON =
-      Pattern.compile("(?:\\. Release it)?: pivm guest (?:release|reboot|start) \\d+\\.?$");
-
   private final AccessRights rights;
   private final Set<Integer> hidden = new HashSet<>();
   private final Set<String> names = new HashSet<>();
@@ -119,8 +115,7 @@ final class PlanFilter {
   }
 
   private PlanGroup.Line of(PlanGroup.Line line) {
-    return line.withNotes(
-        line.notes().stream().map(note -> BUTTON.matcher(text(note)).replaceAll(".")).toList());
+    return line.withNotes(line.pageNotes().stream().map(this::text).toList());
   }
 
   /** Removes the names of guests that the user may not see from a message. */

@@ -152,6 +152,7 @@ final class PlanSheet {
                 "",
                 "",
                 List.of(),
+                List.of(),
                 vmid(one) == 0 ? List.of() : List.of(vmid(one)),
                 List.copyOf(one.steps()));
         PlanView.Question question = question(line, List.of(one));

@@ -129,12 +129,9 @@ public sealed interface GuestActionPlanner {
 
   /** Plans the action for this guest; the plan is empty if there is nothing to do. */
   default Plan plan(ObservedGuest guest, Inventory inventory) {
-    String problem = GuestActionProblems.of(this, guest, inventory);
+    Obstacle problem = GuestActionProblems.of(this, guest, inventory);
     if (problem != null || settled(guest) != null) {
-      List<Obstacle> obstacles =
-          problem == null
-              ? List.of()
-              : List.of(new Obstacle(guest.vmid(), guest.subject(), problem));
+      List<Obstacle> obstacles = problem == null ? List.of() : List.of(problem);
       return Planner.assemble(
           List.of(), List.of(), obstacles, inventory.unknown(), new TreeMap<>(), List.of());
     }

@@ -8,6 +8,8 @@ import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.PowerState;
 import pivm.engine.model.inventory.Snapshot;
 import pivm.engine.model.manifest.GuestSetup;
+import pivm.engine.model.plan.CommandAdvice;
+import pivm.engine.model.plan.Obstacle;
 import pivm.engine.rails.move.MigrationObstacles;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.config.GuestConfig;
@@ -15,21 +17,31 @@ import pivm.proxmox.config.GuestConfig;
 /** Finds the reason why an action is impossible for a guest. */
 final class GuestActionProblems {
   /** Returns why the action is impossible for this guest; null if no problem is known. */
-  static @Nullable String of(GuestActionPlanner action, ObservedGuest guest, Inventory inventory) {
+  static @Nullable Obstacle of(
+      GuestActionPlanner action, ObservedGuest guest, Inventory inventory) {
+    String problem = problem(action, guest, inventory);
+    boolean needsStart =
+        action instanceof GuestActionPlanner.Reboot
+            || (action instanceof GuestActionPlanner.SetUp && !guest.running());
+    CommandAdvice advice = needsStart ? CommandAdvice.guest(": ", "start", guest.vmid()) : null;
+    return problem == null ? null : new Obstacle(guest.vmid(), guest.subject(), problem, advice);
+  }
+
+  private static @Nullable String problem(
+      GuestActionPlanner action, ObservedGuest guest, Inventory inventory) {
     return switch (action) {
       case GuestActionPlanner.Migrate(String target) -> immobile(guest, target, inventory);
       case GuestActionPlanner.Start _ when guest.template() ->
           "it is a template, which can't be started; clone it instead";
       case GuestActionPlanner.SetUp _ when !guest.running() ->
-          "the setup runs inside the guest, so start the guest first: pivm guest start "
-              + guest.vmid();
+          "the setup runs inside the guest, so start the guest first";
       case GuestActionPlanner.SetUp _ when guest.type() == GuestType.QEMU && !agent(guest) ->
           "its setup runs through the guest agent, which is disabled; add \"options\": {\"agent\":"
               + " 1}, and install qemu-guest-agent in the VM";
       case GuestActionPlanner.SetUp(GuestSetup setup) when setup.lacksScript() ->
           "its setup.script " + setup.script() + " can't be read";
       case GuestActionPlanner.Reboot _ when guest.power() == PowerState.STOPPED ->
-          "it is stopped, so there is nothing to restart: pivm guest start " + guest.vmid();
+          "it is stopped, so there is nothing to restart";
       case GuestActionPlanner.Snapshot(String name, _) when Boolean.TRUE.equals(has(guest, name)) ->
           "it already has a snapshot " + name + "; use another name, or delete the old one first";
       case GuestActionPlanner.DeleteSnapshot(String name)

@@ -216,7 +216,7 @@ final class HostPlan {
               + preflight.quorum()
               + "; add a QDevice, or set reboot: never");
     }
-    stopped(node).losses().forEach(loss -> obstacle(node, loss));
+    obstacles.addAll(stopped(node).losses(node));
     stranded(node);
   }
 

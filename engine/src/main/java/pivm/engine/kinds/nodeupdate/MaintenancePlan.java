@@ -31,7 +31,7 @@ final class MaintenancePlan {
   private final String node;
   private final List<String> notes = new ArrayList<>();
   private final List<String> remarks = new ArrayList<>();
-  private final List<String> obstacles = new ArrayList<>();
+  private final List<Obstacle> obstacles = new ArrayList<>();
 
   MaintenancePlan(Inventory inventory, Evacuation guests) {
     this.inventory = inventory;
@@ -65,7 +65,7 @@ final class MaintenancePlan {
   }
 
   void obstacle(String reason) {
-    obstacles.add(reason);
+    obstacles.add(new Obstacle(null, "node " + node, reason));
   }
 
   /** Returns the plan for the case where nothing needs to be done, or nothing can be done. */
@@ -74,7 +74,7 @@ final class MaintenancePlan {
   }
 
   Plan empty(String reason, boolean ha, boolean ceph, int parallel, boolean windowed) {
-    obstacles.addAll(guests.obstacles());
+    guests.obstacles().forEach(this::obstacle);
     list(
         "keep running while they move",
         fate -> fate.moves() && !fate.restarts() && !fate.isStopped());
@@ -152,7 +152,7 @@ final class MaintenancePlan {
   private void interruptions(Predicate<Fate> which) {
     var stopped =
         new StoppedGuests(guests.fates().stream().filter(which).map(Fate::guest).toList());
-    obstacles.addAll(stopped.losses());
+    obstacles.addAll(stopped.losses(node));
     stopped.notes().forEach(this::note);
   }
 
@@ -194,7 +194,7 @@ final class MaintenancePlan {
     return Planner.assemble(
         changes,
         steps,
-        obstacles.stream().map(reason -> new Obstacle(null, "node " + node, reason)).toList(),
+        obstacles,
         inventory.unknown(),
         new TreeMap<>(),
         List.of("maintenance " + node));

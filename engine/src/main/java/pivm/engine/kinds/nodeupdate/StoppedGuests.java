@@ -9,7 +9,9 @@ import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.DesiredState;
 import pivm.engine.model.manifest.StartOrder;
 import pivm.engine.model.plan.ChangeEffect;
+import pivm.engine.model.plan.CommandAdvice;
 import pivm.engine.model.plan.FieldChange;
+import pivm.engine.model.plan.Obstacle;
 import pivm.engine.rails.PendingChange;
 import pivm.engine.rails.move.Evacuation;
 import pivm.proxmox.GuestType;
@@ -28,17 +30,20 @@ final class StoppedGuests {
    * Describes the guests that would lose a device because of pending changes. The plan can't ask
    * for approval guest by guest, so these guests block the plan until the user has restarted them.
    */
-  List<String> losses() {
-    List<String> losses = new ArrayList<>();
+  List<Obstacle> losses(String node) {
+    List<Obstacle> losses = new ArrayList<>();
     for (ObservedGuest guest : stopped) {
       String warning = PendingChange.warning(guest.vmid(), pending(guest));
       if (!warning.isEmpty()) {
         losses.add(
-            guest.subject()
-                + " would lose a device: "
-                + warning
-                + "; or restart it yourself first: pivm guest reboot "
-                + guest.vmid());
+            new Obstacle(
+                null,
+                "node " + node,
+                guest.subject()
+                    + " would lose a device: "
+                    + warning
+                    + "; or restart it yourself first",
+                CommandAdvice.guest(": ", "reboot", guest.vmid())));
       }
     }
     return losses;

@@ -6,12 +6,26 @@ import org.jspecify.annotations.Nullable;
  * The reason why a declared change can't be planned, such as a missing template or a VMID that is
  * in use by a guest of the other type. The safety rails report it as a blocked change.
  *
- * @param message the problem, its cause and the next step
+ * @param finding the problem, its cause and the next step
+ * @param advice a command that reports may omit; null if there is none
  */
-public record Obstacle(@Nullable Integer vmid, String subject, String message) {
+public record Obstacle(
+    @Nullable Integer vmid, String subject, String finding, @Nullable CommandAdvice advice) {
+  public Obstacle(@Nullable Integer vmid, String subject, String message) {
+    this(vmid, subject, message, null);
+  }
+
+  /** Returns the finding together with its advice. */
+  public String message() {
+    return advice == null ? finding : advice.after(finding);
+  }
+
+  public Obstacle withoutAdvice() {
+    return new Obstacle(vmid, subject, finding);
+  }
 
   /** Returns the message, prefixed with the subject unless it already starts with the subject. */
   public String sentence() {
-    return message.startsWith(subject) ? message : subject + ": " + message;
+    return finding.startsWith(subject) ? message() : subject + ": " + message();
   }
 }

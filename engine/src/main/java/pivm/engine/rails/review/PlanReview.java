@@ -135,7 +135,9 @@ final class PlanReview {
     askedOfNodes = new TreeMap<>();
     verdicts.stream().filter(Verdict::isBlocked).forEach(one -> block(one.step()));
     for (Obstacle obstacle : plan.obstacles()) {
-      verdicts.add(Verdict.blocked(Rail.PLAN, null, obstacle.sentence()));
+      verdicts.add(
+          Verdict.blocked(Rail.PLAN, null, obstacle.withoutAdvice().sentence())
+              .advising(obstacle.advice()));
     }
     plan.steps().stream()
         .filter(step -> left.contains(whole(step)))

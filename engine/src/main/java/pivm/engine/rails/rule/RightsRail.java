@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.manifest.DesiredGuest;
+import pivm.engine.model.plan.CommandAdvice;
 import pivm.engine.model.plan.ImageOperation;
 import pivm.engine.model.plan.RequiredPrivileges;
 import pivm.engine.model.plan.Step;
@@ -103,14 +104,14 @@ public final class RightsRail implements RailRule {
    */
   public String grant(Collection<Verdict> verdicts, ReviewRequest request) {
     var missing = new TreeMap<String, SortedSet<String>>();
-    var single = new HashSet<String>();
+    var single = new HashSet<@Nullable CommandAdvice>();
     for (Verdict verdict : verdicts) {
       if (verdict.rail() == Rail.RIGHTS && lacking.containsKey(verdict)) {
         for (RequiredPrivileges one : lacking.get(verdict)) {
           String path = one.paths().getFirst();
           missing.computeIfAbsent(path, _ -> new TreeSet<>()).add(one.privileges().getFirst());
         }
-        single.add(verdict.remedy());
+        single.add(verdict.advice());
       }
     }
     return single.size() < 2 ? "" : request.grant().command(missing);
@@ -170,8 +171,10 @@ public final class RightsRail implements RailRule {
         step,
         Verdict.Result.BLOCKED,
         String.join(", ", uses),
-        (privileges.size() == 1 ? "grant it: " : "grant them: ")
-            + before.request().grant().command(path, privileges),
+        new CommandAdvice(
+            CommandAdvice.Purpose.GRANT,
+            privileges.size() == 1 ? "; grant it: " : "; grant them: ",
+            before.request().grant().command(path, privileges)),
         null,
         null);
   }

@@ -5,6 +5,7 @@ import java.time.Instant;
 import java.util.List;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.plan.ChangeEffect;
+import pivm.engine.model.plan.CommandAdvice;
 import pivm.engine.model.plan.CountedNouns;
 import pivm.engine.model.plan.DestructiveAction;
 import pivm.engine.model.plan.Operation;
@@ -26,10 +27,8 @@ public final class WindowRail implements RailRule {
     ReviewRequest request = before.request();
     if (putOff(step, request)) {
       return List.of(
-          Verdict.blocked(
-              Rail.WINDOW,
-              step.id(),
-              before.subject(step) + " needs a restart later: pivm guest reboot " + step.vmid()));
+          Verdict.blocked(Rail.WINDOW, step.id(), before.subject(step) + " needs a restart later")
+              .advising(CommandAdvice.guest(": ", "reboot", step.vmid())));
     }
     DesiredGuest entry = request.entry(step.vmid());
     boolean declared = entry != null && entry.restart() == DesiredGuest.Restart.WINDOW;

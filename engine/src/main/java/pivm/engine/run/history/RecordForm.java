@@ -89,7 +89,7 @@ final class RecordForm {
     String approver =
         stored.approver() == null && named.find() ? named.group(1) : stored.approver();
     return new Verdict(
-        stored.rail(), stored.step(), stored.result(), stored.message(), "", null, approver);
+        stored.rail(), stored.step(), stored.result(), stored.message(), null, null, approver);
   }
 
   /** The format in which journals store a verdict, including its complete message. */
