@@ -34,7 +34,7 @@ const { chromium } = require("playwright-core");
   // Let the step last long enough for its label to fit.
   await page.waitForTimeout(3000);
   await page.reload();
-  await take("map", 750);
+  await take("map", 780);
   await page.waitForSelector("text=/Newest commit.*More room/");
   for (const [name, path, ready, height] of [
     ["plan", "plan", ".item >> text=More memory for reports", 1040],

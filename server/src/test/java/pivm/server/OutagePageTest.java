@@ -48,7 +48,7 @@ class OutagePageTest {
     assertThat(title(map)).matches("pve-3 has been offline since [0-9:]+, with \\d+ guests\\.");
     assertThat(map.body())
         .contains(
-            "1 guest differs from git: ct100. Checked ",
+            "The cluster still has quorum. 1 guest differs from git: ct100.",
             "Show the guests of pve-3",
             "ct" + LOST + ", 512 MiB, unknown")
         .doesNotContain("0 running");

@@ -223,7 +223,8 @@ class RunOriginTest {
       Visitor root = site.root();
       assertThat(root.get("/plan").body())
           .containsPattern(
-              "Move it to pve-3</button><small>opens a proposal that pins it there; 4\\d % of pve-3");
+              "Move it to pve-3</button><small>opens a proposal that pins it there; 4\\d % of pve-3")
+          .doesNotContain("% free</strong></p>");
 
       assertThat(
               root.post("/propose", root.form("/") + "&what=place&with=pve-3&of=101").statusCode())

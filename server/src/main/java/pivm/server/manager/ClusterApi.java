@@ -244,7 +244,7 @@ public final class ClusterApi implements ClusterService, AutoCloseable {
             OutageApi.facts(fleet.view(), rights, last, index.side()),
             new ManagedKinds(List.of(images, networks, updates))
                 .facts(fleet.view(), rights, last, index.side()));
-    return new OverviewBuilder(fleet, past, rights, latest.asOf())
+    return new OverviewBuilder(fleet, past, rights, latest.asOf(), neighbours.name())
         .overview(
             untold == null ? List.of() : untold,
             proposals.open(rights),

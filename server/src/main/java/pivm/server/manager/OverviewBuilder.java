@@ -39,9 +39,14 @@ import pivm.server.service.RunView;
  * Builds the overview of a cluster for one user.
  *
  * @param asOf the time of its data; null if it is current
+ * @param name the cluster's name in the settings; empty to use its name in Proxmox
  */
 record OverviewBuilder(
-    GuestOverview fleet, RunIndex past, AccessRights rights, @Nullable PastMoment asOf) {
+    GuestOverview fleet,
+    RunIndex past,
+    AccessRights rights,
+    @Nullable PastMoment asOf,
+    String name) {
   /**
    * If there are more nodes or guests than this, they are summarized, because a long list of names
    * is hard to read.
@@ -91,7 +96,7 @@ record OverviewBuilder(
     boolean many = here.size() > MOST_GUESTS || seen.nodes().size() > MOST_NODES;
     return new Overview(
         headline.title(),
-        headline.rest(),
+        (quorum(headline, seen) + headline.rest()).strip(),
         git != null && told ? git.details() : List.of(),
         git == null
             ? null
@@ -149,7 +154,10 @@ record OverviewBuilder(
     if (asOf != null && asOf.away() != null) {
       headline.add(
           ClusterConcern.UNREACHABLE,
-          Objects.requireNonNullElse(view.planned().inventory().cluster().name(), "The cluster")
+          (name.isEmpty()
+                  ? Objects.requireNonNullElse(
+                      view.planned().inventory().cluster().name(), "The cluster")
+                  : name)
               + " has been unreachable since "
               + view.dates().since(asOf.away())
               + ".");
@@ -203,6 +211,13 @@ record OverviewBuilder(
                 ? standing(guests)
                 : view.report().standing())
         : headline;
+  }
+
+  private static String quorum(ClusterHeadline headline, Inventory seen) {
+    return headline.worst() == ClusterConcern.NODE_OFFLINE
+            && Boolean.TRUE.equals(seen.cluster().quorate())
+        ? "The cluster still has quorum. "
+        : "";
   }
 
   private static List<String> names(List<GuestLine> guests, GuestState state) {

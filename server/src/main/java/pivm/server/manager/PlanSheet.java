@@ -137,7 +137,8 @@ final class PlanSheet {
                 kind == Kind.OTHER ? sight.noting(line, judge.against(steps(line))) : line,
                 question,
                 approved == null ? declined : approved,
-                rooms(Set.copyOf(line.steps()))));
+                // The reason for a block has its own figures, which include the other changes.
+                kind == Kind.BLOCKED ? List.of() : rooms(Set.copyOf(line.steps()))));
       }
     }
     // Questions that don't belong to any line of the plan get a line of their own.

@@ -34,7 +34,8 @@ record StandingApi(ClusterCache latest) {
     }
     PastMoment past = latest.asOf();
     GuestOverview guests = GuestOverview.of(view);
-    ClusterHeadline headline = new OverviewBuilder(guests, RunIndex.NONE, rights, past).headline();
+    ClusterHeadline headline =
+        new OverviewBuilder(guests, RunIndex.NONE, rights, past, "").headline();
     Group group = group(Objects.requireNonNullElse(headline.worst(), ClusterConcern.WELL));
     String answer = headline.title();
     String rest = headline.rest();

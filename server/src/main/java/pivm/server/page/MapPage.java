@@ -80,9 +80,9 @@ public final class MapPage {
           "<div class=\"split home\"><div>{}{}</div><div class=\"stack\">{}{}{}<div class=\"four three-of facts\">{}</div></div></div>",
           map,
           tags,
-          run,
-          drifts,
           waits,
+          drifts,
+          run,
           facts);
     }
     return seen.nodes().size() <= FEW_NODES
@@ -95,12 +95,12 @@ public final class MapPage {
             facts,
             tags)
         : Html.of(
-            "{}{}<div class=\"split\"><div class=\"stack\">{}{}{}</div><aside class=\"stack facts\">{}</aside></div>",
+            "<div class=\"whole\">{}</div>{}<div class=\"split\"><div class=\"stack\">{}{}{}</div><aside class=\"stack facts\">{}</aside></div>",
             map,
             tags,
-            run,
             waits,
             drifts,
+            run,
             facts);
   }
 

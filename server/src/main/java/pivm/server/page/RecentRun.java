@@ -28,7 +28,10 @@ final class RecentRun {
     if (run == null || !showsRun(seen)) {
       return Html.NONE;
     }
-    CommitLine commit = run.start() == null ? null : run.start().commit();
+    // A person may have approved the change of an earlier commit, which the newest one doesn't
+    // describe.
+    CommitLine commit =
+        run.start() == null || !run.start().by().isEmpty() ? null : run.start().commit();
     return Html.of(
         "<section class=\"recent\"><h2>{}{}</h2><p>{}</p>{}</section>",
         run.going() ? "In progress" : "Last run",

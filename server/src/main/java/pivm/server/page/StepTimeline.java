@@ -3,9 +3,9 @@ package pivm.server.page;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 import pivm.engine.rails.SpelledNumbers;
 import pivm.server.service.RunView;
@@ -64,7 +64,7 @@ final class StepTimeline {
     List<StepView> begun =
         run.steps().stream()
             .filter(step -> !step.node().isEmpty())
-            .sorted(Comparator.comparing(StepView::node).thenComparingLong(StepView::begin))
+            .sorted(Comparator.comparingLong(StepView::begin))
             .toList();
     return begun.isEmpty()
         ? Html.NONE
@@ -81,7 +81,7 @@ final class StepTimeline {
   }
 
   private Html drawn(List<StepView> steps, boolean going) {
-    Map<String, List<StepView>> owners = new LinkedHashMap<>();
+    Map<String, List<StepView>> owners = new TreeMap<>();
     steps.forEach(step -> owners.computeIfAbsent(owner(step), _ -> new ArrayList<>()).add(step));
     List<Html> drawn = new ArrayList<>(ticks());
     int top = TOP;
