@@ -56,8 +56,7 @@ public final class ChangesCommand implements Command {
       var runs = new TaskRuns(new History(manager.around().store()), since);
       List<ActivityEntry> deeds =
           all.deeds().stream()
-              .filter(
-                  deed -> guests.isEmpty() || guests.stream().anyMatch(one -> isAbout(deed, one)))
+              .filter(deed -> guests.isEmpty() || guests.contains(deed.vmid()))
               .filter(deed -> !call.parsed().has("--others") || runs.of(deed) == null)
               .filter(deed -> isBy(deed, call.parsed().text("--by")))
               .toList();
@@ -68,10 +67,6 @@ public final class ChangesCommand implements Command {
       }
       return all.gaps().isEmpty() ? ExitCode.DONE : ExitCode.PARTLY_DONE;
     }
-  }
-
-  private static boolean isAbout(ActivityEntry deed, int vmid) {
-    return deed.about().matches("\\S+ " + vmid + "(?: .*)?");
   }
 
   private static boolean isBy(ActivityEntry deed, @Nullable String who) {

@@ -1,7 +1,6 @@
 package pivm.engine.rails;
 
 import java.util.List;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The user or program that performs an action. */
@@ -61,14 +60,20 @@ public sealed interface Actor {
    * mara@pam, commit 9c41e7a}.
    */
   default String displayName() {
+    return String.join(", ", people());
+  }
+
+  /** Returns the display names of all users and programs that took part. */
+  default List<String> people() {
     return switch (this) {
-      case Human(String user) -> user;
-      case Timer(String unit) -> "timer " + unit;
-      case Assistant(String client) -> "assistant " + client;
+      case Human(String user) -> List.of(user);
+      case Timer(String unit) -> List.of("timer " + unit);
+      case Assistant(String client) -> List.of("assistant " + client);
       case Commit(String id, var requested) ->
           Stream.concat(
-                  requested.stream().map(by -> parse(by).displayName()), Stream.of("commit " + id))
-              .collect(Collectors.joining(", "));
+                  requested.stream().flatMap(by -> parse(by).people().stream()),
+                  Stream.of("commit " + id))
+              .toList();
     };
   }
 

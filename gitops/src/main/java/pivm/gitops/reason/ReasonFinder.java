@@ -177,7 +177,7 @@ public final class ReasonFinder {
     record Named(Instant at, String field) {}
     List<Named> all = new ArrayList<>();
     for (ActivityEntry deed : deeds) {
-      if (LastChange.isAbout(deed, guest.vmid()) && !deed.failed()) {
+      if (deed.vmid() == guest.vmid() && !deed.failed()) {
         deed.keys().forEach(key -> all.add(new Named(deed.at(), key)));
       }
     }

@@ -26,6 +26,7 @@ import pivm.engine.report.PlanGroup;
 import pivm.engine.run.history.DriftLog;
 import pivm.engine.run.history.NodeOutages;
 import pivm.server.service.GuestLine;
+import pivm.server.service.GuestLine.StateReason;
 import pivm.server.service.Overview.NodeView;
 import pivm.server.service.Overview.Pile;
 
@@ -76,7 +77,7 @@ record GuestOverview(
     answered.addAll(view.next().declined());
     GuestStates.of(view.next().report(), view.dates())
         .forEach((vmid, state) -> states.putIfAbsent(vmid, state));
-    Map<Integer, String> why = why(view);
+    Map<Integer, StateReason> why = why(view);
     var next = ScheduledChanges.of(view).guests();
     // A commit's changes may be waiting for the maintenance window; these differences don't count
     // as manual changes.
@@ -91,7 +92,7 @@ record GuestOverview(
             line(
                 guest,
                 states.getOrDefault(guest.vmid(), GuestState.SYNC),
-                why.getOrDefault(guest.vmid(), ""));
+                why.getOrDefault(guest.vmid(), StateReason.NONE));
         if (view.planned().inventory().online(guest.node())) {
           guests.add(line);
           continue;
@@ -131,7 +132,7 @@ record GuestOverview(
         line.running() || ran,
         since,
         open ? line.state() : GuestState.UNKNOWN,
-        open ? line.why() : line.node() + " is offline",
+        open ? line.reason() : StateReason.of(line.node() + " is offline"),
         line.tags());
   }
 
@@ -197,19 +198,18 @@ record GuestOverview(
     return since;
   }
 
-  /** {@code restarts: cores 2 → 4}. */
-  private static Map<Integer, String> why(ClusterCache.View view) {
-    var why = new HashMap<Integer, String>();
+  private static Map<Integer, StateReason> why(ClusterCache.View view) {
+    var why = new HashMap<Integer, StateReason>();
     for (PlanGroup group : PlanGroup.of(view.report(), view.dates())) {
       for (PlanGroup.Line line : group.lines()) {
-        String words = line.word() + (line.what().isEmpty() ? "" : ": " + line.what());
+        var words = new StateReason(line.word(), line.what());
         line.vmids().forEach(vmid -> why.putIfAbsent(vmid, words));
       }
     }
     return why;
   }
 
-  private static GuestLine line(ObservedGuest guest, GuestState state, String why) {
+  private static GuestLine line(ObservedGuest guest, GuestState state, StateReason why) {
     return new GuestLine(
         guest.vmid(),
         guest.type().manifestName(),

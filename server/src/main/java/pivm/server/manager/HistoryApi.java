@@ -8,8 +8,6 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
 import java.util.TreeSet;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.AccessRights;
 import pivm.engine.model.inventory.Inventory;
@@ -33,7 +31,6 @@ final class HistoryApi {
 
   private static final int MOST_MANUAL = 300;
   private static final int MOST_WINDOWS = 40;
-  private static final Pattern GUEST = Pattern.compile("\\S+ (\\d{3,9})(?: .*)?");
 
   private final ClusterCache latest;
   private final TimeSource time;
@@ -102,8 +99,7 @@ final class HistoryApi {
       // apply to root, since anyone may have used that account.
       boolean ours =
           past.had(deed.task()) || (own != null && own.contains("!") && own.equals(deed.by()));
-      Matcher guest = GUEST.matcher(deed.about());
-      int vmid = guest.matches() ? Integer.parseInt(guest.group(1)) : 0;
+      int vmid = deed.vmid();
       boolean seen =
           vmid == 0 ? rights.has("/nodes", "Sys.Audit") : GuestOverview.sees(rights, vmid);
       if (!ours && seen) {

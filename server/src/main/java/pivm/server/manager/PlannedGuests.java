@@ -10,6 +10,7 @@ import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.plan.Step;
 import pivm.engine.report.GuestState;
 import pivm.server.service.GuestLine;
+import pivm.server.service.GuestLine.StateReason;
 
 /**
  * Lists the guests that are declared but don't exist, so that the guest counts on the pages match
@@ -22,7 +23,7 @@ final class PlannedGuests {
    * @param why the reasons for those states
    */
   static List<GuestLine> of(
-      ClusterCache.View view, Map<Integer, GuestState> states, Map<Integer, String> why) {
+      ClusterCache.View view, Map<Integer, GuestState> states, Map<Integer, StateReason> why) {
     Map<Integer, String> nodes = new HashMap<>();
     for (Step step : view.planned().request().plan().steps()) {
       nodes.put(step.vmid(), step.node());
@@ -44,7 +45,7 @@ final class PlannedGuests {
                 false,
                 null,
                 state,
-                why.getOrDefault(vmid, ""),
+                why.getOrDefault(vmid, StateReason.NONE),
                 List.of(),
                 true));
       }

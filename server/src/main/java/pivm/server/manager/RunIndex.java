@@ -99,7 +99,7 @@ record RunIndex(List<Entry> entries) {
     return new RunLine(
         run.id(),
         start.at(),
-        Actor.parse(start.actor()).displayName(),
+        Actor.parse(start.actor()).people(),
         CompletedWork.isDoneExceptUnapproved(run, changes) ? Result.DONE : result(run, vmids),
         what(run, changes),
         (int) vmids.stream().filter(vmid -> vmid != 0).count());

@@ -281,7 +281,7 @@ public final class MapPage {
 
   /** {@code live: to 4096 MiB}. */
   private static String effect(GuestLine guest, List<Field> fields) {
-    String word = guest.why().replaceFirst(":.*", "");
+    String word = guest.reason().brief();
     return fields.size() == 1 ? "to " + fields.getFirst().git() + ", " + word : word;
   }
 

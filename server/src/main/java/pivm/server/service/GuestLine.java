@@ -12,7 +12,7 @@ import pivm.engine.report.GuestState;
  * @param running true if the guest is running, or was running when it was last seen
  * @param unseen the time at which its node or the whole cluster became unreachable; null if it is
  *     reachable
- * @param why the reason for its state; may be empty
+ * @param reason the reason for its state
  * @param planned true if it is declared but doesn't exist; the node is then empty until one has
  *     been chosen
  */
@@ -25,9 +25,23 @@ public record GuestLine(
     boolean running,
     @Nullable Instant unseen,
     GuestState state,
-    String why,
+    StateReason reason,
     List<String> tags,
     boolean planned) {
+
+  /**
+   * The reason for a guest's state.
+   *
+   * @param brief {@code restarts}; may be empty
+   * @param values {@code cores 2 → 4}; may be empty
+   */
+  public record StateReason(String brief, String values) {
+    public static final StateReason NONE = of("");
+
+    public static StateReason of(String brief) {
+      return new StateReason(brief, "");
+    }
+  }
 
   /** A guest that exists. */
   public GuestLine(
@@ -39,9 +53,9 @@ public record GuestLine(
       boolean running,
       @Nullable Instant unseen,
       GuestState state,
-      String why,
+      StateReason reason,
       List<String> tags) {
-    this(vmid, type, name, node, memory, running, unseen, state, why, tags, false);
+    this(vmid, type, name, node, memory, running, unseen, state, reason, tags, false);
   }
 
   /**
@@ -56,22 +70,29 @@ public record GuestLine(
   public GuestLine unseen(Instant since) {
     return unseen != null
         ? this
-        : new GuestLine(vmid, type, name, node, memory, running, since, state, why, tags, planned);
+        : new GuestLine(
+            vmid, type, name, node, memory, running, since, state, reason, tags, planned);
   }
 
   /** Returns a copy of the guest with the given node and power state. */
   public GuestLine on(String other, boolean runs) {
-    return new GuestLine(vmid, type, name, other, memory, runs, unseen, state, why, tags, planned);
+    return new GuestLine(
+        vmid, type, name, other, memory, runs, unseen, state, reason, tags, planned);
   }
 
   /** Returns a copy of the guest in another state. */
-  public GuestLine in(GuestState other, String reason) {
+  public GuestLine in(GuestState other, String why) {
     return new GuestLine(
-        vmid, type, name, node, memory, running, unseen, other, reason, tags, planned);
+        vmid, type, name, node, memory, running, unseen, other, StateReason.of(why), tags, planned);
   }
 
   /** {@code running}, {@code stopped}, {@code unknown} or {@code not created}. */
   public String power() {
     return planned ? "not created" : unseen != null ? "unknown" : running ? "running" : "stopped";
+  }
+
+  /** Returns the reason for display: {@code restarts: cores 2 → 4}. It may be empty. */
+  public String why() {
+    return reason.brief() + (reason.values().isEmpty() ? "" : ": " + reason.values());
   }
 }

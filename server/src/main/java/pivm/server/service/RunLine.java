@@ -6,11 +6,12 @@ import java.util.List;
 /**
  * A summary of a past run.
  *
- * @param by a user, or {@code commit 9c41e7a}, {@code timer pivm-guests}, {@code assistant gemini};
- *     for merged proposals the requester and the commit: {@code mara@pam, commit 9c41e7a}
+ * @param people a user, or {@code commit 9c41e7a}, {@code timer pivm-guests}, {@code assistant
+ *     gemini}; for merged proposals the requester and the commit
  * @param guests number of guests that it worked on
  */
-public record RunLine(String id, Instant at, String by, Result result, String what, int guests) {
+public record RunLine(
+    String id, Instant at, List<String> people, Result result, String what, int guests) {
 
   /** The result of a run. */
   public enum Result {
@@ -34,8 +35,8 @@ public record RunLine(String id, Instant at, String by, Result result, String wh
     }
   }
 
-  /** Returns all users and programs that took part. */
-  public List<String> people() {
-    return List.of(by.split(", "));
+  /** Returns all users and programs that took part, for display. */
+  public String by() {
+    return String.join(", ", people);
   }
 }

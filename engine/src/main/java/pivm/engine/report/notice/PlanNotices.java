@@ -51,7 +51,8 @@ public final class PlanNotices {
   }
 
   private static void tell(PlanGroup.Line line, List<String> lines) {
-    lines.add((line.names() + ": " + line.word() + ", " + line.what()).replaceFirst(", $", ""));
+    lines.add(
+        line.names() + ": " + line.word() + (line.what().isEmpty() ? "" : ", " + line.what()));
     line.notes().forEach(note -> lines.add("  " + note));
   }
 

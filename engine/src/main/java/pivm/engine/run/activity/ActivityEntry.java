@@ -9,6 +9,7 @@ import org.jspecify.annotations.Nullable;
  * A change to the cluster by a user or program.
  *
  * @param by user or token, as Proxmox names it
+ * @param vmid the guest that was changed; 0 for other objects
  * @param about {@code vm 103 db-01}, {@code node pve-1}; empty if {@code what} includes the object
  * @param what {@code started}, {@code memory 2048}
  * @param failed true if Proxmox reported an error
@@ -19,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 public record ActivityEntry(
     Instant at,
     String by,
+    int vmid,
     String about,
     String what,
     boolean failed,
@@ -42,22 +44,23 @@ public record ActivityEntry(
   }
 
   /** Creates an entry that is only displayed. */
-  ActivityEntry(Instant at, String by, String about, String what, boolean failed, String task) {
-    this(at, by, about, what, failed, task, null, List.of());
+  ActivityEntry(
+      Instant at, String by, int vmid, String about, String what, boolean failed, String task) {
+    this(at, by, vmid, about, what, failed, task, null, List.of());
   }
 
   /** Returns the entry for a change without a task. */
-  static ActivityEntry of(Instant at, String by, String about, ActivityType type) {
-    return new ActivityEntry(at, by, about, type.words(), false, "", type, List.of());
+  static ActivityEntry of(Instant at, String by, int vmid, String about, ActivityType type) {
+    return new ActivityEntry(at, by, vmid, about, type.words(), false, "", type, List.of());
   }
 
   /** Returns the entry for an edit of settings; the list is empty if they weren't logged. */
-  static ActivityEntry of(Instant at, String by, String about, List<Edit> edits) {
+  static ActivityEntry of(Instant at, String by, int vmid, String about, List<Edit> edits) {
     if (edits.isEmpty()) {
-      return of(at, by, about, ActivityType.CONFIGURED);
+      return of(at, by, vmid, about, ActivityType.CONFIGURED);
     }
     String what = String.join("; ", edits.stream().map(Edit::words).toList());
-    return new ActivityEntry(at, by, about, what, false, "", null, edits);
+    return new ActivityEntry(at, by, vmid, about, what, false, "", null, edits);
   }
 
   /** Returns the keys of the settings that were logged for the change. */

@@ -101,17 +101,18 @@ final class ApiLog {
       Matcher about = guest.matcher(path);
       if (about.matches()) {
         List<Edit> edits = about.group(2).equals("config") ? List.of() : List.of(FIREWALL);
-        return ActivityEntry.of(at, by, name.apply(Integer.parseInt(about.group(1))), edits);
+        int vmid = Integer.parseInt(about.group(1));
+        return ActivityEntry.of(at, by, vmid, name.apply(vmid), edits);
       }
     }
     if (ELSEWHERE.matcher(path).matches()) {
       return null;
     }
     if (method.equals("POST")) {
-      return ActivityEntry.of(at, by, path.substring(1), ActivityType.ADDED);
+      return ActivityEntry.of(at, by, 0, path.substring(1), ActivityType.ADDED);
     }
     String what = method.equals("DELETE") ? "removed" : "changed";
-    return new ActivityEntry(at, by, path.substring(1), what, false, "");
+    return new ActivityEntry(at, by, 0, path.substring(1), what, false, "");
   }
 
   private static @Nullable Instant time(String text) {

@@ -95,7 +95,7 @@ public final class ChangeAuthors {
       DriftLog.Changed when = changed.get(field);
       var people = new TreeSet<String>();
       for (ActivityEntry deed : deeds) {
-        if (!deed.failed() && deed.about().matches("\\S+ " + field.vmid() + "( .*)?")) {
+        if (!deed.failed() && deed.vmid() == field.vmid()) {
           boolean own = deed.by().equals(way.self()) || ownTasks.contains(deed.task());
           if (own && isAbout(deed, field)) {
             // PIVM's own edit has corrected any older change, so stop searching here.

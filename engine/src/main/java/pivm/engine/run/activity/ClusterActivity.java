@@ -238,13 +238,12 @@ public record ClusterActivity(List<ActivityEntry> deeds, List<Gap> unread) {
       String id = row.text("id", "");
       String token = row.text("tokenid");
       String status = row.text("status", "");
-      boolean guest = id.matches("\\d{3,9}");
+      int vmid = id.matches("\\d{3,9}") ? Integer.parseInt(id) : 0;
       return new ActivityEntry(
           Instant.ofEpochSecond(row.integer("starttime", 0)),
           row.text("user", "") + (token == null ? "" : "!" + token),
-          guest
-              ? name(kind(type), Integer.parseInt(id))
-              : "node " + node + (id.isEmpty() ? "" : ", " + id),
+          vmid,
+          vmid > 0 ? name(kind(type), vmid) : "node " + node + (id.isEmpty() ? "" : ", " + id),
           TaskWords.of(type),
           !status.isEmpty()
               && !status.equals("OK")

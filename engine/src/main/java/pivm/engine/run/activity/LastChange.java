@@ -74,11 +74,6 @@ public record LastChange(@Nullable OwnChange run, @Nullable Manual manual) {
     return new Search(guest, field, now, own).run();
   }
 
-  /** Returns true if a recorded change is about a guest. */
-  public static boolean isAbout(ActivityEntry deed, int vmid) {
-    return deed.about().matches("\\S+ " + vmid + "(?: .*)?");
-  }
-
   private record Search(
       ObservedGuest guest, String field, @Nullable String now, List<OwnChange> own) {
 
@@ -101,7 +96,7 @@ public record LastChange(@Nullable OwnChange run, @Nullable Manual manual) {
       Set<String> tasks = OwnChange.tasks(own);
       List<ActivityEntry> others =
           deeds.stream()
-              .filter(deed -> isAbout(deed, guest.vmid()) && !deed.failed())
+              .filter(deed -> deed.vmid() == guest.vmid() && !deed.failed())
               .filter(deed -> !tasks.contains(deed.task()) && !deed.at().isBefore(since))
               .sorted(Comparator.comparing(ActivityEntry::at))
               .toList();

@@ -44,9 +44,9 @@ final class LoggedEdits {
       Instant at = Instant.ofEpochSecond(entry.integer("time", 0));
       Matcher edit = EDIT.matcher(entry.text("msg", ""));
       if (!at.isBefore(since) && edit.matches()) {
-        String about = name.apply(Integer.parseInt(edit.group(1)));
+        int vmid = Integer.parseInt(edit.group(1));
         List<Edit> edits = edits(edit.group(2).replace(LINE_BREAK, "\n"));
-        deeds.add(ActivityEntry.of(at, entry.text("user", ""), about, edits));
+        deeds.add(ActivityEntry.of(at, entry.text("user", ""), vmid, name.apply(vmid), edits));
       }
     }
     return deeds;

@@ -70,7 +70,13 @@ final class OwnEdits {
         String about = work.vmid() > 0 ? name.apply(work.vmid()) : work.subject();
         deeds.add(
             new ActivityEntry(
-                outcome.at(), user, about, work.description().done(), false, run.id()));
+                outcome.at(),
+                user,
+                work.vmid(),
+                about,
+                work.description().done(),
+                false,
+                run.id()));
       }
       if (!step.upids().isEmpty()
           || changed.isEmpty()
@@ -80,7 +86,8 @@ final class OwnEdits {
       }
       String what = changed.stream().map(FieldChange::sentence).collect(Collectors.joining("; "));
       deeds.add(
-          new ActivityEntry(outcome.at(), user, name.apply(call.vmid()), what, false, run.id()));
+          new ActivityEntry(
+              outcome.at(), user, call.vmid(), name.apply(call.vmid()), what, false, run.id()));
     }
     return deeds;
   }
