@@ -80,6 +80,9 @@ class WhyTest extends FollowedScene {
     Json.Obj form =
         JsonText.read(run(ExitCode.PARTLY_DONE, "why", "100", "memory", "--json").out()).asObject();
     Json.Obj field = form.list("fields").getFirst().asObject();
+    assertThat(form.members().keySet())
+        .containsExactlyInAnyOrder("vmid", "guest", "fields", "unknown");
+    assertThat(field.get("declared").asObject().text("history")).isEqualTo("committed");
     assertThat(field.text("value")).isEqualTo("900");
     Json.Obj commit = field.get("declared").asObject().get("commit").asObject();
     assertThat(commit.text("merged_by")).isEqualTo("Ben");

@@ -8,8 +8,10 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.ChangeEffect;
+import pivm.engine.model.plan.CommandAdvice;
 import pivm.engine.model.plan.FieldChange;
 import pivm.engine.model.plan.Operation;
+import pivm.engine.rails.Rail;
 import pivm.engine.report.PlanReport.Standing;
 import pivm.proxmox.GuestType;
 
@@ -44,6 +46,55 @@ class PlanTextTest {
 
             36 guests get a snapshot first.
             """);
+  }
+
+  @Test
+  void thePageGetsNotesWithoutGuestCommandsWhateverTheirWording() {
+    PlanReport report =
+        Plans.blockedBy(
+            Rail.LOCK,
+            "not now",
+            CommandAdvice.guest(", so try ", "start", 100),
+            CommandAdvice.guest(", so try ", "start", 101));
+
+    List<PlanGroup.Line> lines = PlanGroup.of(report, Plans.pipe().dates()).getFirst().lines();
+
+    assertThat(lines)
+        .flatMap(PlanGroup.Line::notes)
+        .containsExactly(
+            "Not now, so try pivm guest start 100", "Not now, so try pivm guest start 101");
+    assertThat(lines).flatMap(PlanGroup.Line::pageNotes).containsExactly("Not now.", "Not now.");
+  }
+
+  @Test
+  void oneGrantCommandReplacesThoseOfTheVerdicts() {
+    var advice = new CommandAdvice(CommandAdvice.Purpose.GRANT, ", so run ", "pveum one");
+    PlanReport each = Plans.blockedBy(Rail.RIGHTS, "a privilege is missing", advice);
+    var all =
+        new PlanReport(
+            each.id(),
+            each.summary(),
+            each.changes(),
+            each.steps(),
+            each.obstacles(),
+            each.verdicts(),
+            each.confirmations(),
+            each.preflights(),
+            each.foreign(),
+            each.unknown(),
+            each.coverage(),
+            each.seen(),
+            "pveum all");
+
+    assertThat(PlanText.of(each, Plans.screen(120), TONIGHT)).contains("so run pveum one\n");
+    assertThat(
+            List.of(
+                PlanText.of(all, Plans.screen(120), TONIGHT),
+                PlanDetails.of(all, 100, Plans.screen(120))))
+        .allSatisfy(text ->
+            assertThat(text)
+                .contains("A privilege is missing.\n", "pveum all")
+                .doesNotContain("pveum one"));
   }
 
   @Test

@@ -13,6 +13,7 @@ import pivm.engine.model.inventory.UnreadPart;
 import pivm.engine.model.plan.Change;
 import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.ChangeEffect;
+import pivm.engine.model.plan.CommandAdvice;
 import pivm.engine.model.plan.Coverage;
 import pivm.engine.model.plan.FieldChange;
 import pivm.engine.model.plan.ImageOperation;
@@ -77,6 +78,18 @@ final class Plans {
     plan.live("vm 231 erp-01", "pve-2", field("node", "pve-2", "pve-4"));
     plan.live("vm 118 mail-01", "pve-3", field("scsi1.size", "400G", "600G"));
     return plan.report(195);
+  }
+
+  /** A plan in which each verdict blocks the start of another guest. */
+  static PlanReport blockedBy(Rail rail, String finding, CommandAdvice... advice) {
+    var plan = new Plans();
+    for (int i = 0; i < advice.length; i++) {
+      String name = "lxc " + (100 + i) + " web-0" + i;
+      plan.change(name, "pve-1", ChangeAction.START, field("power", "stopped", "running"));
+      plan.step(name, "pve-1", Standing.BLOCKED, new Operation.Start(GuestType.LXC, 100 + i));
+      plan.verdicts.add(Verdict.blocked(rail, plan.last(), finding).advising(advice[i]));
+    }
+    return plan.report(advice.length);
   }
 
   private void destroyed() {
