@@ -92,13 +92,62 @@ class WhyTest extends FollowedScene {
   void aManualChangeIsShownWithItsUser() throws Exception {
     edit(101, "pve-2", "memory", "4096");
     assertThat(run(ExitCode.DONE, "why", "vm101", "memory").out())
-        .startsWith("vm101: memory 4096 MiB\n  Changed manually ")
+        .startsWith(
+            "vm101: memory 4096 MiB after the next restart, 2048 MiB until then\n  Changed manually ")
         .contains(" by mara@pve!gui\n", "Not declared in a manifest");
     assertThat(run(ExitCode.DONE, "why", "vm101").out()).contains("memory 4096", "mara@pve");
     assertThat(run(ExitCode.WRONG_USAGE, "why", "vm101", "memroy").err())
         .contains("has no field memroy", "memory?");
     assertThat(run(ExitCode.DONE, "why", "vm101", "options.onboot").out())
         .contains("onboot not set", "default applies");
+  }
+
+  @Test
+  void theLastOfTwoQuickEditsCountsAndAPendingValueIsMarked() {
+    try (var admin = over(simulation.token())) {
+      ApiCall config = ApiCall.put("/nodes/pve-2/qemu/101/config");
+      admin.call(config.with("tags", "db").with("cores", 3));
+      admin.call(config.with("delete", "tags"));
+    }
+    assertThat(run(ExitCode.DONE, "why", "VM101", "Tags").out())
+        .contains("tags not set", " by root@pam!pivm");
+    assertThat(run(ExitCode.DONE, "why", "101", "cores").out())
+        .startsWith("vm101: cores 3 after the next restart, 2 until then\n");
+  }
+
+  @Test
+  void aValueThatCannotBeReadIsNotCalledUnsetOrChanged() throws Exception {
+    run(ExitCode.DONE, "guest", "set", "--direct", "101", "options.tags=db", "--yes");
+    run(ExitCode.DONE, "sim", "fault", "node-off", "pve-2");
+    assertThat(run(ExitCode.PARTLY_DONE, "why", "101", "tags").out())
+        .startsWith("vm101: tags unknown\n  Set to db by run ")
+        .contains("Not known: the current value: pve-2 is offline");
+    assertThat(run(ExitCode.PARTLY_DONE, "why", "101", "onboot").out()).doesNotContain("default");
+  }
+
+  @Test
+  void haSettingsAndMigrationsAreExplained() throws Exception {
+    commit("Begin", CONTAINER.formatted(100, "\"ha\": {\"max_restart\": 3}"));
+    follow();
+    look(ExitCode.DONE);
+    assertThat(run(ExitCode.DONE, "why", "100", "ha.max_restart").out())
+        .startsWith("ct100: ha.max_restart 3\n  Set to 3 by run ");
+    run(ExitCode.WRONG_USAGE, "why", "100", "ha.max_restrat");
+
+    try (var admin = over(simulation.token())) {
+      admin.call(ApiCall.post("/nodes/pve-3/qemu/105/migrate").with("target", "pve-1"));
+    }
+    assertThat(run(ExitCode.DONE, "why", "105", "node").out())
+        .contains("Changed manually ", " by root@pam!pivm");
+  }
+
+  @Test
+  void theRunThatCreatedAContainerDoesNotVouchForASettingThatItDidNotSend() {
+    run(ExitCode.DONE, "guest", "add", "web", "--image", "debian-13", "--yes");
+    byHand(106, "cpuunits", "50");
+    assertThat(run(ExitCode.PARTLY_DONE, "why", "web", "cpuunits").out())
+        .contains("Not known: edits of containers");
+    assertThat(run(ExitCode.WRONG_USAGE, "why", "web", "memroy").err()).contains("memory?");
   }
 
   @Test

@@ -27,17 +27,28 @@ public record GuestReasons(
    * Explains why one field has its current value.
    *
    * @param field {@code memory}; empty for the guest as a whole
-   * @param value in Proxmox; null if it isn't set
+   * @param read false if the value could not be read
+   * @param value in Proxmox; null if it isn't set or could not be read
+   * @param pending null if the value is already in effect
    * @param declared null if no manifest declares it
    * @param run the last run that set it; null if there is none
    * @param manual a later change that was made outside PIVM; null if none is known
    */
   public record Reason(
       String field,
+      boolean read,
       @Nullable String value,
+      @Nullable PendingValue pending,
       @Nullable Declared declared,
       @Nullable SetByRun run,
       @Nullable Manual manual) {}
+
+  /**
+   * A value that only takes effect when the guest restarts.
+   *
+   * @param current the value until then; null if it isn't set
+   */
+  public record PendingValue(@Nullable String current) {}
 
   /**
    * The part of a manifest that declares a value.

@@ -7,6 +7,7 @@ import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -17,6 +18,7 @@ import pivm.engine.manager.PlanRecords;
 import pivm.engine.model.inventory.HaResource;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.inventory.PowerState;
 import pivm.engine.model.manifest.DeclaredField;
 import pivm.engine.model.manifest.DesiredGuest;
 import pivm.engine.model.manifest.schema.NearestName;
@@ -32,6 +34,7 @@ import pivm.engine.run.history.JournalRecord;
 import pivm.engine.workspace.Workspace;
 import pivm.gitops.reason.GuestReasons.Declared;
 import pivm.gitops.reason.GuestReasons.Manual;
+import pivm.gitops.reason.GuestReasons.PendingValue;
 import pivm.gitops.reason.GuestReasons.Reason;
 import pivm.gitops.reason.GuestReasons.SetByRun;
 import pivm.proxmox.config.GuestConfig;
@@ -43,6 +46,9 @@ public final class ReasonFinder {
   private static final Duration RECENT = Duration.ofDays(30);
   private static final int MOST_FIELDS = 5;
   private static final Set<String> NO_CONFIG_KEYS = Set.of("power", "node", "pool");
+  private static final String HA_RULES = "ha.rules";
+  private static final Set<String> HA_FIELDS =
+      Set.of("ha.state", "ha.failback", "ha.max_restart", "ha.max_relocate", HA_RULES);
 
   private final ClusterManager manager;
   private final ObservedGuest guest;
@@ -65,7 +71,8 @@ public final class ReasonFinder {
    */
   public static GuestReasons of(ClusterManager manager, int vmid, String field)
       throws InterruptedException {
-    return read(manager, vmid).find(field.isEmpty() ? List.of() : List.of(field), true);
+    String name = field.strip().toLowerCase(Locale.ROOT).replaceFirst("^ram$", "memory");
+    return read(manager, vmid).find(name.isEmpty() ? List.of() : List.of(name), true);
   }
 
   /**
@@ -129,19 +136,19 @@ public final class ReasonFinder {
     var manifest = new DeclaredReason(manager.site(), guest.vmid(), guest.type(), unknown);
     for (String one : fields.isEmpty() ? latest(activity.deeds()) : fields) {
       Declared declared = manifest.of(one);
-      LastChange last = LastChange.of(guest, one, value(one), own, activity.deeds());
-      if (typed
-          && !named.isEmpty()
-          && declared == null
-          && last.run() == null
-          && value(one) == null) {
+      String obstacle = obstacle(one);
+      LastChange last =
+          obstacle == null
+              ? LastChange.of(guest, one, value(one), own, activity.deeds())
+              : LastChange.recorded(guest, one, own, activity.deeds());
+      boolean recorded = last.run() != null && last.run().of(one) != null;
+      if (typed && !named.isEmpty() && declared == null && !recorded && value(one) == null) {
         requireField(one, named.getFirst());
       }
-      boolean explained =
-          last.manual() == null
-              ? last.run() != null || value(one) == null
-              : !last.manual().by().isEmpty();
-      if (!explained) {
+      if (obstacle != null) {
+        unknown.add("the current value: " + obstacle);
+      }
+      if (!isExplained(one, last)) {
         unknown.addAll(activity.gapsFor(guest.type()));
         if (last.run() == null || last.run().at().isBefore(since)) {
           unknown.add("changes made more than " + RECENT.toDays() + " days ago");
@@ -154,15 +161,52 @@ public final class ReasonFinder {
         guest.vmid(), name, reasons, List.copyOf(unknown), manifest.isUnreadable());
   }
 
+  /**
+   * Returns true if the records account for the value. A run that created the guest or rolled it
+   * back only accounts for the settings that it recorded: any other may have been edited since.
+   */
+  private boolean isExplained(String field, LastChange last) {
+    if (last.manual() != null) {
+      return !last.manual().by().isEmpty();
+    }
+    OwnChange run = last.run();
+    if (field.isEmpty() || NO_CONFIG_KEYS.contains(field)) {
+      return run != null || (!field.isEmpty() && value(field) == null);
+    }
+    return (run != null && run.of(field) != null)
+        || (obstacle(field) == null && value(field) == null);
+  }
+
+  /** Returns the reason why a field's value is unknown; null if it is known. */
+  private @Nullable String obstacle(String field) {
+    if (field.equals(HA_RULES)) {
+      return "HA rules belong to the cluster, not to the guest";
+    }
+    if (HA_FIELDS.contains(field)) {
+      return seen.cluster().haSeen() ? null : "the HA resources can't be read";
+    }
+    boolean known =
+        switch (field) {
+          case "", "node", "pool" -> true;
+          case "power" -> guest.power() != PowerState.UNKNOWN;
+          default -> guest.config() != null;
+        };
+    if (known) {
+      return null;
+    }
+    return seen.online(guest.node()) ? "it can't be read" : guest.node() + " is offline";
+  }
+
   private void requireField(String field, String named) {
     if (NO_CONFIG_KEYS.contains(field)
-        || field.startsWith("ha.")
+        || HA_FIELDS.contains(field)
         || GuestKeys.of(guest.type()).find(field) != null) {
       return;
     }
     var names = new TreeSet<String>();
     GuestKeys.of(guest.type()).all().forEach(key -> names.add(key.pattern().replace("[n]", "0")));
     names.addAll(NO_CONFIG_KEYS);
+    names.addAll(HA_FIELDS);
     String hint = NearestName.hint(named, names);
     throw new PivmException(
         ExitCode.WRONG_USAGE,
@@ -184,6 +228,7 @@ public final class ReasonFinder {
     for (OwnChange one : own) {
       if (one.action() == OwnChange.Action.SET) {
         one.fields().keySet().stream()
+            .filter(path -> !path.equals(HA_RULES))
             .sorted()
             .map(path -> path.startsWith("ha.") ? path : path.replaceFirst("\\..*", ""))
             .forEach(path -> all.add(new Named(one.at(), path)));
@@ -207,22 +252,31 @@ public final class ReasonFinder {
       case "node" -> guest.node();
       case "pool" -> guest.pool();
       case "ha.state" -> ha == null ? null : ha.state();
+      case "ha.failback" -> ha == null ? null : Objects.toString(ha.failback(), null);
+      case "ha.max_restart" -> ha == null ? null : Objects.toString(ha.maxRestart(), null);
+      case "ha.max_relocate" -> ha == null ? null : Objects.toString(ha.maxRelocate(), null);
       default -> config == null ? null : config.next(field);
     };
   }
 
   private Reason reason(String field, @Nullable Declared declared, LastChange last) {
-    String value = value(field);
-    if (guest.config() == null && !NO_CONFIG_KEYS.contains(field)) {
-      unknown.add("the current value: the configuration can't be read");
-    }
+    boolean read = obstacle(field) == null;
+    GuestConfig config = guest.config();
     LastChange.Manual manual = last.manual();
     return new Reason(
         field,
-        value == null ? null : RedactedValue.of(field, value),
+        read,
+        read ? redacted(field, value(field)) : null,
+        config != null && config.pending().containsKey(field)
+            ? new PendingValue(redacted(field, config.value(field)))
+            : null,
         declared,
         last.run() == null ? null : run(last.run(), field),
         manual == null ? null : new Manual(manual.at(), manual.by()));
+  }
+
+  private static @Nullable String redacted(String field, @Nullable String value) {
+    return value == null ? null : RedactedValue.of(field, value);
   }
 
   private SetByRun run(OwnChange change, String field) {

@@ -11,6 +11,7 @@ import pivm.engine.run.history.Run;
 import pivm.gitops.reason.GuestReasons.Declared;
 import pivm.gitops.reason.GuestReasons.Manual;
 import pivm.gitops.reason.GuestReasons.Origin;
+import pivm.gitops.reason.GuestReasons.PendingValue;
 import pivm.gitops.reason.GuestReasons.Reason;
 import pivm.gitops.reason.GuestReasons.SetByRun;
 
@@ -29,8 +30,7 @@ public record ReasonText(DateText dates, UnaryOperator<String> foreign) {
     String guest = foreign.apply(reasons.guest());
 
     for (Reason one : reasons.fields()) {
-      String value = one.value() == null ? "not set" : counted(one.field(), one.value());
-      lines.add(one.field().isEmpty() ? guest : guest + ": " + one.field() + " " + value);
+      lines.add(one.field().isEmpty() ? guest : guest + ": " + one.field() + " " + state(one));
       changed(one).forEach(line -> lines.add("  " + line));
       Declared declared = one.declared();
       if (declared != null) {
@@ -41,6 +41,23 @@ public record ReasonText(DateText dates, UnaryOperator<String> foreign) {
     }
     reasons.unknown().forEach(one -> lines.add("Not known: " + one));
     return lines;
+  }
+
+  private String state(Reason one) {
+    if (!one.read()) {
+      return "unknown";
+    }
+    PendingValue pending = one.pending();
+    return orUnset(one.field(), one.value())
+        + (pending == null
+            ? ""
+            : " after the next restart, "
+                + orUnset(one.field(), pending.current())
+                + " until then");
+  }
+
+  private String orUnset(String field, @Nullable String value) {
+    return value == null ? "not set" : counted(field, value);
   }
 
   private List<String> changed(Reason one) {
@@ -64,7 +81,7 @@ public record ReasonText(DateText dates, UnaryOperator<String> foreign) {
     }
     if (manual == null && run == null) {
       lines.add(
-          one.value() == null && !one.field().isEmpty()
+          one.read() && one.value() == null && !one.field().isEmpty()
               ? "Proxmox's default applies"
               : "There is no record of a PIVM run or a user setting this value");
     }

@@ -11,6 +11,9 @@ public enum ActivityType {
   SUSPENDED("suspended"),
   SHUT_DOWN("shut down"),
   POWERED_OFF("powered off"),
+  MIGRATED("moved to another node"),
+  HA_START("start requested from HA"),
+  HA_STOP("stop requested from HA"),
   /** An object other than a guest was added. */
   ADDED("added");
 

@@ -29,9 +29,16 @@ public record LastChange(@Nullable OwnChange run, @Nullable Manual manual) {
       Set.of(ActivityType.CONFIGURED, ActivityType.RESTORED, ActivityType.ROLLED_BACK);
 
   private static final Set<ActivityType> STARTS =
-      Set.of(ActivityType.STARTED, ActivityType.RESUMED, ActivityType.RESTARTED);
+      Set.of(
+          ActivityType.STARTED,
+          ActivityType.RESUMED,
+          ActivityType.RESTARTED,
+          ActivityType.HA_START);
   private static final Set<ActivityType> STOPS =
-      Set.of(ActivityType.SHUT_DOWN, ActivityType.POWERED_OFF);
+      Set.of(ActivityType.SHUT_DOWN, ActivityType.POWERED_OFF, ActivityType.HA_STOP);
+
+  /** The user under whose name HA starts, stops and moves guests. */
+  private static final String HA_USER = "root@pam";
 
   /**
    * A change that was made outside PIVM.
@@ -65,24 +72,33 @@ public record LastChange(@Nullable OwnChange run, @Nullable Manual manual) {
       @Nullable String now,
       List<OwnChange> own,
       List<ActivityEntry> deeds) {
-    return new Search(guest, field, now, own).in(deeds);
+    return new Search(guest, field, true, now, own).in(deeds);
+  }
+
+  /** Finds the last recorded change of a field whose current value can't be read. */
+  public static LastChange recorded(
+      ObservedGuest guest, String field, List<OwnChange> own, List<ActivityEntry> deeds) {
+    return new Search(guest, field, false, null, own).in(deeds);
   }
 
   /** Returns the last run that set a field, or all fields of the guest; null if there is none. */
   public static @Nullable OwnChange run(
       ObservedGuest guest, String field, @Nullable String now, List<OwnChange> own) {
-    return new Search(guest, field, now, own).run();
+    return new Search(guest, field, true, now, own).run();
   }
 
+  /**
+   * @param read false if the current value is unknown, and so can't contradict a record
+   */
   private record Search(
-      ObservedGuest guest, String field, @Nullable String now, List<OwnChange> own) {
+      ObservedGuest guest, String field, boolean read, @Nullable String now, List<OwnChange> own) {
 
     @Nullable OwnChange run() {
       for (OwnChange one : own) {
         FieldChange change = one.of(field);
         boolean effective =
             one.done()
-                || (change != null && !Objects.equals(change.from(), change.to()) && isNow(change));
+                || (read && change != null && !Objects.equals(change.from(), change.to()) && isNow(change));
         if (effective && (change != null || one.action() != OwnChange.Action.SET)) {
           return one;
         }
@@ -94,8 +110,9 @@ public record LastChange(@Nullable OwnChange run, @Nullable Manual manual) {
       OwnChange run = run();
       Instant since = run == null ? Instant.MIN : run.at().minus(SKEW);
       Set<String> tasks = OwnChange.tasks(own);
+      // Reversed first, so that changes within the same second keep their order.
       List<ActivityEntry> others =
-          deeds.stream()
+          deeds.reversed().stream()
               .filter(deed -> deed.vmid() == guest.vmid() && !deed.failed())
               .filter(deed -> !tasks.contains(deed.task()) && !deed.at().isBefore(since))
               .sorted(Comparator.comparing(ActivityEntry::at))
@@ -105,7 +122,7 @@ public record LastChange(@Nullable OwnChange run, @Nullable Manual manual) {
         Edit last = edits.getLast();
         return new LastChange(
             run,
-            same(last.value(), now)
+            !read || same(last.value(), now)
                 ? new Manual(last.entry().at(), List.of(last.entry().by()))
                 : new Manual(null, List.of()));
       }
@@ -148,8 +165,12 @@ public record LastChange(@Nullable OwnChange run, @Nullable Manual manual) {
     }
 
     private void add(ActivityEntry deed, List<Edit> edits) {
-      if (field.equals("power")) {
-        if (deed.isAny(STARTS) || deed.isAny(STOPS)) {
+      if (field.equals("node")) {
+        if (deed.isAny(Set.of(ActivityType.MIGRATED)) && !isByHa(deed)) {
+          edits.add(new Edit(deed, now));
+        }
+      } else if (field.equals("power")) {
+        if ((deed.isAny(STARTS) || deed.isAny(STOPS)) && !isByHa(deed)) {
           edits.add(new Edit(deed, deed.isAny(STARTS) ? "running" : "stopped"));
         }
       } else {
@@ -159,9 +180,16 @@ public record LastChange(@Nullable OwnChange run, @Nullable Manual manual) {
       }
     }
 
+    /** Users only send requests for a guest that HA manages; HA then runs the tasks itself. */
+    private boolean isByHa(ActivityEntry deed) {
+      return guest.byHa()
+          && deed.by().equals(HA_USER)
+          && !deed.isAny(Set.of(ActivityType.HA_START, ActivityType.HA_STOP));
+    }
+
     /** True if the field still has the value that a run set, or if the values can't be compared. */
     private boolean isNow(FieldChange change) {
-      return !change.path().equals(field) || same(change.to(), now);
+      return !read || !change.path().equals(field) || same(change.to(), now);
     }
 
     private boolean same(@Nullable String sent, @Nullable String found) {

@@ -26,8 +26,6 @@ final class TaskWords {
           Map.entry("create", "created"),
           Map.entry("clone", "copied"),
           Map.entry("reset", "reset"),
-          Map.entry("migrate", "moved to another node"),
-          Map.entry("igrate", "moved to another node"),
           Map.entry("move", "disk moved"),
           Map.entry("snapshot", "snapshot taken"),
           Map.entry("delsnapshot", "snapshot removed"),
@@ -60,8 +58,6 @@ final class TaskWords {
       Map.ofEntries(
           Map.entry("resize", "disk grown"),
           Map.entry("move_volume", "disk moved"),
-          Map.entry("hastart", "start requested from HA"),
-          Map.entry("hastop", "stop requested from HA"),
           Map.entry("hamigrate", "move requested from HA"),
           Map.entry("push_file", "file written into it"),
           Map.entry("imgdel", "volume deleted"),
@@ -98,7 +94,12 @@ final class TaskWords {
 
   /** Returns null if PIVM only displays tasks of this type. */
   static @Nullable ActivityType activity(String type) {
-    return TYPES.get(ofGuest(type));
+    return switch (type) {
+      case "qmigrate", "vzmigrate" -> ActivityType.MIGRATED;
+      case "hastart" -> ActivityType.HA_START;
+      case "hastop" -> ActivityType.HA_STOP;
+      default -> TYPES.get(ofGuest(type));
+    };
   }
 
   /** Removes the prefix from the type of a guest's task; empty for other tasks. */
