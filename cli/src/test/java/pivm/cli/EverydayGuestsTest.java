@@ -205,4 +205,12 @@ class EverydayGuestsTest {
     assertThat(Files.readString(folder.resolve(GuestManifests.FOLDER).resolve(GuestManifests.FILE)))
         .containsSubsequence(KEY, "twin", KEY);
   }
+
+  @Test
+  void aGuestThatIsAddedByNameCannotTakeOverAnotherGuestsVmid() {
+    InProcess.Result refused =
+        pivm.run("guest", "add", "web", "vmid=100", "--image", "debian-13", "--yes");
+    assertThat(refused.exit()).isEqualTo(ExitCode.WRONG_USAGE);
+    assertThat(refused.err()).contains("pivm guest add VMID hostname=web");
+  }
 }

@@ -83,6 +83,13 @@ final class NewGuest {
     if (!name.matches("[A-Za-z]([A-Za-z0-9-]{0,61}[A-Za-z0-9])?")) {
       throw call.parsed().usage(name + " is neither a VMID nor a valid guest name");
     }
+    if (GuestAddCommand.fields(call).stream().anyMatch(one -> one.matches("(?i)vmid=.*"))) {
+      throw call.parsed()
+          .usage(
+              "a guest that is added by name gets the next free VMID; to choose the VMID: pivm guest add VMID hostname="
+                  + name
+                  + " FIELD=VALUE…");
+    }
   }
 
   ExitCode make() throws IOException, InterruptedException {
