@@ -2,6 +2,7 @@ package pivm.cli;
 
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import pivm.cli.terminal.ClusterHints;
 import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.report.TextTable;
@@ -22,7 +23,7 @@ record ClusterAnswer(
     @Nullable String error) {
 
   static ClusterAnswer failed(String cluster, PivmException failure) {
-    return new ClusterAnswer(
-        cluster, failure.exit(), "", List.of(), "", String.join(" ", failure.lines()));
+    String error = new ClusterHints(cluster).in(String.join("\n", failure.lines()));
+    return new ClusterAnswer(cluster, failure.exit(), "", List.of(), "", error);
   }
 }

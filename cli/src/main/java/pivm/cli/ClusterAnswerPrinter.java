@@ -54,9 +54,8 @@ final class ClusterAnswerPrinter {
     for (ClusterAnswer answer : answers) {
       lines(answer.cluster(), answer.remarks()).forEach(call.shell().err()::println);
       if (answer.error() != null) {
-        call.shell()
-            .err()
-            .println("error: " + answer.cluster() + ": " + PrintableText.text(answer.error()));
+        String lines = PrintableText.text(answer.error()).replace("\n", "\n  ");
+        call.shell().err().println("error: " + answer.cluster() + ": " + lines);
       }
     }
   }

@@ -284,6 +284,13 @@ class SeveralClustersTest {
     InProcess.Result partly = run(ExitCode.UNREACHABLE, "nodes", "--all-clusters");
     assertThat(partly.out()).contains("hamburg").doesNotContain("berlin");
     assertThat(partly.err()).contains("error: berlin: ");
+    assertThat(run(ExitCode.UNREACHABLE, "history", "--cluster", "berlin").out())
+        .contains("640")
+        .doesNotContain("704");
+    assertThat(run(ExitCode.UNREACHABLE, "history", "--all-clusters").out())
+        .doesNotContainPattern("berlin .*704");
+    assertThat(pivm().run("plan", "104", "--all-clusters").err())
+        .contains("pivm --cluster hamburg import 104");
   }
 
   @Test

@@ -10,6 +10,8 @@ import pivm.engine.store.FileStore;
 import pivm.engine.store.FileStores;
 import pivm.engine.store.Store;
 import pivm.engine.workspace.StateFolder;
+import pivm.engine.workspace.Workspace;
+import pivm.gitops.cluster.ManagedClusters;
 import pivm.proxmox.ProxmoxException;
 
 /**
@@ -21,8 +23,8 @@ import pivm.proxmox.ProxmoxException;
 public record KeptStore(Store store, ExitCode end) {
 
   /**
-   * If the cluster is unreachable and only one cluster has stored data, this method uses that data
-   * and tells the user.
+   * If the cluster is unreachable, this method uses the data of the cluster that the options name,
+   * or of the only cluster that has stored data, and tells the user.
    *
    * @throws PivmException if several clusters have stored data
    */
@@ -37,7 +39,10 @@ public record KeptStore(Store store, ExitCode end) {
       }
       var kept = new KeptStore(only(call, silent), ExitCode.UNREACHABLE);
       call.say("warning: " + String.valueOf(silent.getMessage()).strip());
-      call.say("This data was recorded earlier on this machine and may belong to another cluster.");
+      if (!isNamed(call)) {
+        call.say(
+            "This data was recorded earlier on this machine and may belong to another cluster.");
+      }
       return kept;
     }
   }
@@ -63,7 +68,7 @@ public record KeptStore(Store store, ExitCode end) {
 
   private static List<KeptStore> all(CommandCall call, RuntimeException outOfReach, ExitCode end) {
     List<FileStore> known = FileStores.all(StateFolder.of(call.workspace()));
-    if (known.size() < 2) {
+    if (known.size() < 2 || isNamed(call)) {
       throw outOfReach;
     }
     call.say(
@@ -73,7 +78,14 @@ public record KeptStore(Store store, ExitCode end) {
     return known.stream().map(store -> new KeptStore(store, end)).toList();
   }
 
+  private static boolean isNamed(CommandCall call) {
+    return call.workspace().option(Workspace.CLUSTER) != null;
+  }
+
   private static Store only(CommandCall call, RuntimeException outOfReach) {
+    if (isNamed(call)) {
+      return new ManagedClusters(call.workspace()).one().store();
+    }
     List<FileStore> known = FileStores.all(StateFolder.of(call.workspace()));
     if (known.size() > 1) {
       throw outOfReach;
