@@ -71,6 +71,16 @@ class LoadCommandsTest {
   }
 
   @Test
+  void whatCannotBeSeenOfAGuestIsSaid() {
+    pivm.run("sim", "fault", "full-disk", "101");
+    assertThat(pivm.run("guest", "show", "101").out())
+        .contains("Its file systems were not checked: the guest agent is not enabled.");
+    pivm.run("sim", "fault", "node-off", "pve-2");
+    assertThat(pivm.run("guest", "show", "101").out())
+        .endsWith("pve-2 is offline, so the settings, load and snapshots can't be read.\n");
+  }
+
+  @Test
   void aNodeThatWaitsForItsDisksIsNamed() {
     assertThat(pivm.run("nodes").out()).startsWith("All 3 nodes are online.");
     pivm.run("sim", "fault", "busy-disk", "100");

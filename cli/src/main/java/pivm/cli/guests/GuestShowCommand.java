@@ -90,6 +90,11 @@ public final class GuestShowCommand implements Command {
               .read(List.of(guest))
               .getOrDefault(vmid, List.of());
       head(call.output(), guest, addresses, state(call, planned, vmid, declared));
+      if (!seen.online(guest.node())) {
+        call.output()
+            .line(guest.node() + " is offline, so the settings, load and snapshots can't be read.");
+        return ExitCode.DONE;
+      }
       fields(call.output(), guest, planned);
       load(call.output(), guest, declared, new LoadReader(connection.proxmox()).guest(guest));
       kept(call.output(), Objects.requireNonNullElse(detailed.guest(vmid), guest), detailed);
@@ -206,6 +211,10 @@ public final class GuestShowCommand implements Command {
       String figures = text.figures(load);
       if (!figures.isEmpty()) {
         output.line("          " + figures);
+      }
+      String unchecked = LoadText.unknownFileSystems(guest, load);
+      if (unchecked != null) {
+        output.line("          " + PrintableText.line(unchecked));
       }
       String set = "pivm guest set " + (declared ? "" : "--direct ") + guest.vmid();
       DiskGrowth.all(guest, load, set).forEach(line -> output.line("          " + line));

@@ -8,7 +8,9 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.FileSystemUse;
+import pivm.engine.model.inventory.GuestAgent;
 import pivm.engine.model.inventory.NodeConditions.RunningTask;
+import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.inventory.UnreadPart;
 import pivm.engine.model.load.GuestLoad;
 import pivm.engine.model.load.LoadFigure;
@@ -16,6 +18,8 @@ import pivm.engine.model.load.LoadSeries;
 import pivm.engine.model.load.NodeLoad;
 import pivm.engine.model.load.Shortage;
 import pivm.engine.rails.SpelledNumbers;
+import pivm.proxmox.GuestType;
+import pivm.proxmox.config.GuestConfig;
 
 /**
  * Writes sentences that describe the load on guests and nodes and its possible causes.
@@ -179,6 +183,9 @@ public record LoadText(DateText dates, UnaryOperator<String> path) {
     if (series.start(LoadFigure.CPU) == null) {
       return "Proxmox has no load data for the last 24 hours.";
     }
+    if (series.now(LoadFigure.CPU) == null) {
+      return "Proxmox has recorded no load in the last ten minutes.";
+    }
     Shortage last = series.shortages().stream().findFirst().orElse(null);
     if (last != null && last.until() != null) {
       return "Nothing unusual now. "
@@ -228,6 +235,28 @@ public record LoadText(DateText dates, UnaryOperator<String> path) {
         .limit(MOST_FILE_SYSTEMS)
         .forEach(one -> parts.add(path.apply(one.path()) + " " + one.percent() + " % full"));
     return String.join(", ", parts);
+  }
+
+  /**
+   * Returns a sentence that says why a running VM's file systems are unknown, so that a calm load
+   * isn't taken to mean that they have room. Returns null if they are known.
+   */
+  public static @Nullable String unknownFileSystems(ObservedGuest guest, GuestLoad load) {
+    GuestConfig config = guest.config();
+    if (guest.type() != GuestType.QEMU || !guest.running() || !load.fileSystems().isEmpty()) {
+      return null;
+    }
+    String reason;
+    if (config == null) {
+      reason = "its configuration can't be read";
+    } else if (!GuestAgent.on(config)) {
+      reason = "the guest agent is not enabled";
+    } else if (load.unread().size() > (load.series() == null ? 1 : 0)) {
+      reason = load.unread().getLast().reason();
+    } else {
+      reason = "the guest agent reports none";
+    }
+    return "Its file systems were not checked: " + reason + (reason.endsWith(".") ? "" : ".");
   }
 
   private static void rate(

@@ -40,7 +40,7 @@ public record OutageText(DateText dates) {
       }
     }
     if (parts.isEmpty()) {
-      parts.add("no guest is affected");
+      parts.add(outage.partial() ? "no guest is known to be affected" : "no guest is affected");
     }
     if (!Boolean.TRUE.equals(outage.quorate())) {
       parts.addFirst(outage.quorate() == null ? "quorum is unknown" : "no quorum");

@@ -93,6 +93,8 @@ final class LoadReaderTest {
         .startsWith("Its load could not be read: Permission check failed");
     assertThat(text.summary(load(cluster(day(_ -> "")))))
         .isEqualTo("Proxmox has no load data for the last 24 hours.");
+    assertThat(text.summary(load(cluster(day(minute -> minute < 120 ? "" : calm(minute))))))
+        .isEqualTo("Proxmox has recorded no load in the last ten minutes.");
   }
 
   @Test

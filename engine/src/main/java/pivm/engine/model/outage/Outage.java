@@ -19,6 +19,7 @@ import pivm.engine.model.outage.GuestOutcome.Fate;
  * @param estimated true if HA may choose other nodes than predicted
  * @param guests the guests that go down, and guests that are stopped now but would start; worst
  *     first
+ * @param partial true if something could not be read, so that more guests may be affected
  */
 public record Outage(
     @Nullable String node,
@@ -26,7 +27,18 @@ public record Outage(
     String votes,
     List<String> fenced,
     boolean estimated,
-    List<GuestOutcome> guests) {
+    List<GuestOutcome> guests,
+    boolean partial) {
+
+  Outage(
+      @Nullable String node,
+      @Nullable Boolean quorate,
+      String votes,
+      List<String> fenced,
+      boolean estimated,
+      List<GuestOutcome> guests) {
+    this(node, quorate, votes, fenced, estimated, guests, false);
+  }
 
   public Outage {
     fenced = List.copyOf(fenced);
@@ -74,6 +86,11 @@ public record Outage(
         votes,
         fenced,
         estimated,
-        guests.stream().filter(one -> shown.test(one.guest())).toList());
+        guests.stream().filter(one -> shown.test(one.guest())).toList(),
+        partial);
+  }
+
+  Outage withPartial(boolean partial) {
+    return new Outage(node, quorate, votes, fenced, estimated, guests, partial);
   }
 }

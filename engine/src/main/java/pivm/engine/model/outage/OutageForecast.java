@@ -22,12 +22,13 @@ public record OutageForecast(List<Outage> nodes, Outage powerCut, List<UnreadPar
 
   public static OutageForecast of(OutageFacts facts) {
     var prediction = new OutagePrediction(facts);
+    boolean partial = !facts.unread().isEmpty();
     return new OutageForecast(
         facts.inventory().nodes().values().stream()
             .filter(Node::online)
-            .map(node -> prediction.failure(node.name()))
+            .map(node -> prediction.failure(node.name()).withPartial(partial))
             .toList(),
-        prediction.powerCut(),
+        prediction.powerCut().withPartial(partial),
         facts.unread());
   }
 

@@ -56,6 +56,14 @@ final class OutageForecastTest {
   }
 
   @Test
+  void noGuestIsOnlyCalledUnaffectedIfAllWereSeen() {
+    var lab = new OutageLab(5).vm(100, "n2", "tank", "", true);
+    assertThat(OutageText.result(lab.failure("n3"))).isEqualTo("no guest is affected");
+    lab.crash("n2");
+    assertThat(OutageText.result(lab.failure("n3"))).isEqualTo("no guest is known to be affected");
+  }
+
+  @Test
   void guestsGoWhereProxmoxsOwnHaManagerPutThem() throws IOException {
     String text;
     try (InputStream in =
