@@ -146,8 +146,10 @@ class EverydayGuestsTest {
     done("guest", "set", "103", "storage=+8G");
     assertThat(pivm.run("plan").out()).contains("doesn't grow with the disk");
 
-    done("apply", "--grow-filesystems", "--yes");
+    InProcess.Result grown = pivm.run("apply", "--grow-filesystems", "--yes");
 
+    assertThat(grown.exit()).isEqualTo(ExitCode.DONE);
+    assertThat(grown.out() + grown.err()).contains("the file system inside was enlarged too");
     assertThat(value(103, "scsi0")).contains("size=40G");
     long unused = of(103, Guest::unusedDisk);
     assertThat(unused).isZero();

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.model.plan.Downtime;
+import pivm.engine.model.plan.FileSystemGrowth;
 import pivm.engine.model.plan.Operation;
 import pivm.engine.model.plan.Work;
 import pivm.engine.rails.SpelledNumbers;
@@ -86,7 +87,9 @@ final class ResultText {
             grown.disk()
                 + " is now "
                 + SpelledNumbers.size(grown.bytes())
-                + "; the file system inside was not enlarged");
+                + (done.contains(new FileSystemGrowth(grown.vmid(), grown.disk()))
+                    ? "; the file system inside was enlarged too"
+                    : "; the file system inside was not enlarged"));
       }
     }
     return facts;

@@ -98,7 +98,10 @@ public record LastChange(@Nullable OwnChange run, @Nullable Manual manual) {
         FieldChange change = one.of(field);
         boolean effective =
             one.done()
-                || (read && change != null && !Objects.equals(change.from(), change.to()) && isNow(change));
+                || (read
+                    && change != null
+                    && !Objects.equals(change.from(), change.to())
+                    && isNow(change));
         if (effective && (change != null || one.action() != OwnChange.Action.SET)) {
           return one;
         }
