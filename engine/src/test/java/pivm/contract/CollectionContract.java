@@ -81,9 +81,19 @@ abstract class CollectionContract {
       }
       assertThat(folder.resolve(row.manifest())).content().contains("pivm-contract");
       assertThat(plan(row).changes()).isEmpty();
-    } finally {
-      apply(row, "'state': 'absent'", ChangeAction.DESTROY);
+    } catch (Exception | AssertionError failure) {
+      try {
+        remove(row);
+      } catch (Exception | AssertionError also) {
+        failure.addSuppressed(also);
+      }
+      throw failure;
     }
+    remove(row);
+  }
+
+  private void remove(ClusterCollection row) throws IOException, InterruptedException {
+    apply(row, "'state': 'absent'", ChangeAction.DESTROY);
   }
 
   private ClusterManager manager() {
