@@ -11,8 +11,6 @@ import pivm.engine.ExitCode;
 import pivm.engine.PivmException;
 import pivm.engine.kinds.ResourceKind;
 import pivm.engine.kinds.ResourceKinds;
-import pivm.engine.kinds.collection.ClusterCollection;
-import pivm.engine.kinds.collection.ClusterCollections;
 import pivm.engine.kinds.guest.GuestActionPlanner;
 import pivm.engine.kinds.guest.GuestChoice;
 import pivm.engine.kinds.guest.restore.RestoreOptions;
@@ -62,19 +60,12 @@ final class AssistantRequests {
     var resources = new TreeSet<ResourceKind<?>>();
     var guests = new TreeSet<Integer>();
     for (Json.Obj change : resolved.get("changes").objects()) {
-      switch (change.text("kind", "")) {
-        case "guest" -> {
-          resources.add(ResourceKinds.GUESTS);
-          guests.addAll(guests(change));
-        }
-        case "image" -> resources.add(ResourceKinds.IMAGES);
-        case "network" -> resources.add(ResourceKinds.NETWORK);
-        default -> {
-          ClusterCollection row = ClusterCollections.ofEntry(change.text("kind", ""));
-          if (row != null) {
-            resources.add(ResourceKinds.of(row));
-          }
-        }
+      ResourceKind<?> kind = ResourceKinds.ofEntry(change.text("kind", ""));
+      if (kind != null && kind.apply() != ResourceKind.Apply.NEVER) {
+        resources.add(kind);
+      }
+      if (ResourceKinds.GUESTS.equals(kind)) {
+        guests.addAll(guests(change));
       }
     }
     if (removes(resolved)) {
