@@ -81,9 +81,10 @@ final class LoadCharts {
       return null;
     }
     LoadSeries series = load.series();
+    String unchecked = LoadText.unknownFileSystems(guest, load);
     return new LoadView(
         load.full().isEmpty() ? new LoadText(dates).shortage(load) : "is running out of disk space",
-        new LoadText(dates).summary(load),
+        new LoadText(dates).summary(load) + (unchecked == null ? "" : " " + unchecked),
         growths,
         mark(series, load.node(), dates),
         series == null || series.start(LoadFigure.CPU) == null
