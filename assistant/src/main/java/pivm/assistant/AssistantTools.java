@@ -29,8 +29,8 @@ public final class AssistantTools implements ToolCalls, AutoCloseable {
       Set.of("cluster_status", "list_guests", "show_guest", "show_infrastructure", "list_changes");
 
   /**
-   * The tools that are called on an existing plan. They may wait for a run to finish or for a
-   * person's approval.
+   * The tools that operate on an existing plan. They may wait for a run to finish or for a person's
+   * approval.
    */
   private static final Set<String> LONG = Set.of(ToolCatalog.APPLY, ToolCatalog.SHOW);
 
@@ -110,7 +110,7 @@ public final class AssistantTools implements ToolCalls, AutoCloseable {
   }
 
   /**
-   * Calls an existing tool with valid arguments.
+   * Calls a tool whose name and arguments have already been validated.
    *
    * @param begun when the client started to wait
    */

@@ -25,7 +25,7 @@ import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.config.RedactedValue;
 import pivm.proxmox.json.Json;
 
-/** {@code show_infrastructure}: describes backups, images, the nodes' networks and updates. */
+/** {@code show_infrastructure}: describes backups, images, updates and the nodes' networks. */
 record InfrastructureTool(ToolContext scene) {
 
   ToolAnswer answer(String kind, String id, String cursor) throws InterruptedException {

@@ -20,7 +20,7 @@ record NextSteps(ToolContext scene) {
   private static final Set<String> EVERYTHING =
       Set.of("all", "all_nodes", "all_containers", "all_vms");
 
-  /** Returns the lines for a plan that isn't applied yet; usually empty. */
+  /** Returns the notes to show before a plan is applied; usually empty. */
   List<String> planned(PlanDraft draft) {
     Json.Obj resolved = draft.resolved();
     List<String> lines = new ArrayList<>();
@@ -48,7 +48,7 @@ record NextSteps(ToolContext scene) {
     return lines;
   }
 
-  /** Returns the lines for a plan that is done; usually empty. */
+  /** Returns the notes to show after a plan has been applied; usually empty. */
   List<String> done(Json.Obj resolved) throws InterruptedException {
     List<String> lines = new ArrayList<>();
     if (resolved.text("task", "").equals("empty_node")) {

@@ -32,7 +32,10 @@ record PeerNotes(ToolContext scene) {
   private static final Pattern PURPOSE = Pattern.compile("(?:auto-)?([a-z]{1,30})");
   private static final int MOST_NAMED = 3;
 
-  /** Returns the service in a guest's name: {@code web} for {@code web-1}; empty if it has none. */
+  /**
+   * Extracts the service name from a guest's name, such as {@code web} from {@code web-1}; empty if
+   * there is none.
+   */
   static String purpose(String name) {
     Matcher purpose = PURPOSE.matcher(name.toLowerCase(Locale.ROOT));
     return purpose.lookingAt() ? purpose.group(1) : "";

@@ -29,7 +29,7 @@ final class PlanData {
     return of(kept, kept.state().name().toLowerCase(Locale.ROOT), needs, link);
   }
 
-  /** Variant for a plan whose state has changed since its record was stored. */
+  /** Converts a plan whose state has changed since its record was stored. */
   static Json.Obj of(PlanRecord kept, String state, Needs needs, String link) {
     Json.Builder data =
         Json.object().put("plan", kept.id()).put("state", state).put(NEEDS, needs.word());

@@ -105,8 +105,8 @@ final class PlanTools {
   }
 
   /**
-   * Returns the VMIDs that other plans use, and the VMIDs of guests that assistants have removed.
-   * The latter aren't reused, because the new guest could be mistaken for the removed one.
+   * Returns the VMIDs that other plans use, and the VMIDs of guests that assistants have removed. A
+   * removed guest's VMID isn't reused, because the new guest could be mistaken for the removed one.
    */
   private Set<Integer> planned() {
     var planned = new TreeSet<Integer>();

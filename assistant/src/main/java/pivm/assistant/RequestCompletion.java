@@ -26,8 +26,8 @@ import pivm.proxmox.schema.GuestKeys;
 
 /**
  * Completes an assistant's request by filling in the details of new guests and resolving guest
- * selectors and relative amounts. The completed request means the same thing whenever it is planned
- * again.
+ * selectors and relative amounts. The completed request keeps its meaning if it is planned again
+ * later.
  *
  * @param planned VMIDs that other plans use
  */
@@ -82,7 +82,10 @@ record RequestCompletion(ToolContext scene, Set<Integer> planned) {
         : resolved;
   }
 
-  /** Refuses another storage for an existing disk, because only the manifest would change. */
+  /**
+   * Refuses a change to the storage of an existing disk, because it would only update the manifest
+   * without moving the disk.
+   */
   private void keepsStorage(Json.Obj change) {
     for (String word : words(change)) {
       Matcher named = STORAGE.matcher(word);
@@ -208,7 +211,7 @@ record RequestCompletion(ToolContext scene, Set<Integer> planned) {
   }
 
   /**
-   * Resolves guest names and selectors to VMIDs, and adds the names of the differences to ignore.
+   * Resolves guest names and selectors to VMIDs, and fills in which differences are to be ignored.
    */
   private Json.Obj meant(Json.Obj change, String action) throws InterruptedException {
     String id = change.text("id", "");

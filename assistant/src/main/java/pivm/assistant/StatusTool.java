@@ -242,7 +242,7 @@ record StatusTool(ToolContext scene) {
     return rows;
   }
 
-  /** Returns {@code Storages: ceph 61 %, local 20 to 34 %.} */
+  /** Summarizes storage usage, for example {@code Storages: ceph 61 %, local 20 to 34 %.} */
   private static List<String> storages(List<StoragePlace> places) {
     var full = new TreeMap<String, TreeSet<Long>>();
     for (StoragePlace place : places) {

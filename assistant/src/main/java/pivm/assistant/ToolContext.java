@@ -92,7 +92,7 @@ final class ToolContext implements AutoCloseable {
     return known;
   }
 
-  /** Reads the conditions of the nodes, and returns the risks. */
+  /** Reads the state of each node, and returns the risks that it finds. */
   ClusterHealth health(Inventory inventory) {
     return ClusterHealth.of(
         inventory,
@@ -132,7 +132,8 @@ final class ToolContext implements AutoCloseable {
   }
 
   /**
-   * Returns true if a plan may enlarge file systems in a VM. A commit can't request such a change.
+   * Returns true if a plan may enlarge file systems in a VM. Enlarging a file system can't be
+   * requested through a git commit.
    */
   boolean mayGrowFileSystems(int vmid) {
     return !followsGit() && seen().rights().has("/vms/" + vmid, "VM.GuestAgent.Unrestricted");

@@ -13,7 +13,7 @@ import pivm.engine.report.NameList;
 import pivm.engine.report.PrintableText;
 
 /**
- * Marks untrusted text as data, so that an assistant can't mistake them for PIVM's own text. Names
+ * Marks untrusted text as data, so that an assistant can't mistake it for PIVM's own text. Names
  * are shortened, and quoted if they contain special characters.
  */
 final class UntrustedText {

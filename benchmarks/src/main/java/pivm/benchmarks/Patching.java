@@ -219,9 +219,9 @@ final class Patching {
   }
 
   /**
-   * Returns a lower bound on the duration that holds for any order of the upgrades. Among the
-   * longest {@code n * atOnce + 1} upgrades, {@code n + 1} must share a slot, and together they
-   * take at least as long as the {@code n + 1} shortest upgrades in that group.
+   * Returns a lower bound on the duration that holds for any order of the upgrades. Of the {@code n
+   * * atOnce + 1} longest upgrades, at least {@code n + 1} must run in the same slot, which takes
+   * no less time than the {@code n + 1} shortest of them combined.
    */
   private static double inRounds(List<Double> times, int atOnce) {
     List<Double> longest = times.stream().sorted(Comparator.reverseOrder()).toList();

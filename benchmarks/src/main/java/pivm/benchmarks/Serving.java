@@ -232,7 +232,7 @@ final class Serving implements AutoCloseable {
     }
   }
 
-  /** The folder of the manifests that the cluster follows. */
+  /** The folder that contains the cluster's manifests. */
   Path folder() {
     return folder;
   }

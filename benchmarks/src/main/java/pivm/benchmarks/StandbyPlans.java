@@ -31,7 +31,7 @@ final class StandbyPlans implements AutoCloseable {
             .orElseThrow(() -> new IOException("three plans in a row started no standby process"));
   }
 
-  /** Returns a run whose CPU time includes that of the standby process. */
+  /** Runs a plan and measures it, including the CPU time of the standby process. */
   Processes.Run plan() throws IOException, InterruptedException {
     double before = busy();
     Processes.Run run = processes.run(folder, environment, "plan");

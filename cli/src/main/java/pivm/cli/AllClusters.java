@@ -38,7 +38,10 @@ final class AllClusters {
   private static final int AT_ONCE = 16;
   private static final Duration USUAL_LIMIT = Duration.ofMinutes(1);
 
-  /** If no other cluster responds within this time, the results received so far are shown. */
+  /**
+   * If this much time passes without a response from any remaining cluster, the results received so
+   * far are shown.
+   */
   private static final Duration PATIENCE = Duration.ofSeconds(3);
 
   private final CommandCall call;

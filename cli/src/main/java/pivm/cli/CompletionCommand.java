@@ -101,7 +101,10 @@ final class CompletionCommand implements Command {
     return top;
   }
 
-  /** The first word of some commands is also a command: {@code sim}, {@code sim fault}. */
+  /**
+   * A group name can also be a command of its own: both {@code sim} and {@code sim fault} are
+   * commands.
+   */
   private static CommandLine group(CommandLine top, String name) {
     if (!top.getSubcommands().containsKey(name)) {
       top.addSubcommand(name, new CommandLine(CommandSpec.create().name(name)));

@@ -58,8 +58,8 @@ record ClientMessage(String text, Json.Obj form, boolean whole) {
   }
 
   /**
-   * Variant that always treats the message as self-contained (no handshake), even if parts of it
-   * are missing.
+   * Returns a copy of the message that is treated as self-contained (no handshake), even if it is
+   * incomplete.
    */
   ClientMessage withoutHandshake() {
     return new ClientMessage(text, form, true);

@@ -34,7 +34,7 @@ final class StdioRelay implements StdioServer.Answerer {
   /** The prefix of each message in an event stream. */
   private static final String DATA = "data:";
 
-  /** This timeout exceeds the maximum wait of every tool. */
+  /** This timeout is longer than any tool ever waits. */
   private static final Duration PATIENCE = Duration.ofSeconds(150);
 
   private final URI address;

@@ -49,7 +49,7 @@ public final class StdioServer implements StreamServer {
     }
   }
 
-  /** The tools are started by the first message that needs them. */
+  /** The tools are initialised when a message first needs them. */
   private static final class Tools implements AutoCloseable {
     private final Workspace site;
     private final String version;

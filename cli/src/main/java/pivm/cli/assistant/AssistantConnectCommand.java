@@ -34,7 +34,7 @@ import pivm.proxmox.json.JsonText;
  */
 public final class AssistantConnectCommand implements Command {
   /**
-   * This client starts a local process that forwards to the server; the name of the token's
+   * This client connects to the server through a local relay process, and the name of its token
    * variable is fixed.
    */
   private static final String PASSING = "agy";
@@ -176,8 +176,8 @@ public final class AssistantConnectCommand implements Command {
   }
 
   /**
-   * Returns true if the user can see the whole cluster, or if PIVM can't check this. If the check
-   * isn't possible, the client gets an error later if the permission is missing.
+   * Returns true if the user can see the whole cluster, or if PIVM can't check this. In the latter
+   * case, a missing permission only shows up later, as an error in the client.
    */
   private static boolean seesAll(ClusterManager manager, String user) {
     try {

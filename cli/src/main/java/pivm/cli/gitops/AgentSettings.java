@@ -86,7 +86,7 @@ final class AgentSettings {
     return file;
   }
 
-  /** Returns the cluster as configured by a draft of the settings. */
+  /** Returns the cluster as configured in a draft settings file. */
   ManagedCluster as(Path draft) {
     return clusters.draft(name, draft);
   }

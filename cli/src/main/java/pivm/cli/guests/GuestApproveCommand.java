@@ -25,8 +25,8 @@ import pivm.engine.rails.Actor;
 import pivm.engine.report.PrintableText;
 
 /**
- * {@code pivm guest approve GUEST}: lets PIVM manage the entire value of each declared config key.
- * From then on, PIVM removes any part of such a value that the guest's entry doesn't list.
+ * {@code pivm guest approve GUEST}: lets PIVM control all parts of each declared config value. From
+ * then on, PIVM removes any part of such a value that the guest's entry doesn't list.
  */
 public final class GuestApproveCommand implements Command {
   private final FollowedCluster followed;

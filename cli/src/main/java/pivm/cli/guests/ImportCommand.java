@@ -287,9 +287,8 @@ public final class ImportCommand implements Command {
   }
 
   /**
-   * Records that the imported entries describe their guests completely. Without this record,
-   * deleting a value from an entry makes the next plan ask before it removes the value from the
-   * guest.
+   * Records that the imported entries describe their guests completely. Without this record, if a
+   * value is deleted from an entry, the next plan asks before removing it from the guest.
    */
   private static void remember(CommandCall call, Store store, GuestAdoption adoption) {
     try {

@@ -168,7 +168,9 @@ final class NewGuest {
                 changes(repository.newest(), vmid, found), "Add " + name, Actors.of(call.shell())));
   }
 
-  /** If no storage has the image yet, declare the image too, so that the same run downloads it. */
+  /**
+   * If no storage has the image yet, the image is declared too, so that the same run downloads it.
+   */
   private List<ManifestChange> changes(Workspace site, int vmid, FoundImage image)
       throws IOException {
     List<ManifestChange> changes = new ArrayList<>();
@@ -340,8 +342,8 @@ final class NewGuest {
   }
 
   /**
-   * Returns true if the guest exists or its existence can't be checked. In both cases, its entry is
-   * kept.
+   * Returns true if the guest exists or its existence can't be checked. In either case, the guest's
+   * manifest entry is kept.
    */
   private boolean isThere(int vmid) {
     try (ClusterManager manager = call.manager()) {

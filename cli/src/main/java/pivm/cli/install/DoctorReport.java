@@ -31,7 +31,7 @@ final class DoctorReport {
     table.row(what, "WRONG", detail);
   }
 
-  /** The exit code of the commands that would fail because of these problems. */
+  /** The exit code that other commands would fail with because of these problems. */
   ExitCode end() {
     return ExitCode.of(ends);
   }

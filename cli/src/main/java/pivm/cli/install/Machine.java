@@ -77,7 +77,7 @@ public record Machine(
     return Files.isReadable(StateFolder.of(call.workspace()).resolve(SetupRecord.FILE));
   }
 
-  /** Returns the folder of an offline system; null for this machine itself. */
+  /** Returns the root folder of an offline system; null if the target is the running system. */
   static @Nullable String root(CommandCall call) {
     String named = call.parsed().given("--root");
     String root = named != null ? named : call.shell().environment().get(InstallLayout.ROOT);

@@ -18,7 +18,7 @@ public final class TimerSwitch {
   private static final String STAMPS = "/var/lib/systemd/timers/stamp-";
 
   /**
-   * Writes the timers' units and enables them. None of them runs before its next scheduled time.
+   * Writes the timers' units and enables them. No timer fires before its next scheduled time.
    *
    * @param timers such as {@code pivm-hosts.timer}
    * @throws IOException if a unit can't be written or started

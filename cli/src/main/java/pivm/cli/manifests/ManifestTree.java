@@ -15,7 +15,7 @@ import pivm.engine.workspace.GuestManifests;
 import pivm.proxmox.json.Json;
 import pivm.proxmox.json.JsonText;
 
-/** The files of a new manifest folder. The manifests among them are empty. */
+/** The files of a new manifest folder. All manifests in the folder start out empty. */
 public final class ManifestTree {
   public static final String GUESTS = GuestManifests.FOLDER + "/" + GuestManifests.FILE;
   private static final String IGNORED = "update-logs/\n";

@@ -66,7 +66,7 @@ final class NetworkSettleCommand implements Command {
     }
   }
 
-  /** A confirmed change is reverted by another change, which has its own automatic rollback. */
+  /** Reverting a confirmed change counts as a new change, with its own automatic rollback. */
   private static ExitCode goBackTo(CommandCall call, ClusterManager manager, String node)
       throws InterruptedException {
     var request = new Request.RevertNetwork(node, SelectedResources.network(call, false));

@@ -38,7 +38,7 @@ public final class NodesCommand implements Command {
   private static final int CELLS = 25;
 
   /**
-   * A node with the memory available for new guests.
+   * A node, and how much memory it has left for new guests.
    *
    * @param memory null if unknown
    * @param room in bytes; negative if more is allocated than the rail allows

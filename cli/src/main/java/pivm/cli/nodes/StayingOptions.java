@@ -12,7 +12,7 @@ import pivm.engine.rails.move.Evacuation;
 import pivm.engine.rails.move.StayingGuests;
 import pivm.engine.report.PrintableText;
 
-/** The options and questions about guests that don't move when their node is emptied. */
+/** Handles the options and prompts for guests that aren't migrated when their node is emptied. */
 final class StayingOptions {
   private StayingOptions() {}
 

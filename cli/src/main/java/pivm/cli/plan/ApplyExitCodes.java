@@ -32,8 +32,8 @@ final class ApplyExitCodes {
   }
 
   /**
-   * True if there is nothing more to report. A step can count as done even if part of its task
-   * failed.
+   * True if the run succeeded and no step has a warning. A step can count as done even if part of
+   * its task failed.
    */
   static boolean isFlawless(RunResult result) {
     return result.succeeded()

@@ -128,7 +128,7 @@ public final class ApplyFlow implements ApplyClient {
     return left;
   }
 
-  /** Returns the manifest changes that belong to the plan. */
+  /** Returns the manifest changes that accompany the plan. */
   List<EntryEdit> edits() {
     return ended == null ? List.of() : ended.proposal().edits();
   }
@@ -213,7 +213,8 @@ public final class ApplyFlow implements ApplyClient {
   }
 
   /**
-   * For node maintenance, the remarks list where each guest goes, so they are part of the output.
+   * For node maintenance, the remarks show where each guest will be moved, so they are printed as
+   * regular output.
    */
   private void remarks(Proposal proposal) {
     if (!(request instanceof Request.Maintenance) || call.output().json()) {

@@ -43,8 +43,8 @@ public final class DriftCommand implements Command {
   }
 
   /**
-   * Maps a field to its name in the manifests. Only contains fields whose values have the same
-   * format in manifests and in Proxmox.
+   * Maps a field to its name in the manifests. The map only contains fields whose values have the
+   * same format in manifests and in Proxmox.
    */
   private static final Map<String, String> SETTABLE =
       Map.of("memory", "memory", "swap", "swap", "cores", "cores", "power", "state");
@@ -100,7 +100,7 @@ public final class DriftCommand implements Command {
                 : ExitCode.DIFFERENCES));
   }
 
-  /** True if all of the differences are in values that PIVM never changes. */
+  /** True if the only differences are in values that PIVM never changes. */
   private static boolean isSettled(Plan plan) {
     return plan.changes().stream().allMatch(Change::isLeft);
   }
@@ -114,7 +114,9 @@ public final class DriftCommand implements Command {
         .toList();
   }
 
-  /** Returns when each field started to differ; empty if there is no store. */
+  /**
+   * Returns the time at which each field started to differ; empty if no state store is available.
+   */
   private static SortedMap<Field, Instant> since(PlanningResult planned, ClusterManager manager) {
     try {
       return new DriftLog(manager.around().store())

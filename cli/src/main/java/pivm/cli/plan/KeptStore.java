@@ -49,7 +49,7 @@ public record KeptStore(Store store, ExitCode end) {
 
   /**
    * Opens the stored data for commands that can read several clusters. If the cluster is
-   * unreachable, it uses the stored data of all clusters and prints a message.
+   * unreachable, this method uses the stored data of all clusters and tells the user.
    */
   public static List<KeptStore> orAll(CommandCall call) {
     try {

@@ -194,8 +194,8 @@ public final class PlanPrinter {
   }
 
   /**
-   * A restart applies the changes that are pending in Proxmox. Other changes need an apply, which
-   * stops the guest.
+   * A restart applies the changes that are pending in Proxmox. Other changes have to be applied by
+   * PIVM, which stops the guest to make them.
    */
   private static String restart(int vmid, Inventory inventory) {
     ObservedGuest guest = inventory.guest(vmid);
@@ -210,7 +210,7 @@ public final class PlanPrinter {
 
   private PlanPrinter() {}
 
-  /** Returns the question for a plan with blocked changes. */
+  /** Returns the question to ask when some of a plan's changes are blocked. */
   static String applyTheRest(PlanningResult planned) {
     int blocked = report(planned).summary().blocked();
     return CountedNouns.of(blocked, "change")

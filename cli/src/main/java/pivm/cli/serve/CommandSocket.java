@@ -157,7 +157,7 @@ public final class CommandSocket implements AutoCloseable {
 
   /**
    * Interrupts the command when the launcher exits. The launcher sends no further data after the
-   * command, so a read from the socket blocks until then.
+   * command, so reading from the socket blocks until the launcher exits.
    */
   private static void endWith(SocketChannel caller, Thread command) {
     try {

@@ -28,7 +28,10 @@ record HandedCommand(
     Path directory,
     Map<String, String> environment,
     List<String> java) {
-  /** This size exceeds Linux's limit on the arguments of a process (execve(2)). */
+  /**
+   * The maximum command size, which exceeds Linux's limit on the arguments of a process
+   * (execve(2)).
+   */
   private static final int LONGEST = 8 << 20;
 
   static HandedCommand read(InputStream from) throws IOException {

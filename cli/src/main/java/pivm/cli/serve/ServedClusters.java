@@ -49,7 +49,7 @@ record ServedClusters(CommandCall call) {
     return all;
   }
 
-  /** Returns the data for each cluster's API, by cluster name. */
+  /** Returns the data needed to serve each cluster's API, keyed by cluster name. */
   Map<String, ClusterApis.Place> places() {
     Map<String, ClusterApis.Place> places = new TreeMap<>();
     all()
@@ -95,8 +95,8 @@ record ServedClusters(CommandCall call) {
   }
 
   /**
-   * If there is only one cluster, the local settings apply, unless they name a different cluster or
-   * no cluster at all.
+   * If there is only one cluster, the local settings are used, provided that they point to that
+   * cluster.
    */
   private AssistantApi.Site alone(@Nullable ManagedCluster only) {
     return only == null

@@ -11,7 +11,7 @@ import pivm.engine.workspace.Workspace;
  * @param cluster as named with {@code --cluster}; null to leave texts unchanged
  */
 public record ClusterHints(@Nullable String cluster) {
-  /** The commands and groups that work on a cluster. */
+  /** The commands and command groups that operate on a cluster. */
   private static final String COMMANDS =
       "status|plan|apply|drift|undo|resume|approve|why|changes|history|import|guest|rollback|snapshot|rehearse|preflight"
           + "|nodes|node|storages|health|backups|metrics|network|images|update|cluster|gitops|doctor|assistant|next-id";

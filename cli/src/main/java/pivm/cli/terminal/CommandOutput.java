@@ -54,7 +54,7 @@ public final class CommandOutput {
         terminal.out() && terminal.colour(), !terminal.out() || terminal.unicode());
   }
 
-  /** Returns the medium for text output. */
+  /** Returns the display properties for text output, such as its width and style. */
   public OutputMedium screen() {
     boolean terminal = shell.terminal().out();
     return new OutputMedium(width(), style(), terminal, dates());

@@ -43,7 +43,7 @@ public final class Prompt {
 
   /**
    * Returns true if a person approves the plan that was just shown, either at the prompt or with
-   * {@code --yes}. Otherwise, prints why nothing is changed.
+   * {@code --yes}. Otherwise, prints why no changes were made.
    */
   public boolean agreed(String question) {
     if (call.parsed().has("--yes")) {
@@ -131,7 +131,7 @@ public final class Prompt {
   }
 
   /**
-   * Asks the user to type the word that confirms a question, then offers a backup of anything that
+   * Asks the user to confirm by typing the required word, then offers a backup of anything that
    * would be destroyed.
    */
   private Answer confirm(Question question, ReviewRequest request) {
@@ -294,7 +294,7 @@ public final class Prompt {
     }
   }
 
-  /** Returns the options that answer questions by their ids. */
+  /** Returns a {@code --confirm} option for each question, with the question's id. */
   private static String byId(List<Question> open) {
     var words = new ArrayList<String>();
     open.forEach(one -> words.add("--confirm " + one.id()));

@@ -28,7 +28,9 @@ public final class ProxmoxFailure {
         : message + " (" + call.method() + " " + call.path() + ")";
   }
 
-  /** Two fingerprints are hard to compare inside a sentence. */
+  /**
+   * Fingerprints are shown on separate lines, because they are hard to compare within a sentence.
+   */
   private static List<String> untrusted(ProxmoxException.Untrusted refusal) {
     ProxmoxException.Certificate certificate = refusal.certificate();
     String place = refusal.endpoint();

@@ -29,8 +29,8 @@ public final class VisibilityNote {
   }
 
   /**
-   * Checks that the user can see all guests. Actions that would go wrong with an incomplete guest
-   * list must call this first.
+   * Checks that the user can see all guests. Any action that relies on a complete guest list must
+   * call this method first.
    *
    * @throws PivmException if some guests may be hidden
    */

@@ -1,4 +1,6 @@
-/** The parts common to all commands: call, options, terminal and output. */
+/**
+ * The classes that all commands share, for the invocation, its options, the terminal and output.
+ */
 @NullMarked
 package pivm.cli.terminal;
 

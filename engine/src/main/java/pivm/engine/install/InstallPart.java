@@ -44,8 +44,8 @@ public interface InstallPart {
   }
 
   /**
-   * Returns true if the object belongs to the operator once it has been created. An uninstall
-   * removes such an object only if a purge was requested.
+   * Returns true if the operator takes ownership of the object once it has been created. An
+   * uninstall removes such an object only if a purge was requested.
    */
   default boolean kept() {
     return false;

@@ -24,12 +24,12 @@ public record InstalledTimers(Workspace site) {
     return value(name(unit), "OnCalendar");
   }
 
-  /** Returns the timers' manifest folder as their units name it; empty if set-up has not run. */
+  /** Returns the manifest folder specified in the timers' units; empty if set-up has not run. */
   public String folder() {
     return value(service(), "WorkingDirectory");
   }
 
-  /** True if the timers work with the given manifests, and with this workspace's approvals. */
+  /** True if the timers use the given manifests and this workspace's approvals. */
   public boolean use(Path manifests) {
     String folder = folder();
     try {

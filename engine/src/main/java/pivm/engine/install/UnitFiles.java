@@ -165,8 +165,8 @@ public final class UnitFiles {
   /**
    * Returns the exit codes that count as success. For the read-only job that checks the cluster,
    * finding differences is a normal result. For a job that applies changes, it is normal that some
-   * changes have to wait for a restart or for a node to come back. Anything that can't be checked
-   * is reported by the read-only job.
+   * changes have to wait for a restart or for a node to come back. If something can't be checked,
+   * the read-only job reports it.
    */
   private static String ended(ScheduledJob job) {
     return switch (job.confinement()) {

@@ -114,8 +114,8 @@ public final class ClusterCollection {
   }
 
   /**
-   * Sets the pattern for the ids of new objects. Existing ids may not match it, because they may
-   * predate Proxmox's naming rule.
+   * Sets the pattern for the ids of new objects. Existing ids don't have to match the pattern,
+   * because they may predate Proxmox's naming rule.
    */
   ClusterCollection newIds(String pattern) {
     newIds = pattern;
@@ -206,7 +206,7 @@ public final class ClusterCollection {
     return kind.word();
   }
 
-  /** The member of the manifest that lists the objects: {@code backup_jobs}. */
+  /** The JSON key under which the manifest lists the objects, such as {@code backup_jobs}. */
   public String list() {
     return kind.entry() + "s";
   }

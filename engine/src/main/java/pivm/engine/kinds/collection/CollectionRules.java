@@ -21,7 +21,7 @@ public interface CollectionRules {
     return false;
   }
 
-  /** Returns any further errors in an entry after its individual fields have been validated. */
+  /** Returns the errors in an entry that validating each field on its own doesn't catch. */
   default List<String> faults(DesiredObject entry) {
     return List.of();
   }

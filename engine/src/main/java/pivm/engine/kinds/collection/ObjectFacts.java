@@ -40,7 +40,7 @@ public record ObjectFacts(
     return answer == null ? Json.Null.NULL : answer;
   }
 
-  /** Returns the facts as they will be after a change. */
+  /** Returns the facts, updated to reflect a change. */
   ObjectFacts after(ObjectDifference change) {
     var then = new TreeMap<>(objects);
     then.put(change.id(), change.after());

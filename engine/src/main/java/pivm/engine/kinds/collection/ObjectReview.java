@@ -58,8 +58,8 @@ public record ObjectReview(
   }
 
   /**
-   * Makes the change wait for the steps that remove an obstacle, or blocks the change if there are
-   * no such steps.
+   * Makes the change wait for the steps that resolve an obstacle; if there are no such steps,
+   * blocks the change.
    */
   void blockUnless(List<String> steps, String reason) {
     after.addAll(steps);

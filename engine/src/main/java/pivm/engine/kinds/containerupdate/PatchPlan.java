@@ -129,7 +129,7 @@ final class PatchPlan {
 
   /**
    * Starts long upgrades first, so that the run doesn't end up waiting for one slow upgrade. The
-   * durations of a group's guests are added up, and an unknown duration is assumed to be long.
+   * durations of all guests in a group are added up, and an unknown duration is assumed to be long.
    */
   private void longestFirst() {
     var seconds = new HashMap<Integer, Long>();
@@ -264,8 +264,8 @@ final class PatchPlan {
 
   /**
    * A container restarts when it moves off its node, which makes a separate restart unnecessary.
-   * PIVM doesn't wait for the move if a rollback or the next guest of a group depends on the result
-   * of the restart.
+   * PIVM doesn't wait for the migration if it needs the restart's result to decide on a rollback or
+   * to continue with the next guest in a group.
    */
   private boolean waitsForNodes(ObservedGuest guest) {
     return scope.stage() != PatchScope.Stage.ALONE
@@ -369,7 +369,7 @@ final class PatchPlan {
     };
   }
 
-  /** True if it is not known whether the guest needs patching. */
+  /** True if PIVM can't tell whether the guest needs patching. */
   private boolean isUnknown(ObservedGuest guest) {
     return !inventory.online(guest.node())
         || guest.power() == PowerState.UNKNOWN

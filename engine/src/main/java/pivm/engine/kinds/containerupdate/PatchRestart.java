@@ -73,7 +73,7 @@ final class PatchRestart {
   }
 
   /**
-   * Returns an initial result if an earlier run has left the guest in need of a restart; otherwise
+   * Returns a preliminary result if the guest still needs a restart from an earlier run; otherwise
    * null.
    */
   private @Nullable PatchResult earlierUpgrade() throws GuestSession.Silent, InterruptedException {

@@ -127,7 +127,7 @@ public record PatchResult(
         List.of());
   }
 
-  /** Returns the initial result for a restart that completes an earlier upgrade. */
+  /** Returns the preliminary result of a restart that completes an earlier upgrade. */
   static PatchResult restarting(String reason, List<String> services) {
     return new PatchResult(
         Outcome.RESTARTED,

@@ -32,10 +32,12 @@ public record PatchScope(
     boolean spare,
     Stage stage,
     SortedMap<Integer, Boolean> earlier) {
-  /** The position of a run relative to a node update. */
+  /** Indicates whether a run is standalone, or comes before or after a node update. */
   public enum Stage {
     ALONE,
-    /** The nodes are updated after this run, which may restart the containers anyway. */
+    /**
+     * The nodes are updated after this run, and updating them may restart the containers anyway.
+     */
     BEFORE_NODES,
     /**
      * The update has already moved on to the nodes, so the only work left for guests is restarting

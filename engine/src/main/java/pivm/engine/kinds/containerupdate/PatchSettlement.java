@@ -84,7 +84,7 @@ final class PatchSettlement {
   }
 
   /**
-   * Handles a failed upgrade as an uninterrupted run would, which includes rolling the guest back.
+   * Handles a failed upgrade, including the rollback, just as if the run hadn't been interrupted.
    */
   private CallSettlement failed(PatchResult result) {
     return told(upgrade.terms().rollback() && result.touched() ? afterRollback(result) : result);

@@ -28,8 +28,8 @@ import pivm.proxmox.config.GuestConfig;
  */
 public record EntryErrors(List<Finding> errors, List<UnreadPart> unseen) {
   /**
-   * Returns the guests whose entries may contain an error. Only entries changed since the previous
-   * state are considered: this way, an existing error isn't blamed on a later change.
+   * Returns the guests whose entries may contain an error. Only entries that differ from the
+   * previous declaration are considered, so that an existing error isn't blamed on a later change.
    *
    * @param before null if nothing was declared
    */

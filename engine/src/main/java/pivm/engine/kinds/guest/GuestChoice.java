@@ -19,7 +19,7 @@ import pivm.engine.model.manifest.Setting;
  * two guests share is rejected.
  */
 public final class GuestChoice {
-  /** The known properties of a guest, whether it exists or is only declared. */
+  /** The known properties of an existing or declared guest. */
   private record Known(
       String name, SortedSet<String> tags, @Nullable String pool, @Nullable String node) {}
 

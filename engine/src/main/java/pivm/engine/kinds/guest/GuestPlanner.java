@@ -71,8 +71,9 @@ public final class GuestPlanner implements KindPlanner {
   }
 
   /**
-   * The plan for one guest, computed as far as possible without the other guests. The resources
-   * that earlier guests use up (node memory, storage space, names) are accounted for later.
+   * A partial plan for one guest, covering everything that doesn't depend on other guests. The
+   * resources taken by guests earlier in the plan (node memory, storage space, names) are accounted
+   * for in a second pass.
    */
   private interface GuestDraft {
     GuestPlan with(CreationPlanner creation);
@@ -186,8 +187,8 @@ public final class GuestPlanner implements KindPlanner {
   }
 
   /**
-   * True for an adopted container without a root disk. Proxmox allows this, and the entry declares
-   * that there is none.
+   * True for an adopted container without a root disk. Proxmox allows such containers, and the
+   * entry doesn't declare a root disk either.
    */
   private static boolean adoptedWithoutRootDisk(DesiredGuest guest, ObservedGuest observed) {
     return !observed.beingMade()
@@ -266,10 +267,10 @@ public final class GuestPlanner implements KindPlanner {
   }
 
   /**
-   * Requests the current power state of every guest that the draft touches. The cluster's resource
-   * list can lag by up to two pvestatd update cycles, and a guest that was shut down from within
-   * its operating system leaves no task in the log. If the draft touches no guest, an outdated
-   * power state does no harm, and the next plan will see the current state.
+   * Requests the current power state of every guest that the draft plan affects. The cluster's
+   * resource list can lag by up to two pvestatd update cycles, and a guest that was shut down from
+   * within its operating system leaves no task in the log. If the draft affects no guests, an
+   * outdated power state does no harm, and the next plan will see the current state.
    */
   @Override
   public PlanningNeeds needs(DesiredState desired, Inventory inventory, List<Step> draft) {

@@ -110,8 +110,8 @@ public final class GuestHealthChecks {
   }
 
   /**
-   * Uses the result of the last check. If PIVM was interrupted just as the time limit ran out, it
-   * can't conclude that the guest has failed.
+   * Bases the result on the last check. An interruption of PIVM just as the time limit runs out
+   * must not be mistaken for a failure of the guest.
    */
   private HealthDiagnosis after(int vmid, GuestHealth health, Instant since)
       throws InterruptedException {

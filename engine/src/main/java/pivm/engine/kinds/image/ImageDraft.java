@@ -142,7 +142,7 @@ final class ImageDraft {
     return image.version() == null ? "" : image.version();
   }
 
-  /** The files on a storage; null if it can't be read. */
+  /** The files on a storage; null if the storage can't be read. */
   private @Nullable PlaceFiles files(ImagePlace place) {
     return switch (observation.places().get(place)) {
       case ImageObservation.Held.Files(var volumes) ->

@@ -56,8 +56,8 @@ public final class ImagePlanner implements KindPlanner {
   }
 
   /**
-   * Returns the storages with files that are due to be deleted or replaced, unless a guest uses
-   * them. To make an exact plan, PIVM needs to know which guests use these files.
+   * Returns the storages that hold files which will be deleted or replaced if no guest uses them.
+   * To make an exact plan, PIVM needs to know which guests use these files.
    */
   public Set<ImagePlace> endangered(Inventory inventory) {
     var draft =

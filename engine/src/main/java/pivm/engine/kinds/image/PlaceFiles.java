@@ -89,7 +89,7 @@ final class PlaceFiles {
     return old;
   }
 
-  /** Finds the old versions of an entry's image that exceed the number of versions to keep. */
+  /** Finds the old versions of an entry's image that fall outside the retention limit. */
   private void versions(ImageVersions entry, Set<String> seen, List<Old> old) {
     List<Storage.Volume> others =
         volumes.values().stream()

@@ -126,7 +126,7 @@ public final class WebListing {
   }
 
   /**
-   * The parent of the version folders; null if the page's URL doesn't contain a version
+   * The URL of the folder that contains the version folders; null if the page's URL has no version
    * placeholder.
    */
   public static @Nullable String aboveVersions(String page) {

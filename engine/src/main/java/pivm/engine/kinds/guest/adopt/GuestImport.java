@@ -24,7 +24,7 @@ import pivm.proxmox.config.PercentEscapes;
 import pivm.proxmox.json.Json;
 
 /**
- * Converts an existing guest into a manifest entry. Planning that entry against the guest shows no
+ * Converts an existing guest into a manifest entry. The entry matches the guest, so a plan shows no
  * differences.
  *
  * <p>If a change is pending until the guest's next stop, the entry declares the new value.
@@ -203,8 +203,8 @@ public final class GuestImport {
   }
 
   /**
-   * A pending value contains the size that the volume had when the change was made, so it is
-   * replaced with the current size.
+   * A pending value contains the volume's size at the time of the change, so this method
+   * substitutes the current size.
    */
   private String withCurrentSize(String key, String next) {
     GuestConfig config = guest.config();

@@ -110,7 +110,7 @@ public final class GuestChangePlanner {
     return result(differences);
   }
 
-  /** Returns why the existing guest with this VMID can't be the declared one. */
+  /** Returns why the existing guest with this VMID can't be the guest that the entry declares. */
   private @Nullable String conflict() {
     String name = GuestDiff.nameOf(observed);
     String declared = desired.hostname();

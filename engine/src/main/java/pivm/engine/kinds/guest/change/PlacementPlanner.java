@@ -84,8 +84,8 @@ public final class PlacementPlanner {
   }
 
   /**
-   * Reports an undeclared pool or HA resource. PIVM never removes these, because someone may have
-   * added them for a reason that isn't apparent from the config.
+   * Reports an undeclared pool or HA resource. PIVM never removes the guest from its pool or from
+   * HA, because someone may have added it for a reason that isn't apparent from the config.
    */
   private void reportUndeclared(ObservedGuest observed) {
     String pool = observed.pool();

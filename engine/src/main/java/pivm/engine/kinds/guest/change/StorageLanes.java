@@ -11,9 +11,10 @@ import pivm.engine.model.manifest.Setting;
 import pivm.proxmox.GuestType;
 
 /**
- * Names of the lanes that serialize allocations. Proxmox locks a storage while it allocates a
- * volume (pve-storage, src/PVE/Storage.pm {@code vdisk_alloc}): a shared storage is locked for the
- * whole cluster, and a local storage only on its own node.
+ * Provides the names of the lanes (concurrency limits) that make volume allocations run one at a
+ * time. Proxmox locks a storage while it allocates a volume (pve-storage, src/PVE/Storage.pm {@code
+ * vdisk_alloc}): a shared storage is locked for the whole cluster, and a local storage only on its
+ * own node.
  */
 public final class StorageLanes {
   private final Inventory inventory;

@@ -116,8 +116,8 @@ public final class BootOrder {
   }
 
   /**
-   * True if the order may change but its devices are not known. This happens if the VM is a clone
-   * of a guest that the same plan creates.
+   * True if the boot order may change, but PIVM doesn't know which devices it lists. This happens
+   * if the VM is a clone of a guest that the same plan creates.
    */
   private boolean mayChange(Map<String, Setting> set, Set<String> delete) {
     return UNKNOWN.equals(present)

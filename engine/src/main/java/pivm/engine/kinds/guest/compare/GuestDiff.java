@@ -152,8 +152,8 @@ public final class GuestDiff {
   }
 
   /**
-   * True if the config has exactly the declared text. This is the common case, and checking for it
-   * first avoids parsing the value.
+   * True if the config value is identical to the declared text. This is the common case, and
+   * checking for it first avoids parsing the value.
    */
   private boolean isIdentical(String name, Setting declared) {
     return declared instanceof Setting.Value(String text)

@@ -47,7 +47,7 @@ public sealed interface KeyDifference {
       List<FieldChange> fields)
       implements KeyDifference {
 
-    /** Takes a change that sets the disk's full value, and extracts the options that differ. */
+    /** Extracts the changed options from a change that sets the disk's full value. */
     public static Options of(Set change, DiskSetting declared) {
       var without = new TreeSet<String>();
       for (FieldChange field : change.fields()) {

@@ -10,8 +10,8 @@ import pivm.proxmox.config.ProxmoxWrittenParts;
 import pivm.proxmox.schema.GuestKey;
 
 /**
- * Decides what to do with the undeclared parts of a config value if the guest's entry declares only
- * some of its parts.
+ * Decides what to do with the remaining parts of a config value when a guest's entry declares only
+ * some of them.
  */
 public final class OmittedParts {
 

@@ -28,7 +28,10 @@ import pivm.proxmox.schema.GuestKeys;
  */
 final class UndeclaredKeys {
 
-  /** Proxmox's internal markers, secrets, and keys that entries declare in another field. */
+  /**
+   * Keys that aren't reported: secrets, Proxmox's internal markers, and keys that entries declare
+   * in another field.
+   */
   private static final Set<String> NOT_REPORTED =
       Set.of("name", "hostname", "template", "vmgenid", "cipassword", GuestConfig.RAW);
 
@@ -76,10 +79,7 @@ final class UndeclaredKeys {
     }
   }
 
-  /**
-   * Determines which settings the guest was given when it was created, as far as they can still be
-   * derived from its entry.
-   */
+  /** Reconstructs the guest's initial settings from its entry, as far as possible. */
   private void readInitialSettings(Inventory inventory) {
     if (desired.origin() instanceof Origin.Clone(int source, _)) {
       ObservedGuest template = inventory.guest(source);

@@ -19,8 +19,8 @@ public final class UnknownValueGuard {
   private UnknownValueGuard() {}
 
   /**
-   * Replaces each difference that would write an unverified value with a difference that explains
-   * why the value isn't written.
+   * Replaces each difference that would write an unverified value with an explanation of why that
+   * value is skipped.
    */
   static List<KeyDifference> refused(
       List<KeyDifference> differences, SortedMap<String, Finding> doubts) {

@@ -90,8 +90,8 @@ final class ValueComparer {
   }
 
   /**
-   * Returns the sorted names of the undeclared parts in the current value, except parts that only
-   * repeat a default.
+   * Returns the sorted names of the undeclared parts in the current value, except parts that are
+   * set to their default.
    *
    * @param fate selects the parts according to how they are handled
    */
@@ -169,7 +169,7 @@ final class ValueComparer {
   }
 
   /**
-   * The name of a part in plans: {@code net0.tag}. If a part may be written without its name, only
+   * The name of a part in plans: {@code net0.tag}. If a part's name is optional in the config, only
    * the key is shown.
    */
   String path(String part) {

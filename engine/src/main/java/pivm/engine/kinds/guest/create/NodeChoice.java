@@ -46,7 +46,7 @@ final class NodeChoice {
     return reason;
   }
 
-  /** Set if no node is suitable. */
+  /** A plan that reports the problem if no node is suitable; otherwise null. */
   @Nullable GuestPlan problem() {
     return problem;
   }

@@ -27,7 +27,7 @@ import pivm.proxmox.schema.ValueKind;
 
 /**
  * A guest's configuration after a run's changes have been undone. If someone else changed part of a
- * value after the run, that part is kept. Changes that can't be undone are kept too.
+ * value after the run, that part is kept. Changes that can't be undone also remain in place.
  */
 final class FormerConfig {
   private static final Pattern FIELD =

@@ -29,8 +29,8 @@ final class FormerEntry {
   }
 
   /**
-   * Returns the edits. Undeclared fields stay undeclared, unless the run had removed them from the
-   * guest.
+   * Returns the edits. Undeclared fields aren't added to the entry, unless the run removed them
+   * from the guest.
    *
    * @param left the guest after the run
    * @param former the guest before the run

@@ -70,7 +70,7 @@ public record FoundBackup(Storage.Volume volume, String node, boolean shared) {
   }
 
   /**
-   * Returns this backup with the given node as the one that reads it. If that node can't read the
+   * Returns a copy of this backup that is read through the given node. If that node can't read the
    * backup, returns the backup unchanged.
    */
   public FoundBackup preferring(String other, Inventory inventory) {
@@ -80,7 +80,7 @@ public record FoundBackup(Storage.Volume volume, String node, boolean shared) {
         : this;
   }
 
-  /** Returns why a VM can't run while this backup is restored; null if it can. */
+  /** Returns why the guest can't be live-restored from this backup; null if it can. */
   @Nullable String notLive(GuestType type, Inventory inventory) {
     Storage holder = inventory.storage(storage());
     if (type == GuestType.LXC) {

@@ -49,7 +49,9 @@ public record GuestCopy(GuestConfig saved, @Nullable String storage) {
         Objects.requireNonNull(GuestKeys.of(type).find(key)), value);
   }
 
-  /** Returns a raw LXC line that accesses the node's resources; null if there is none. */
+  /**
+   * Returns a raw LXC config line that gives access to the node's resources; null if there is none.
+   */
   public static @Nullable String rawOfHost(GuestConfig config) {
     return Objects.requireNonNullElse(config.value(GuestConfig.RAW), "")
         .lines()
@@ -95,8 +97,8 @@ public record GuestCopy(GuestConfig saved, @Nullable String storage) {
   }
 
   /**
-   * Returns the keys that access the node's resources. These keys are removed before the copy is
-   * first started.
+   * Returns the config keys that give the guest access to the node's resources. These keys are
+   * removed before the copy is first started.
    */
   public static SortedSet<String> hostKeys(GuestConfig config) {
     var keys = new TreeSet<String>();

@@ -24,7 +24,7 @@ public record RestoreOptions(
     @Nullable Boolean live,
     @Nullable Boolean start) {
 
-  /** The options that replace the guest with its latest backup. */
+  /** The options for replacing a guest with its latest backup. */
   public static final RestoreOptions LATEST = of(null, null);
 
   /**

@@ -30,7 +30,7 @@ import pivm.proxmox.config.GuestConfig;
 record RestoredDisks(SortedMap<String, Setting> parameters, String note) {
 
   /**
-   * Returns why the disks can't be stored on a node; null if it can.
+   * Returns why the disks can't be stored on a node; null if they can.
    *
    * @param saved the configuration of a VM, whose disks return to their storages by default
    */

@@ -32,9 +32,9 @@ import pivm.proxmox.config.GuestConfig;
 import pivm.proxmox.json.Json;
 
 /**
- * Plans how to undo the changes that a run made to guests. Each guest is planned as if a manifest
- * declared its current state, but with the fields changed by the run set to their previous values.
- * An undo therefore only reverts the run's own changes and keeps later ones.
+ * Plans how to undo the changes that a run made to guests. Each guest is planned against a manifest
+ * entry that declares its current state, except that the fields that the run changed have their
+ * previous values. An undo therefore only reverts the run's own changes and keeps later ones.
  */
 public final class UndoPlanner {
   private final Inventory inventory;
@@ -146,8 +146,8 @@ public final class UndoPlanner {
   }
 
   /**
-   * Destroys a guest that the run created. If another guest has that VMID by now, it is not
-   * touched.
+   * Destroys a guest that the run created. If the VMID now belongs to a different guest, that guest
+   * is left alone.
    */
   private void destroy(ObservedGuest now, DoneToGuest done) {
     boolean other =

@@ -30,7 +30,7 @@ final class ImageDeletion {
     return refused != null ? refused : WorkEnd.done(delete.volume() + " is deleted");
   }
 
-  /** Deletes a file. Returns the reason for a failure, or null on success. */
+  /** Deletes a file. Returns the reason if the deletion fails, or null if it succeeds. */
   @Nullable WorkEnd remove(ImageOperation operation, String node, WorkContext context)
       throws InterruptedException {
     String volume = operation.volume();

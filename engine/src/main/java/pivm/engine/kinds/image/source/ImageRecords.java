@@ -11,8 +11,8 @@ import pivm.engine.store.Store;
 import pivm.proxmox.json.Json;
 
 /**
- * The record of files that PIVM has stored. Only recorded files can become obsolete; losing the
- * record has no other effect.
+ * The record of files that PIVM has stored. Only recorded files are ever treated as obsolete; apart
+ * from that, losing the record has no effect.
  */
 public final class ImageRecords {
   private static final String DOCUMENT = "images/records";

@@ -125,8 +125,8 @@ final class ImageSettling {
   }
 
   /**
-   * Returns a result if the file doesn't exist or the task failed. A failed task leaves no file
-   * behind.
+   * Returns the transfer's outcome if the file doesn't exist or the task failed. A failed task
+   * leaves no file behind.
    */
   private static @Nullable CallSettlement notStored(
       ImageOperation.Fetch fetch, @Nullable TaskEnd end, @Nullable Long size) {

@@ -136,8 +136,8 @@ public final class ImageTransfer {
 
   /**
    * Uploads the file through the API. Proxmox overwrites an existing file as soon as the request is
-   * complete (pve-storage, src/PVE/API2/Storage/Status.pm). The end of the request is therefore
-   * held back until the name has been checked once more.
+   * complete (pve-storage, src/PVE/API2/Storage/Status.pm). PIVM therefore checks again that the
+   * file name is unused before it sends the last part of the request.
    */
   private static @Nullable WorkEnd upload(
       ImageOperation.Transfer transfer,
