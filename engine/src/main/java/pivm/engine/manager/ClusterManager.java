@@ -162,8 +162,7 @@ public final class ClusterManager implements AutoCloseable {
   }
 
   /**
-   * This variant reads the answers later: until the cluster has responded, PIVM doesn't know where
-   * they are stored.
+   * This overload reads the user's answers lazily, because PIVM doesn't know where they are stored until the cluster has responded.
    */
   private Proposal plan(
       Request request, Supplier<PlanApprovals> answers, @Nullable EarlierObservation earlier)
@@ -188,8 +187,7 @@ public final class ClusterManager implements AutoCloseable {
   }
 
   /**
-   * True if a run's changed guests still need a health check, because the run was killed or their
-   * state couldn't be read.
+   * True if guests that were changed by a run still need a health check, because the run was killed or their state couldn't be read.
    */
   public static boolean isUnsettled(Store store) {
     return !HealthWatch.of(store).isEmpty();

@@ -235,8 +235,7 @@ final class ClusterParts {
   }
 
   /**
-   * Puts guests on hold right before a rollback. Otherwise, if the run is interrupted, the next
-   * apply would revert the rollback.
+   * Puts guests on hold right before a rollback. Without the hold, the next apply would revert the rollback if the run were interrupted.
    */
   PlanRenewal holding(DesiredState entries, String snapshot) {
     return agreed -> {

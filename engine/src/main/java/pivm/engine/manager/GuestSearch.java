@@ -31,7 +31,7 @@ public record GuestSearch(ClusterManager manager) {
    * @param aspect null if no aspect was requested and no search term refers to a network
    */
   public record Listing(GuestFinder.Found found, @Nullable GuestAspect aspect) {
-    /** Returns the guests in the sort order that the aspect defines. */
+    /** Returns the guests, sorted as defined by the selected {@link GuestAspect}. */
     public List<ObservedGuest> guests() {
       return aspect == null
           ? found.guests()

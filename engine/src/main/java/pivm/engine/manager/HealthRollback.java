@@ -119,8 +119,7 @@ final class HealthRollback {
   }
 
   /**
-   * The command runs as root in the guest, so the user who wrote the entry must have permission for
-   * that.
+   * The health check's command runs as root in the guest, so the user who wrote the entry must have permission to run commands in that guest.
    */
   private ContainerShell shell(AccessRights rights) {
     ContainerShell shell = ContainerShell.over(around.shell());

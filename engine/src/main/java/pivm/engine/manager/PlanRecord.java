@@ -66,7 +66,7 @@ public record PlanRecord(
     RUNNING,
     DONE,
     FAILED,
-    /** The plan would now have different effects than when it was made. */
+    /** The plan's effects have changed since it was created. */
     STALE,
     /** The change was proposed in git, and will be applied once it is merged. */
     PROPOSED,
@@ -104,7 +104,7 @@ public record PlanRecord(
     options = Collections.unmodifiableSortedMap(new TreeMap<>(options));
   }
 
-  /** Records a plan that a person, a timer or git made in a workspace. */
+  /** Records a plan that was created in a workspace by a person, a timer or the git agent. */
   static PlanRecord of(Proposal proposal, Workspace site, String by, Instant at) {
     return new PlanRecord(
         proposal.planned().plan().id(),
@@ -122,7 +122,7 @@ public record PlanRecord(
         Needs.NOTHING);
   }
 
-  /** Returns the workspace's options that specify where manifests are. */
+  /** Returns the workspace options that specify the location of the manifests. */
   public static Map<String, String> manifests(Workspace site) {
     var options = new TreeMap<>(site.options());
     options.keySet().retainAll(Workspace.MANIFESTS);
@@ -135,7 +135,7 @@ public record PlanRecord(
   }
 
   /**
-   * Returns the request that a person, a timer or git made.
+   * Returns the request that came from a person, a timer or the git agent.
    *
    * @throws IllegalArgumentException if a later version wrote it
    */

@@ -42,7 +42,7 @@ public record PlanRecords(Store store) {
   /** Times at which proposals were opened in git. */
   private static final String PROPOSED = "assistant-proposed";
 
-  /** People have to review each proposal, and the repository keeps them all. */
+  /** Proposals are limited because a person has to review each one, and they all stay in the repository. */
   private static final int MOST_PROPOSED = 20;
 
   private static final Duration LATELY = Duration.ofHours(1);
@@ -193,7 +193,7 @@ public record PlanRecords(Store store) {
   }
 
   /**
-   * Returns the person who approved an assistant's plan or answered a question for that plan's run.
+   * Returns the people who approved an assistant's plan or answered a question for its run.
    *
    * @param vmid limits the questions to those about this guest; 0 for all
    */

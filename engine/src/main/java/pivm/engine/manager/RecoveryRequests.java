@@ -66,8 +66,7 @@ record RecoveryRequests(
   }
 
   /**
-   * Returns the same VMID each time as long as nothing changes, because the id that confirms a plan
-   * depends on the VMID.
+   * Returns an unused VMID. The result stays the same as long as nothing changes, because a plan's confirmation id depends on the VMID.
    */
   int spare(Inventory seen) {
     return spare(seen, 0);

@@ -49,7 +49,7 @@ public sealed interface Request {
   }
 
   /**
-   * Returns a copy of this request that is run in a different manner.
+   * Returns a copy of this request with the given run options.
    *
    * @throws IllegalArgumentException if this kind of request can only be run in the usual manner
    */
@@ -67,7 +67,7 @@ public sealed interface Request {
         "guests can only be handled one by one when they are changed, started, stopped or moved");
   }
 
-  /** True if the request's run takes precedence over other runs and doesn't need quorum. */
+  /** True if this request takes precedence over other runs and can run without quorum. */
   default boolean urgent() {
     return this instanceof ShutDownCluster down && down.options().unattended();
   }
@@ -121,7 +121,7 @@ public sealed interface Request {
     }
 
     /**
-     * True if the request only covers a kind of resource that isn't applied by default. In this
+     * True if the request covers just one kind of resource, and that kind isn't applied by default. In this
      * case {@code --manifest} names the manifest of that kind, and guests are not read.
      */
     boolean alone() {

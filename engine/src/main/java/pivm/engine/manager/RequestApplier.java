@@ -26,7 +26,7 @@ record RequestApplier(
     RequestPlanner planner,
     Planning planning) {
 
-  /** Plans a request with the answers that are valid at that time. */
+  /** Plans a request, using the answers that are valid at the time of planning. */
   interface Planning {
     Proposal plan(Request request, Supplier<PlanApprovals> answers) throws InterruptedException;
   }

@@ -15,8 +15,7 @@ import pivm.engine.rails.Hold;
 import pivm.engine.run.progress.RunResult;
 
 /**
- * Releases the hold on a manually started or stopped guest when a user resets the guest to its
- * declared state.
+ * Releases the hold on a guest that was started or stopped manually, once a user has reset it to its declared state.
  *
  * @param leftOut guests that were requested but not selected
  */

@@ -70,7 +70,7 @@ record UpdateRequests(
         renewal);
   }
 
-  /** Returns a note only if the combined update of guests and nodes skips running VMs. */
+  /** Returns a note if the combined update of guests and nodes skips running VMs; otherwise returns an empty list. */
   private List<String> unselectedVms(Inventory seen) {
     ContainerUpdates settings = declared.of(ResourceKinds.CONTAINER_UPDATES);
     long left =

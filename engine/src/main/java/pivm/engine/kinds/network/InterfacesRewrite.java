@@ -86,7 +86,7 @@ final class InterfacesRewrite {
   /**
    * Assigns ports to the Open vSwitch bridge that lists them. Depending on the packages installed
    * on the node, the ports are brought up by either an {@code auto} line or an {@code allow-BRIDGE}
-   * line. Proxmox only reports {@code auto} as a setting, although both have the same effect.
+   * line. Both lines have the same effect, but Proxmox only reports {@code auto} as a setting.
    */
   private void openVSwitch() {
     Map<String, String> masters = new HashMap<>();

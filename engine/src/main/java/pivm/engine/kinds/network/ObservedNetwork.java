@@ -45,7 +45,7 @@ public record ObservedNetwork(
     return preflight == null ? List.of() : preflight.lines();
   }
 
-  /** Returns the same lines as notes of a change. */
+  /** Returns the facts from the preflight check as notes that can be attached to a change. */
   List<MarkedNote> preflightNotes() {
     return preflight == null ? List.of() : preflight.notes();
   }

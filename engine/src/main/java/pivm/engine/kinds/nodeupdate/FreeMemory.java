@@ -156,8 +156,7 @@ final class FreeMemory {
   }
 
   /**
-   * True if bringing back all recorded guests wouldn't allocate more of the node's memory than was
-   * allocated before. In that case the guests are moved back even if the node was above the memory
+   * True if, with all recorded guests back, the node would have no more memory allocated than before. In that case the guests are moved back even if the node was above the memory
    * rail's limit.
    */
   boolean fitsAsBefore(String node, Json.Obj record, WorkContext context) {

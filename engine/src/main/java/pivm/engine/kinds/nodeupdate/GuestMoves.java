@@ -166,7 +166,7 @@ final class GuestMoves {
   }
 
   /**
-   * Waits for a shutdown that an interrupted run has started. Otherwise, PIVM would treat the guest
+   * Waits for the guest to finish shutting down if an interrupted run started a shutdown. Otherwise, PIVM would treat the guest
    * as running although it is about to stop.
    */
   void awaitShutdown(Guest guest) {

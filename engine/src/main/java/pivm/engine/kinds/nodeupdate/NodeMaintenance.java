@@ -280,7 +280,7 @@ public record NodeMaintenance(
   }
 
   /**
-   * Plans to bring a node back.
+   * Plans how to return a node to service.
    *
    * @param terms the request, including the guests that the user has chosen to leave where they are
    */

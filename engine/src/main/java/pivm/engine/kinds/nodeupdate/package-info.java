@@ -1,6 +1,5 @@
 /**
- * Updates the nodes one after the other. Each node is archived, upgraded and, if necessary,
- * restarted. Work on the next node doesn't begin until the previous one is back, healthy and part
+ * Updates the nodes one after the other. PIVM backs up each node's configuration, upgrades the node and restarts it if necessary. Work on the next node doesn't begin until the previous one is back, healthy and part
  * of the quorum.
  */
 @NullMarked

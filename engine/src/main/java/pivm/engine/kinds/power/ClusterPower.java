@@ -109,8 +109,7 @@ public record ClusterPower(
   }
 
   /**
-   * Returns the condition that a cluster start should wait for; null if the cluster is ready, or
-   * wasn't shut down.
+   * Describes what PIVM must wait for before starting the cluster, such as missing nodes or quorum; null if the cluster is ready or wasn't shut down.
    */
   public @Nullable String awaited() {
     ShutdownRecord record = ShutdownRecord.read(store);

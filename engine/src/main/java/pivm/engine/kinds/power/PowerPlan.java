@@ -250,8 +250,7 @@ final class PowerPlan {
   }
 
   /**
-   * Returns the guests that the shutdown stopped and that either can be started now or have already
-   * been started.
+   * Returns the guests that were stopped by the shutdown and can now be started, including any that are already running again.
    */
   static List<ObservedGuest> recorded(ShutdownRecord record, Inventory inventory) {
     return inventory.guests().values().stream()

@@ -32,7 +32,7 @@ import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.Upid;
 import pivm.proxmox.command.NodeShell;
 
-/** Executes the steps of a cluster's shutdown and start. Every step can safely be repeated. */
+/** Executes the steps that shut down or start a cluster. Every step can safely be repeated. */
 final class PowerWorker implements OperationWorker {
   private static final Duration HA = Duration.ofMinutes(2);
 
@@ -152,8 +152,7 @@ final class PowerWorker implements OperationWorker {
   }
 
   /**
-   * HA remembers a request to stop a guest. If HA were disarmed after such a request, it would stop
-   * the guest again as soon as the next cluster start rearms it.
+   * HA remembers a request to stop a guest. If HA were disarmed after such a request, it would stop the guest again as soon as it was rearmed at the next cluster start.
    */
   private static @Nullable String shutDown(ObservedGuest guest, int seconds, WorkContext context)
       throws InterruptedException {

@@ -34,8 +34,7 @@ final class CopyNetwork {
   }
 
   /**
-   * A bridge name contains a VMID and a letter. Even with the longest VMID, it fits in the 15
-   * characters that Linux allows.
+   * A bridge name contains a VMID and a letter. Even with the longest VMID, the name stays within Linux's limit of 15 characters.
    */
   static CopyNetwork of(NodeShell shell, String node, RehearsalOperation.Rehearse rehearsal) {
     return new CopyNetwork(shell, node, "pivmr" + rehearsal.members().getFirst().copy());

@@ -15,7 +15,7 @@ import pivm.proxmox.ProxmoxException;
 /** Rehearses the guests of one step, and removes their copies whatever the result. */
 final class GroupRun {
 
-  /** The prefix of the checkpoint written before a copy is created; the copy's VMID follows. */
+  /** The prefix of the checkpoint that is written before a copy is created. The copy's VMID is appended to this prefix. */
   static final String MAKING = "copy ";
 
   private final RehearsalWorker parts;

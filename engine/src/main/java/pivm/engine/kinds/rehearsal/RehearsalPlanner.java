@@ -245,7 +245,7 @@ public final class RehearsalPlanner {
     return group.trial() != null && group.trial().upgrade();
   }
 
-  /** Returns the id of the step in which the given guest is rehearsed first. */
+  /** Returns the id of the step that rehearses the group beginning with the given guest. */
   public static String step(int vmid) {
     return "rehearse/" + vmid;
   }

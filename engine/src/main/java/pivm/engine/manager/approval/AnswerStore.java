@@ -31,8 +31,7 @@ public final class AnswerStore {
   private static final String RESERVED = "reserved-consents";
 
   /**
-   * If there are more declines than this, the oldest are deleted; most of those are about old
-   * commits.
+   * The maximum number of declined questions to keep. The oldest are deleted first; most of them concern old commits.
    */
   private static final int MOST_DECLINES = 200;
 
@@ -221,7 +220,7 @@ public final class AnswerStore {
     forget(questions);
   }
 
-  /** Returns the approvals that are reserved for a plan. They count once they are stored again. */
+  /** Returns the approvals that are reserved for a plan. They only take effect once they are stored as ordinary approvals again. */
   public List<Answer> reserved(String plan) {
     return store.read(RESERVED).asObject().get(plan).objects().stream()
         .map(form -> CODEC.read(Answer.class, form))

@@ -91,7 +91,7 @@ public final class Pipeline {
       return new ReviewInput(List.of(), List.of(), new TreeMap<>(), named);
     }
 
-    /** Adds guests that are to be reset to the state that their entries declare. */
+    /** Returns a copy that lists the guests to reset to their declared state. */
     public ReviewInput resetting(SortedSet<Integer> guests) {
       return new ReviewInput(given, approvals, holds, named, guests);
     }

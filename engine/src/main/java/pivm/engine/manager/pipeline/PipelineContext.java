@@ -108,7 +108,7 @@ public record PipelineContext(
         time);
   }
 
-  /** Replaces the workers and the shell. */
+  /** Returns a copy that uses the given workers and shell. */
   public PipelineContext with(OperationWorkers doers, NodeShell root) {
     return new PipelineContext(
         proxmox,

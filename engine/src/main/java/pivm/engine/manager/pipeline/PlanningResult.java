@@ -44,15 +44,14 @@ public record PlanningResult(
   }
 
   /**
-   * Removes steps and all steps that depend on them, and reviews the rest as if nothing else had
-   * been requested.
+   * Removes the given steps and any that depend on them, and reviews the remaining steps as if nothing else had been requested.
    */
   public PlanningResult without(Collection<String> steps) {
     return without(steps, List.of());
   }
 
   /**
-   * Removes steps and all steps that depend on them.
+   * Removes the given steps and any that depend on them.
    *
    * @param guests guests to leave out completely, with their messages
    */
@@ -64,7 +63,7 @@ public record PlanningResult(
     return judged(rest, Rails.review(rest));
   }
 
-  /** Reviews the plan again with additional answers, as if given by a user. */
+  /** Reviews the plan again with additional answers, which are treated as if a user had given them. */
   public PlanningResult answering(List<Answer> more) {
     Actor actor = request.actor() instanceof Actor.Human one ? one : new Actor.Human("page");
     ReviewRequest answered =
@@ -80,8 +79,7 @@ public record PlanningResult(
   }
 
   /**
-   * True if every step that may run is covered by a question, whether or not that question has been
-   * answered.
+   * True if every step that may run requires the user's approval, whether or not the approval has been given yet.
    */
   public boolean asksAboutAll() {
     return Rails.review(request.withGiven(List.of()).withApprovals(List.of())).asksAboutAll();

@@ -96,8 +96,7 @@ final class RailGuard implements StepGuard {
   }
 
   /**
-   * Returns the guests that have released memory, or moved to another node, in steps that are
-   * finished.
+   * Returns the guests that the finished steps have moved to another node or whose memory they have freed.
    */
   private SortedSet<Integer> freed() {
     var freed = new TreeSet<Integer>();
@@ -164,7 +163,7 @@ final class RailGuard implements StepGuard {
     return present;
   }
 
-  /** This run may have created the guest that is being cloned after the cluster was last read. */
+  /** Reads the cluster again if the guest to be cloned is missing, since this run may have created that guest after the last read. */
   private Reading forCopying(Step step, Reading present) {
     return step.operation() instanceof Operation.Clone clone
             && present.inventory().guest(clone.source()) == null

@@ -162,7 +162,7 @@ public record BackupStatus(
         visible, known, rights.has("/storage", "Datastore.Audit") ? unread : List.of());
   }
 
-  /** Returns the guests that are known to have a gap in their backup coverage. */
+  /** Returns the guests that definitely have the given gap in their backup coverage. */
   public List<GuestBackup> having(BackupGap gap) {
     return guests.values().stream()
         .filter(one ->

@@ -92,7 +92,7 @@ public record Cluster(
         withHaOrReplication);
   }
 
-  /** True if it is known that neither HA nor replication refers to a VMID. */
+  /** True if PIVM has verified that neither HA nor replication refers to the VMID. */
   public boolean withoutHaAndReplication(int vmid) {
     return haSeen && !withHaOrReplication.contains(vmid);
   }

@@ -18,9 +18,7 @@ public record ClusterVotes(
   public static final ClusterVotes UNKNOWN = new ClusterVotes(false, new TreeMap<>(), 0, false);
 
   /**
-   * Adds a QDevice. For an odd number of nodes, Proxmox uses the algorithm "last man standing", and
-   * the device has one vote fewer than the total number of node votes; for an even number, the
-   * device has one vote (pve-cluster, src/PVE/CLI/pvecm.pm; pve-docs, pvecm.adoc).
+   * Adds a QDevice. With an odd number of nodes, Proxmox uses the "last man standing" algorithm, and the device has one vote fewer than all nodes together. With an even number, the device has one vote (pve-cluster, src/PVE/CLI/pvecm.pm; pve-docs, pvecm.adoc).
    */
   public ClusterVotes with(String algorithm, boolean votes) {
     boolean one = algorithm.toLowerCase(Locale.ROOT).matches("fifty.*|ffsplit");
@@ -38,7 +36,7 @@ public record ClusterVotes(
     return algorithm == null || device > 0 || !known ? this : with(algorithm, false);
   }
 
-  /** True if the other nodes are known to keep quorum without the given node. */
+  /** True if the cluster is certain to keep quorum without the given node. */
   public boolean without(String node, Inventory inventory) {
     if (!known) {
       return inventory.nodes().size() < 2;

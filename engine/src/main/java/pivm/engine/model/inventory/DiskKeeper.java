@@ -4,7 +4,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A temporary guest that holds the data disks of another guest while that guest is being
- * re-created. If the temporary guest still exists after the run, the re-creation was interrupted.
+ * re-created. If the temporary guest still exists after the run, PIVM was interrupted while re-creating the other guest.
  */
 public final class DiskKeeper {
   private static final String PREFIX = "keeps-disks-of-";
@@ -27,7 +27,7 @@ public final class DiskKeeper {
         : 0;
   }
 
-  /** Returns a message about the interrupted re-creation of a guest. */
+  /** Returns the message to show if PIVM was interrupted while re-creating a guest. */
   public static String unfinished(int vmid, ObservedGuest keeper) {
     return "its re-creation was interrupted, and "
         + keeper.subject()

@@ -83,7 +83,7 @@ public record ObservedGuest(
     return power == PowerState.RUNNING;
   }
 
-  /** Returns true if it is known that the root file system has almost no free space. */
+  /** Returns true if the root file system is almost full; false if it isn't, or if its usage is unknown. */
   public boolean diskFull() {
     return running() && root != null && root.full();
   }
@@ -107,9 +107,7 @@ public record ObservedGuest(
   /**
    * Returns true if the creation of the guest has not finished or was interrupted. In that case,
    * missing settings don't count as differences, and the guest must not be changed. The lock
-   * normally shows this state. If a container was unlocked so that it could be deleted, PIVM
-   * recognizes this state by the missing root disk, which Proxmox writes last (pve-container,
-   * src/PVE/API2/LXC.pm {@code create_vm}, {@code clone_vm}).
+   * normally shows this state. A container may have been unlocked for deletion, however. In that case PIVM checks for a missing root disk, because Proxmox adds the root disk last (pve-container, src/PVE/API2/LXC.pm {@code create_vm}, {@code clone_vm}).
    */
   public boolean unfinished() {
     return beingMade()

@@ -107,7 +107,7 @@ public record DesiredGuest(
     }
   }
 
-  /** The changes that need a backup if no snapshot is possible. */
+  /** Determines which changes need a backup if a snapshot can't be taken. */
   public enum BackedUp implements RecordText.Added {
     ALL,
     /**
@@ -121,7 +121,7 @@ public record DesiredGuest(
     }
   }
 
-  /** The handling of existing settings that the entry doesn't declare. */
+  /** Determines what happens to existing settings that the entry doesn't declare. */
   public enum Others {
     /** They are ignored. */
     IGNORE,
@@ -201,7 +201,7 @@ public record DesiredGuest(
   }
 
   /**
-   * Returns the warnings about values that the earlier version of the entry didn't contain.
+   * Returns the warnings for values that are new since the earlier version of the entry.
    *
    * @param before null if there was no earlier entry
    */

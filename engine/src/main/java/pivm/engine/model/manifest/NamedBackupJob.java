@@ -1,7 +1,7 @@
 package pivm.engine.model.manifest;
 
 /**
- * The backup job that a guest's entry names.
+ * The backup job specified in a guest's entry.
  *
  * @param id empty if the entry doesn't name a job
  */

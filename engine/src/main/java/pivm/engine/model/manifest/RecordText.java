@@ -22,7 +22,7 @@ final class RecordText {
    */
   interface Added {
     /**
-     * True if the component's value matches the behavior from before the component was added. Such
+     * True if the component's value makes PIVM behave as it did before the component was added. Such
      * a value is omitted from the text.
      */
     boolean asBefore();

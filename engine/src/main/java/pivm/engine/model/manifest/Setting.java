@@ -4,7 +4,7 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** The declared value of a config key. A key that is not declared has no setting. */
+/** The declared value of a config key. There is no {@code Setting} for an undeclared key. */
 public sealed interface Setting {
 
   /** The value of the key, in Proxmox's format. */

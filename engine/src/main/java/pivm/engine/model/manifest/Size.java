@@ -9,8 +9,7 @@ import pivm.proxmox.config.ByteSize;
  * Parses and formats sizes of disks and memory: {@code 2G}, {@code 2048M}, {@code 2 GB}.
  *
  * <p>Units are powers of 1024, as in Proxmox's web interface. A number without a unit means GiB for
- * a disk in a manifest or for a new volume. It means MiB for memory, and bytes for {@code size=} in
- * a config.
+ * a disk in a manifest or for a new volume. For memory, such a number means MiB, and for {@code size=} in a config, it means bytes.
  */
 public final class Size {
   public static final long KIB = 1L << 10;
@@ -73,8 +72,7 @@ public final class Size {
   }
 
   /**
-   * True if the text is a whole number that fits in a long. The unit that the number is meant to be
-   * in doesn't matter.
+   * True if the text is a whole number that fits in a long. The check is the same for every unit.
    */
   private static boolean isWhole(String text) {
     for (int i = 0; i < text.length(); i++) {

@@ -27,7 +27,7 @@ public record StartNeeds(List<Item> items, int cpus) {
   public enum Sort {
     /** A storage that holds a replicated volume. */
     DISK,
-    /** A storage that holds a volume that is excluded from replication. */
+    /** A storage that holds a volume excluded from replication. */
     UNREPLICATED_DISK,
     /** A storage for a cloud-init drive, which is created again if it is missing. */
     STORAGE,

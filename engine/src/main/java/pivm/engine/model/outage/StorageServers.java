@@ -12,8 +12,7 @@ import pivm.engine.model.outage.StartNeeds.Sort;
 import pivm.proxmox.config.GuestConfig;
 
 /**
- * Handles guests that act as storage servers: the predicted outcome of such a server is passed on
- * to the guests whose disks are on its storage.
+ * Handles guests that act as storage servers. The prediction for such a server also affects the guests whose disks it stores.
  */
 final class StorageServers {
   private final Map<String, Integer> servers;

@@ -14,14 +14,13 @@ public enum ChangeAction {
   TEMPLATE("template", "#"),
   /**
    * The change is pending in Proxmox and needs a restart, but the manifest doesn't allow restarts.
-   * PIVM can't do anything about it yet.
+   * For now, PIVM can't make the change take effect.
    */
   PENDING("pending", "…"),
   /** The object exists but isn't declared, so it is only reported. */
   REPORT("report", "?"),
   /**
-   * The guest is declared but no longer exists. Re-creating it from its entry wouldn't bring back
-   * its data, so a user has to decide what to do.
+   * The guest is declared but no longer exists. Re-creating the guest from its entry wouldn't restore its data, so a user has to decide what to do.
    */
   GONE("gone", "x");
 

@@ -1,14 +1,14 @@
 package pivm.engine.model.plan;
 
 /**
- * A command that resolves a problem. It ends the message about that problem.
+ * A command that resolves a problem. The command appears at the end of the message about the problem.
  *
  * @param lead the punctuation and words between the problem and the command
  */
 public record CommandAdvice(Purpose purpose, String lead, String command) {
-  /** The purposes of commands that some reports replace with something else. */
+  /** The purpose of a command. Some reports use it to offer an alternative to the command. */
   public enum Purpose {
-    /** Grants privileges. A plan may offer one command for all of them instead. */
+    /** Grants privileges. A plan may instead offer a single command that grants all missing privileges. */
     GRANT,
     /** Starts, restarts or releases a guest. The web page has buttons for this. */
     GUEST_ACTION
@@ -19,7 +19,7 @@ public record CommandAdvice(Purpose purpose, String lead, String command) {
     return new CommandAdvice(Purpose.GUEST_ACTION, lead, "pivm guest " + verb + " " + vmid);
   }
 
-  /** Returns the message that consists of a problem and this advice. */
+  /** Returns the description of the problem, followed by this advice. */
   public String after(String finding) {
     return finding + lead + command;
   }

@@ -9,8 +9,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * The earlier declarations of guests. An entry is meant to give the complete value of each key that
- * it declares, but older entries may omit parts of a value that should be kept. A part that is
+ * The earlier declarations of guests. An entry should specify the complete value of each key, but older entries may omit parts of a value that the guest should keep. A part that is
  * missing from the entry is therefore removed from the guest only if the entry is known to be
  * complete, or if the entry contained the part before.
  *

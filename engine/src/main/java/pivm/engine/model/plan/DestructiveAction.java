@@ -20,8 +20,7 @@ public record DestructiveAction(Kind kind, String words, boolean obvious) {
     RESTART(true),
     ROLLBACK(false),
     /**
-     * A rollback to the snapshot that the same run took before the update. The rollback only
-     * discards that run's changes, so requesting the rollback in a manifest counts as approval.
+     * A rollback to the snapshot that the same run took before the update. This only discards that run's changes, so a manifest that requests the rollback also approves it.
      */
     UNDO_UPGRADE(true),
     DELETE_SNAPSHOT(false),
@@ -49,8 +48,7 @@ public record DestructiveAction(Kind kind, String words, boolean obvious) {
      */
     RUN_SCRIPT(true),
     /**
-     * The only approval for the action comes from a manifest, and an assistant may have written
-     * that manifest.
+     * The action is approved only by a manifest, which an assistant may have written.
      */
     AGREED_BY_MANIFEST(true);
 
@@ -77,8 +75,7 @@ public record DestructiveAction(Kind kind, String words, boolean obvious) {
   }
 
   /**
-   * Returns the action that a person must approve when an assistant requests something whose only
-   * approval comes from a manifest.
+   * Returns an action for an assistant's request that is approved only by a manifest. A person must approve this action.
    */
   public static DestructiveAction agreedByManifest(String words) {
     return new DestructiveAction(Kind.AGREED_BY_MANIFEST, words);

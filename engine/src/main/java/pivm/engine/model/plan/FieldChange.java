@@ -40,7 +40,7 @@ public record FieldChange(
     return unit().isEmpty() ? value : value + " " + unit();
   }
 
-  /** Returns {@code memory 1024 → 1536 MiB}, without long values. */
+  /** Describes the change, omitting long values: {@code memory 1024 → 1536 MiB}. */
   public String sentence() {
     String words =
         (from == null ? "none" : to == null ? counted(from) : from)

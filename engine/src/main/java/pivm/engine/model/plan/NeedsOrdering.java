@@ -18,10 +18,10 @@ import pivm.engine.model.manifest.StartOrder;
 public final class NeedsOrdering {
   private final StartOrder order;
 
-  /** For each guest, the last of the steps that bring it up. */
+  /** The last step in each guest's startup. */
   private final Map<Integer, String> up = new HashMap<>();
 
-  /** For each guest, the first of the steps that shut it down. */
+  /** The first step in each guest's shutdown. */
   private final Map<Integer, String> down = new HashMap<>();
 
   private final Map<String, List<String>> followers = new HashMap<>();

@@ -29,8 +29,7 @@ final class SourceCatalog {
   private final Map<String, List<Json.Obj>> lists = new ConcurrentHashMap<>();
 
   /**
-   * Provides information about stored files. With this information, it may be unnecessary to query
-   * a file's source.
+   * Provides information about stored files. This information can save a request to the file's source.
    */
   interface Known {
     /**

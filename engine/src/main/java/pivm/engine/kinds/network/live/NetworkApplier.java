@@ -24,7 +24,7 @@ import pivm.proxmox.Upid;
 final class NetworkApplier {
   private static final Duration PAUSE = Duration.ofSeconds(1);
 
-  /** It may take this long for the node to finish reloading its previous configuration. */
+  /** The maximum time that a node may need to reload its previous configuration. */
   private static final Duration RETURN = Duration.ofMinutes(2);
 
   private static final String ARMING = "arming ";

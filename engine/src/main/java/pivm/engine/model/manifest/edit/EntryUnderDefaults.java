@@ -75,7 +75,7 @@ public final class EntryUnderDefaults {
   }
 
   /**
-   * Rewrites an entry so that it still means the same when these defaults are applied to it.
+   * Rewrites an entry so that applying these defaults doesn't change its meaning.
    *
    * @param whole all settings of the guest; the entry may contain fewer
    */
@@ -115,8 +115,7 @@ public final class EntryUnderDefaults {
   }
 
   /**
-   * Each of these fields causes a cloud-init drive to be created. So does the {@code cloud_init}
-   * group itself, unless it is disabled.
+   * Each of these fields causes a cloud-init drive to be created. The {@code cloud_init} group also creates the drive, unless the group is disabled.
    */
   private static void impliedDrive(Map<String, JsonTree.Member> fields) {
     JsonTree.Member group = fields.get("cloud_init");

@@ -86,7 +86,7 @@ final class ImageEntryReader {
     return found.errors() == before ? image : null;
   }
 
-  /** A checksum that is itself downloaded unencrypted offers no protection. */
+  /** A checksum offers no protection if it is also downloaded over plain HTTP. */
   private void warnOfPlainHttp(ImageSource source, @Nullable String checksumUrl) {
     String address =
         switch (source) {
