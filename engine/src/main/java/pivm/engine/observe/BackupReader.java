@@ -116,7 +116,7 @@ public final class BackupReader {
         excluded);
   }
 
-  /** An inserted CD-ROM or cloud-init drive doesn't hold any of the guest's data. */
+  /** CD-ROM media and cloud-init drives don't hold any of the guest's data. */
   private static boolean isMedium(Json.Obj volume) {
     String name = volume.text("name", "");
     return name.isEmpty()

@@ -139,8 +139,7 @@ final class ClusterReading {
   }
 
   /**
-   * Returns the privileges by path. The value 0 marks a privilege that is not inherited by lower
-   * paths.
+   * Returns the privileges by path. A value of 0 means that the privilege doesn't propagate to subpaths.
    */
   static AccessRights rights(Json permissions) {
     var here = new TreeMap<String, SortedSet<String>>();

@@ -196,7 +196,7 @@ final class InventoryDetails {
         });
   }
 
-  /** The guest was destroyed or migrated after the inventory was created. */
+  /** Looks up a guest that was destroyed or migrated after the inventory was created. */
   private void lookAgain(int vmid) {
     ObservedGuest found = new GuestLookup(proxmox).guest(vmid);
     synchronized (guests) {

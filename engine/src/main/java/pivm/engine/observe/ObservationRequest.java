@@ -24,7 +24,7 @@ public record ObservationRequest(
   }
 
   /**
-   * Returns a request for only those guests that seem to have changed since the given observation.
+   * Returns a request that only reads the guests that seem to have changed since the given observation.
    * If that observation is null, all requested guests are read.
    */
   public ObservationRequest since(@Nullable EarlierObservation before) {

@@ -18,7 +18,7 @@ final class ParallelReads {
   static final int QUICK = 4;
 
   /**
-   * The number of quick reads that together take about as long as opening another TLS connection.
+   * Opening another TLS connection takes about as long as this many quick reads.
    */
   private static final int WORTH_A_CONNECTION = 16;
 

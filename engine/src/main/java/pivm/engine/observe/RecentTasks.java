@@ -26,8 +26,7 @@ final class RecentTasks {
   private static final long ROUNDS = 60;
 
   /**
-   * The longest time, in seconds, that a task is assumed to run if newer entries have pushed it out
-   * of the log.
+   * The assumed maximum duration, in seconds, of a task whose log entry has been pushed out by newer entries.
    */
   private static final long LONG_TASK = 300;
 

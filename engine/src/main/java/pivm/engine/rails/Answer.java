@@ -6,9 +6,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A user's answer to a question about a plan. An answer for the current run expires when that run
- * ends. An advance approval is valid until it is used or withdrawn, until there is a change in what
- * the plan would do or destroy, or until {@link #VALID} has passed. A decline is valid until the
- * plan's actions change or a user approves the plan.
+ * ends. An advance approval is valid for at most {@link #VALID}. It ends earlier if it is used or withdrawn, or if what the plan would do or destroy changes. A refusal is valid until the plan's actions change or a user approves the plan.
  *
  * @param by the user; empty for the one who started the current run
  * @param backup true if a backup is made before anything is destroyed
@@ -55,8 +53,7 @@ public record Answer(Question question, When when, String by, Instant at, boolea
   }
 
   /**
-   * Answers a question for the current run. This is how every front end approves a loss of data:
-   * unless the user has typed the guest's name, such a question is declined.
+   * Answers a question for the current run. Every front end uses this method to approve data loss, which is declined unless the user has typed the guest's name.
    */
   public static Answer typed(Question question, When when, @Nullable String typed) {
     boolean accepted = !question.takesName() || question.isApprovedBy(typed);

@@ -81,7 +81,7 @@ public record Preflight(
    */
   public record Backup(String volume, Instant taken, boolean certain) {}
 
-  /** The result of reading a fact. */
+  /** The result of an attempt to read one piece of information. */
   public sealed interface Reading<T> {
 
     record Known<T>(T value) implements Reading<T> {}
@@ -132,8 +132,7 @@ public record Preflight(
   }
 
   /**
-   * Returns the facts that apply when a restore overwrites the guest. Such a restore doesn't remove
-   * anything that refers to the guest.
+   * Returns the facts that apply when a restore overwrites the guest. Such a restore keeps all references to the guest.
    */
   public Preflight keepingAll() {
     return with(lastDown, duty, rehearsal, Reading.of(List.of()));

@@ -36,7 +36,7 @@ public record Question(
   private static final int KEY_DIGITS = 8;
 
   /**
-   * The start of the subject of a question about a whole plan, which ends with the plan's id.
+   * The subject of a question about a whole plan is this prefix followed by the plan's id.
    * Subjects identify stored answers, so this must not change.
    */
   public static final String WHOLE_PLAN = "plan ";

@@ -69,8 +69,7 @@ public record QuestionBinding(
   }
 
   /**
-   * Prefers the data of the pre-flight check, which comes from the guest's node, unless the guest
-   * has been restarted since that check.
+   * Uses the boot time that the pre-flight check read from the guest's node, unless the guest has been restarted since then.
    */
   private static @Nullable BootTime booted(
       ObservedGuest guest, @Nullable Preflight preflight, Instant now) {
@@ -133,8 +132,7 @@ public record QuestionBinding(
   }
 
   /**
-   * Describes anything that would now be lost but wasn't shown to the user. It doesn't matter if
-   * less would be lost than before.
+   * Describes anything that would now be lost but wasn't shown to the user. Losing less than the user was shown is not reported.
    */
   public List<String> lostSince(QuestionBinding now) {
     List<String> more = new ArrayList<>();
@@ -155,7 +153,7 @@ public record QuestionBinding(
     return changed;
   }
 
-  /** Removes the ports, so that the state can be compared with a reading that has no ports. */
+  /** Returns a copy without the ports, for comparison with a reading that doesn't include them. */
   public QuestionBinding withoutPorts() {
     return new QuestionBinding(
         vmid,

@@ -18,7 +18,7 @@ public enum Rail {
    */
   FILE_RIGHTS("file-rights", true),
   QUORUM("quorum"),
-  /** Checks that other managers wait while this one changes the cluster. */
+  /** Checks that other managers are locked out while this one changes the cluster. */
   MANAGERS("managers"),
   EXISTENCE("existence"),
   ADDRESSES("addresses"),

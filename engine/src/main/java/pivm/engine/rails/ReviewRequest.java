@@ -208,7 +208,7 @@ public record ReviewRequest(
     return vmids;
   }
 
-  /** Answers about restarts have no bearing on backups. */
+  /** Answers to questions about restarts don't affect whether a backup is made. */
   private static boolean isAbout(Question question, Set<String> losses) {
     return question.steps().stream().anyMatch(losses::contains);
   }

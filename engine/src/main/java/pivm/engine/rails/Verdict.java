@@ -28,7 +28,7 @@ public record Verdict(
   }
 
   /**
-   * The possible results, from best to worst. An approval is valid as long as no result gets worse.
+   * The possible results, from best to worst. An approval stays valid unless one of the results gets worse.
    */
   public enum Result {
     ALLOWED,
@@ -67,7 +67,7 @@ public record Verdict(
   }
 
   /**
-   * Allows a step that needed approval.
+   * Returns a copy that allows the step, now that it has been approved.
    *
    * @param how the form of the answer, as part of a sentence
    * @param approver null if the answer was an id, which anyone may have passed on

@@ -40,7 +40,7 @@ public record DiskGrowth(ObservedGuest guest, FileSystemUse full, List<GuestDisk
   }
 
   /**
-   * Returns a request to enlarge the disk for each file system that is full.
+   * For each full file system, returns a request to enlarge its disk.
    *
    * @param request the command or tool to which the field is appended
    */

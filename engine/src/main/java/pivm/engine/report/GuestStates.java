@@ -65,7 +65,7 @@ public final class GuestStates {
     return NameList.some(names, SHOWN).replace(LineWrapper.TIE, ' ');
   }
 
-  /** Returns null if the object stays unchanged. */
+  /** Returns the state for a category of changes; null if the object stays unchanged. */
   private static @Nullable GuestState state(PlanGroup.Category category) {
     return switch (category) {
       case APPROVAL, TOGETHER -> GuestState.APPROVAL;

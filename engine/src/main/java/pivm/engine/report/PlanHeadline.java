@@ -20,7 +20,7 @@ final class PlanHeadline {
     return of(report, lines, "your approval");
   }
 
-  /** This variant is for readers who might not be the person who approves the plan. */
+  /** Use this variant if the reader may not be the person who approves the plan. */
   static String impersonal(PlanReport report, List<PlanLine> lines) {
     return of(report, lines, "approval");
   }

@@ -24,7 +24,7 @@ final class PlanWords {
   }
 
   /**
-   * One number of a plan's summary.
+   * One of the counts in a plan's summary.
    *
    * @param grave true if it counts changes that are blocked or that destroy something
    */

@@ -212,9 +212,9 @@ final class BasisTracker {
   }
 
   /**
-   * Updates a guest's expected state after a step for another guest has changed this guest too. If
+   * Updates a guest's expected state when a step for another guest also affects this one. If
    * the guest was not read since planning, only a hash of its config is known, and a hash can't be
-   * updated. In that case, only the power state is compared.
+   * updated. For such a guest, only the power state is compared.
    */
   private static Expected and(Expected now, Operation.Call operation) {
     return switch (now) {

@@ -168,8 +168,7 @@ final class CallSender {
   }
 
   /**
-   * Returns true if the call only sent a request to the HA manager. PIVM can tell from the task's
-   * type. If the connection can't identify the task, the result is derived from the guest's state.
+   * Returns true if the call only sent a request to the HA manager. The task's type shows whether this is the case. If the connection can't identify the task, the result is derived from the guest's state.
    */
   private static boolean onlyAsked(Sending sending) {
     Upid upid = sending.flight().upid();
@@ -364,7 +363,7 @@ final class CallSender {
   }
 
   /**
-   * The object belongs to this run only if an earlier attempt's task created it. That attempt may
+   * An object that already exists belongs to this run only if a task from an earlier attempt created it. That attempt may
    * have been interrupted, or its response lost.
    */
   private StepAttempt exists(Sending sending, String message) {

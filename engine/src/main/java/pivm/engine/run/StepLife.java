@@ -3,11 +3,11 @@ package pivm.engine.run;
 import pivm.engine.model.plan.Operation;
 import pivm.engine.model.plan.Step;
 
-/** Counts the attempts of a step; used by one thread. */
+/** Counts the attempts to execute a step. Instances are only used by a single thread. */
 final class StepLife {
 
   /**
-   * The number of times that someone else may migrate the guest during a step. Any further
+   * The number of migrations by other users that are tolerated during a step. Any further
    * migration counts as a failed attempt.
    */
   private static final int MOVES = 10;

@@ -65,7 +65,7 @@ public final class NodeStore implements Store {
   }
 
   /**
-   * If the document isn't in the cluster file system yet, the node's local copy is migrated to it.
+   * If the document isn't in the cluster file system yet, it is created there from the node's local copy.
    */
   @Override
   public void change(String document, UnaryOperator<Json> change) {
@@ -92,8 +92,7 @@ public final class NodeStore implements Store {
   }
 
   /**
-   * For a run that was started on another node, returns the extract of its journal. If this node
-   * ended the run, the extract includes the entry that records the end of the run.
+   * For a run that was started on another node, returns the extract of its journal. If the run was finished on this node, the extract includes the run's closing entry.
    */
   @Override
   public String journal(String name) {

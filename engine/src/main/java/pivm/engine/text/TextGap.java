@@ -83,8 +83,7 @@ record TextGap(List<Comment> comments, int comma, int newlines) {
     }
 
     /**
-     * Returns true if the rest of the line contains only comments and the gap continues on the next
-     * line.
+     * Returns true if only comments follow on this line and the gap extends to the next line.
      */
     private boolean lineEnds(int from) {
       int at = from;

@@ -109,7 +109,7 @@ public final class GuestManifests {
     return files().isEmpty() ? site.directory().resolve(FOLDER).resolve(FILE) : files().getFirst();
   }
 
-  /** Simplifies edits: values that profiles and defaults already define are not repeated. */
+  /** Simplifies edits so that they don't repeat values that a profile or the defaults already define. */
   public static List<EntryEdit> plainest(Workspace site, List<EntryEdit> edits, KnownKeys keys)
       throws IOException {
     if (edits.isEmpty()) {

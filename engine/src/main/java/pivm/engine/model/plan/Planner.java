@@ -37,7 +37,7 @@ public final class Planner {
     return plan(fragments(desired, inventory, options), declares(desired, inventory), inventory);
   }
 
-  /** Drafts a plan for all kinds, using only the first inventory. */
+  /** Drafts a plan for all kinds of resources, using only the initial inventory. */
   public Draft draft(DesiredState desired, Inventory inventory, PlanOptions options) {
     List<KindPlanner.Fragment> fragments = fragments(desired, inventory, options);
     PlanningNeeds needs = PlanningNeeds.nothing();
@@ -92,8 +92,7 @@ public final class Planner {
   }
 
   /**
-   * Adds dependencies to one kind's steps, so that each of them waits for any steps it needs from
-   * other kinds.
+   * Makes the steps for one kind of resource wait for the steps of other kinds that they depend on.
    */
   private KindPlanner.Fragment waiting(int kind, List<KindPlanner.Fragment> fragments) {
     List<Step> steps = new ArrayList<>();
@@ -193,7 +192,7 @@ public final class Planner {
   }
 
   /**
-   * Returns a copy of a plan in which the dependencies between the steps are replaced. The copy
+   * Returns a copy of a plan with new dependencies between its steps. The copy
    * gets a new id.
    */
   static Plan reordered(Plan plan, List<Step> steps) {

@@ -1,7 +1,7 @@
 package pivm.engine.model.plan;
 
 /**
- * Extra options that a user can request for changes to guests.
+ * Additional options that control how a run changes guests.
  *
  * @param oneByOne true to change one guest at a time, moving on only if the changed guest is
  *     healthy

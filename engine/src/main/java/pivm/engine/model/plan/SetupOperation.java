@@ -70,8 +70,7 @@ public record SetupOperation(
   }
 
   /**
-   * The script runs as root in the guest. If a commit requests the setup, PIVM's token needs the
-   * corresponding privileges.
+   * The script runs as root in the guest. If the setup is triggered by a commit, PIVM's token needs the privileges to run commands in the guest.
    */
   @Override
   public List<RequiredPrivileges> privileges(String node, boolean byCommit) {

@@ -39,8 +39,7 @@ public record SettingKey(
   }
 
   /**
-   * This method is written out, because the one that Java generates for a record is slow on first
-   * use.
+   * This method is implemented explicitly, because the one that Java generates for a record is slow on first use.
    */
   @Override
   public boolean equals(@Nullable Object other) {

@@ -207,7 +207,7 @@ final class DestructionAftermath {
     return Reading.of(List.copyOf(all));
   }
 
-  /** Returns the backup job memberships that {@link #goesToo} has found. */
+  /** Returns the guest's backup job memberships, as found by {@link #goesToo}. */
   List<String> jobPlaces() {
     return jobPlaces;
   }

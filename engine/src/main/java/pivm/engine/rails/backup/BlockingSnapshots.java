@@ -12,7 +12,7 @@ import pivm.engine.rails.GuestDisk;
 import pivm.engine.rails.OwnSnapshot;
 
 /**
- * Finds those of PIVM's snapshots that prevent a rollback to an older snapshot. Some storages can
+ * Finds any snapshots taken by PIVM that prevent a rollback to an older snapshot. Some storages can
  * only roll back to the latest snapshot (pve-storage, {@code volume_rollback_is_possible} of
  * ZFSPoolPlugin.pm and LVMPlugin.pm).
  */

@@ -54,7 +54,7 @@ public record EvacuationPlanner(
   }
 
   /**
-   * Decides about the running guests, and then moves the stopped ones that can move.
+   * Decides what happens to the running guests, then plans the migration of any stopped guests that can be moved.
    *
    * @param unmoved receives a sentence for each stopped guest that stays
    */

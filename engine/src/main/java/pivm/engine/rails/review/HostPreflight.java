@@ -49,7 +49,7 @@ public record HostPreflight(
     return notes().stream().map(MarkedNote::text).toList();
   }
 
-  /** Returns the lines as notes of a change. */
+  /** Returns the facts as notes to attach to a change. */
   public List<MarkedNote> notes() {
     String running = "services: " + said(services, HostPreflight::list);
     return List.of(

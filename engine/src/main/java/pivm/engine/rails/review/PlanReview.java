@@ -45,7 +45,7 @@ final class PlanReview {
    */
   private final boolean looks;
 
-  /** Verdicts that were imposed on a step because of later steps. */
+  /** Verdicts that block a step because of a problem with a later step. */
   private final List<Verdict> forced = new ArrayList<>();
 
   private Plan plan;

@@ -31,8 +31,7 @@ import pivm.engine.rails.review.RailCheck.State;
 import pivm.engine.rails.rule.BlastRadiusRail;
 
 /**
- * Summarizes each rail's result. A rail that allows a step usually adds no verdict, so its figures
- * are taken from the rail's input. Unreadable facts do not count as passed.
+ * Summarizes each rail's result. A rail that allows a step usually adds no verdict, so the numbers in the summary are taken from the rail's input. A check doesn't count as passed if the facts that it needs couldn't be read.
  */
 public final class RailChecks {
   private static final int MOST = 4;
@@ -111,8 +110,7 @@ public final class RailChecks {
   }
 
   /**
-   * Returns the message of a single verdict. For several verdicts, it only names the guests,
-   * because the plan contains the reasons.
+   * Returns the message of a single verdict. If there are several verdicts, only the guests' names are returned, because the plan already shows the reasons.
    */
   private String told(List<Verdict> verdicts) {
     Set<String> names = names(verdicts);
@@ -140,7 +138,7 @@ public final class RailChecks {
     return id == null ? null : all.get(id);
   }
 
-  /** Returns the names of the guests in verdicts, except those that the user may not see. */
+  /** Returns the names of the guests that the verdicts refer to, hiding names that the user isn't allowed to see. */
   private Set<String> names(List<Verdict> verdicts) {
     var names = new LinkedHashSet<String>();
     for (Verdict verdict : verdicts) {
@@ -166,7 +164,7 @@ public final class RailChecks {
             + " more";
   }
 
-  /** Adds the rails that have passed. */
+  /** Adds a result for each rail that the plan has passed. */
   private void passed() {
     quorum();
     managers();
@@ -225,7 +223,7 @@ public final class RailChecks {
             : reason(apart.getFirst()));
   }
 
-  /** Adds a summary that says that the VMIDs of the new guests are free. */
+  /** Adds a summary stating that the new guests' VMIDs are free. */
   private void existence() {
     Map<VerdictDetail.NewVmid, Set<String>> free = new LinkedHashMap<>();
     for (Verdict verdict : of(Rail.EXISTENCE, Verdict.Result.ALLOWED)) {

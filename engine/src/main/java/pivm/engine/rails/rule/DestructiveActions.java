@@ -247,7 +247,7 @@ public final class DestructiveActions {
   }
 
   /**
-   * Returns the current and the pending value, because the guest may be stopped before the step.
+   * Returns both the current and the pending value, because the guest may be stopped before the step runs, which applies the pending value.
    */
   private static Stream<GuestDisk> values(GuestConfig config, String key) {
     List<String> values = new ArrayList<>();

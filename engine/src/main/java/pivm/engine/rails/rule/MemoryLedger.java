@@ -86,7 +86,7 @@ public final class MemoryLedger {
     return sum;
   }
 
-  /** Marks the step as complete. From now on, the statistics may include its memory. */
+  /** Marks the step as complete. From now on, the node's statistics may include the memory reserved for the step. */
   public synchronized void done(String step, Instant at) {
     byNode.values().stream()
         .flatMap(List::stream)

@@ -27,7 +27,7 @@ public record Notice(Event event, String title, List<String> details, String nex
     FAILED,
     /** A guest was changed manually. */
     DRIFT,
-    /** Guests aren't in any backup job, or their backups are too old or untested. */
+    /** Some guests aren't in any backup job, or their backups are too old or untested. */
     BACKUP,
     DONE;
 

@@ -31,7 +31,7 @@ public final class CompletedWork {
   }
 
   /**
-   * True if a run made some of the changes, and the others only lacked an approval. Users see such
+   * True if a run made some of its changes and skipped the rest only because they weren't approved. Users see such
    * a run as done, since nothing went wrong.
    */
   public static boolean isDoneExceptUnapproved(Run run, List<String> planned) {

@@ -147,7 +147,7 @@ public final class RunProgress {
   }
 
   /**
-   * Returns a count with its noun: {@code 40 guests}; only {@code 42} if there are several kinds.
+   * Returns a count with its noun, such as {@code 40 guests}, or just the number if the objects are of different kinds.
    */
   private static String things(List<TrackedObject> items) {
     List<String> nouns = items.stream().map(TrackedObject::noun).distinct().toList();

@@ -43,7 +43,7 @@ public record ActivityEntry(
     edits = List.copyOf(edits);
   }
 
-  /** Creates an entry that is only displayed. */
+  /** Creates an entry that is for display only. */
   ActivityEntry(
       Instant at, String by, int vmid, String about, String what, boolean failed, String task) {
     this(at, by, vmid, about, what, failed, task, null, List.of());
@@ -54,7 +54,7 @@ public record ActivityEntry(
     return new ActivityEntry(at, by, vmid, about, type.words(), false, "", type, List.of());
   }
 
-  /** Returns the entry for an edit of settings; the list is empty if they weren't logged. */
+  /** Returns the entry for a change of settings; {@code edits} is empty if the individual settings weren't logged. */
   static ActivityEntry of(Instant at, String by, int vmid, String about, List<Edit> edits) {
     if (edits.isEmpty()) {
       return of(at, by, vmid, about, ActivityType.CONFIGURED);

@@ -22,7 +22,7 @@ import pivm.proxmox.config.RedactedValue;
  * @param manual a later change made outside PIVM; null if none is known
  */
 public record LastChange(@Nullable OwnChange run, @Nullable Manual manual) {
-  /** PIVM assumes that a node's clock is behind by no more than this. */
+  /** The maximum time by which a node's clock is assumed to be behind. */
   private static final Duration SKEW = Duration.ofSeconds(30);
 
   private static final Set<ActivityType> ANY_SETTING =
@@ -81,7 +81,7 @@ public record LastChange(@Nullable OwnChange run, @Nullable Manual manual) {
     return new Search(guest, field, false, null, own).in(deeds);
   }
 
-  /** Returns the last run that set a field, or all fields of the guest; null if there is none. */
+  /** Returns the last run that set the given field, either individually or along with all other fields; null if there is none. */
   public static @Nullable OwnChange run(
       ObservedGuest guest, String field, @Nullable String now, List<OwnChange> own) {
     return new Search(guest, field, true, now, own).run();
@@ -134,7 +134,7 @@ public record LastChange(@Nullable OwnChange run, @Nullable Manual manual) {
           run, run == null || set == null || isNow(set) ? null : unnamed(run, others));
     }
 
-    /** Returns a change whose record doesn't say which field was changed. */
+    /** Returns a manual change based on log entries that don't say which field was changed. */
     private Manual unnamed(OwnChange run, List<ActivityEntry> others) {
       List<ActivityEntry> possible =
           others.stream()
@@ -183,7 +183,7 @@ public record LastChange(@Nullable OwnChange run, @Nullable Manual manual) {
       }
     }
 
-    /** Users only send requests for a guest that HA manages; HA then runs the tasks itself. */
+    /** If HA manages a guest, users only submit requests, and HA runs the actual tasks. */
     private boolean isByHa(ActivityEntry deed) {
       return guest.byHa()
           && deed.by().equals(HA_USER)

@@ -24,7 +24,7 @@ import pivm.engine.run.history.Run;
  */
 public record OwnChange(
     Run run, Instant at, Action action, Map<String, FieldChange> fields, boolean done) {
-  /** The ways in which a run changes a guest. All except {@link #SET} affect every field. */
+  /** The ways in which a run changes a guest. Every action except {@link #SET} affects all fields. */
   public enum Action {
     SET("set"),
     CREATED("created"),
@@ -102,7 +102,7 @@ public record OwnChange(
     return changes;
   }
 
-  /** Returns the change of a field or of a part of it; null if not known. */
+  /** Returns the change to a field or to one of its parts; null if it is unknown. */
   public @Nullable FieldChange of(String field) {
     FieldChange same = fields.get(field);
     return same != null

@@ -21,7 +21,7 @@ public final class TaskRuns {
   private final Map<String, List<LocalCall>> byGuest = new HashMap<>();
 
   /**
-   * A step that ran a command on a node. Such a command waits for its task and doesn't print the
+   * A step that ran a command directly on a node. Such a command waits for its task and doesn't print the
    * UPID.
    */
   private record LocalCall(Run run, String node, Instant from, Instant to) {}

@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Describes Proxmox tasks by their type. */
 final class TaskWords {
-  /** Tasks that only read, or that carry out a part of another task. */
+  /** Tasks that are read-only or are part of another task. */
   private static final Set<String> NO_CHANGE =
       Set.of(
           "vncproxy",
@@ -32,7 +32,7 @@ final class TaskWords {
           Map.entry("template", "made a template"),
           Map.entry("destroy", "destroyed"));
 
-  /** The other task types of guests, without their prefix as well. */
+  /** The remaining guest task types, also without their prefix. */
   private static final Map<String, ActivityType> TYPES =
       Map.of(
           "restore",
@@ -92,7 +92,7 @@ final class TaskWords {
     return known == null ? "task " + type : known;
   }
 
-  /** Returns null if PIVM only displays tasks of this type. */
+  /** Returns the activity type for a task type; null if PIVM only displays such tasks and draws no conclusions from them. */
   static @Nullable ActivityType activity(String type) {
     return switch (type) {
       case "qmigrate", "vzmigrate" -> ActivityType.MIGRATED;

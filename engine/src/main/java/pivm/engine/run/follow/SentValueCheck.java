@@ -16,8 +16,7 @@ import pivm.proxmox.schema.GuestKeys;
 import pivm.proxmox.schema.ValueKind;
 
 /**
- * Compares a config value with the value that was sent. It allows for parts that Proxmox fills in,
- * such as a MAC address or a volume's name. A falsely reported difference never causes a call to be
+ * Compares a config value with the value that was sent. The comparison tolerates parts that Proxmox fills in, such as a MAC address or a volume's name. A falsely reported difference never causes a call to be
  * sent twice; at worst, the result of a call remains unclear after its response was lost.
  */
 public final class SentValueCheck {
@@ -26,7 +25,7 @@ public final class SentValueCheck {
       Pattern.compile("(?:file=|volume=)?([A-Za-z][\\w.-]*):(?:[0-9.]+|cloudinit)");
 
   /**
-   * The parts of a value that control the creation of a volume and are not stored in the config.
+   * Matches the options that only control how a volume is created and aren't stored in the config.
    */
   private static final Pattern MAKING = Pattern.compile("(?:format|import-from|size)=.*");
 

@@ -156,7 +156,7 @@ public final class DriftLog {
         });
   }
 
-  /** Most guests are compared at the same time, so that time is only stored once. */
+  /** Most guests are compared at the same moment, so each timestamp is stored only once, with a list of guests. */
   private static SortedMap<Integer, Instant> looks(Json document) {
     var looks = new TreeMap<Integer, Instant>();
     document
@@ -261,7 +261,7 @@ public final class DriftLog {
     return corrected != null && corrected.plus(A_DAY).isAfter(now);
   }
 
-  /** Records that fields are reset automatically. */
+  /** Records that the given fields are being reset automatically. */
   public void correct(SortedSet<Field> fields, Instant now) {
     change(known -> {
       var after = new TreeMap<>(known);

@@ -74,8 +74,7 @@ public sealed interface JournalRecord {
       implements JournalRecord {}
 
   /**
-   * The fields that the next call will change, recorded so that the change can be undone. Written
-   * before the call's intent, and flushed to disk together with it.
+   * The fields that the next call will change, recorded so that the change can be undone. This record is written just before the call's intent record, and both are flushed to disk together.
    *
    * @param fields from {@link pivm.engine.model.plan.CallFields}
    */
@@ -86,7 +85,7 @@ public sealed interface JournalRecord {
   }
 
   /**
-   * A completed part of a longer task, used to determine the result after an interruption.
+   * A checkpoint in a long-running operation, used to determine the result after an interruption.
    *
    * @param text defined by the worker
    */

@@ -12,13 +12,12 @@ import pivm.engine.store.Store;
 
 /**
  * The part of a journal that another manager needs to complete a run: its start, the calls in
- * progress, and the containers to start again. Its size doesn't grow with the run.
+ * progress, and the containers to start again. Its size doesn't depend on the length of the run.
  */
 public final class OpenPart {
   /**
    * The number of recent tasks to keep; it exceeds the number of tasks that can start at the same
-   * time. When PIVM finds a task later, it checks the kept tasks to see whether that task belongs
-   * to another call.
+   * time. When PIVM later finds a task in Proxmox, it uses this list to check whether the task belongs to another call.
    */
   private static final int LAST_TASKS = 40;
 

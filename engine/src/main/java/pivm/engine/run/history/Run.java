@@ -22,7 +22,7 @@ public record Run(String id, List<JournalRecord> records, int damaged) {
     records = List.copyOf(records);
   }
 
-  /** Returns the end of a run's id, which identifies the run in messages and commands. */
+  /** Returns the last characters of a run's id, which identify the run in messages and commands. */
   public static String shortId(String id) {
     return id.substring(Math.max(0, id.length() - SHORT_ID));
   }
@@ -123,8 +123,8 @@ public record Run(String id, List<JournalRecord> records, int damaged) {
   }
 
   /**
-   * Returns the shutdown of each container that the run meant to restart but never started again.
-   * Failed and refused starts are not included, because they were reported.
+   * Returns the shutdown records of containers that the run meant to restart but never started again.
+   * Containers whose start failed or was refused are left out, because those errors have already been reported.
    */
   public List<JournalRecord.Intent> openRestarts() {
     Map<String, StepRecord> steps = new LinkedHashMap<>();

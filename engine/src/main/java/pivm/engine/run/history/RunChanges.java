@@ -32,7 +32,7 @@ import pivm.proxmox.GuestType;
  */
 public record RunChanges(
     SortedMap<Integer, DoneToGuest> guests, List<DoneToObject> objects, List<Work> works) {
-  /** The step results that mean that the step may have had an effect. */
+  /** The results after which a step may have had an effect. */
   private static final Set<String> MAYBE = Set.of("done", "failed", "unsettled");
 
   public RunChanges {

@@ -3,7 +3,7 @@ package pivm.engine.run.lock;
 import org.jspecify.annotations.Nullable;
 import pivm.proxmox.ProxmoxException;
 
-/** A lock that keeps other managers out. Its holder carries on even if the lock is lost. */
+/** A lock that keeps other managers out. The holder continues to work even if it loses the lock. */
 record SeizedLock(ClusterLock.Held held) implements ClusterLock.Held {
   private static final int TRIES = 3;
 

@@ -20,7 +20,7 @@ public interface OperationWorker {
 
   /**
    * Determines the result of interrupted work from its tasks, its checkpoints and the object
-   * itself. This method repeats nothing, but it may undo work that was only partly done.
+   * itself. This method doesn't retry anything, but it may undo work that was only partly done.
    */
   CallSettlement settle(CutOff cutOff, WorkContext context);
 }

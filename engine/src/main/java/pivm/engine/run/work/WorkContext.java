@@ -73,7 +73,7 @@ public final class WorkContext {
     patience.whileRunning(pause);
   }
 
-  /** Returns the run's clock, which waits in the same way as {@link #pause}. */
+  /** Returns the run's clock, whose {@code sleep} method behaves like {@link #pause}. */
   public TimeSource time() {
     return new TimeSource() {
       @Override

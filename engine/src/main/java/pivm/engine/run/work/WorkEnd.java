@@ -23,7 +23,7 @@ public record WorkEnd(StepStatus status, String message) {
     return new WorkEnd(StepStatus.REFUSED, message);
   }
 
-  /** Nothing was changed, because a requirement was not met in time. */
+  /** Nothing was changed, because a precondition wasn't met within the time limit. */
   public static WorkEnd skipped(String message) {
     return new WorkEnd(StepStatus.SKIPPED, message);
   }
