@@ -28,7 +28,7 @@ public final class Simulation implements AutoCloseable {
   private static final String TOKEN = "root@pam!pivm";
   private static final Duration TICK = Duration.ofMillis(100);
 
-  /** The minimum amount of memory for a node, and the amount that the largest guests have. */
+  /** The minimum memory size of a node, and the memory size of the largest guests. */
   private static final long LEAST = 64L << 30;
 
   private static final long LARGEST = 2L << 30;

@@ -112,8 +112,7 @@ public final class AgentLoop {
 
   /**
    * Waits for the next check or a wake-up signal. Any user can send a signal, and each check sends
-   * requests to the forge. So the first signal takes effect immediately, but further signals are
-   * delayed for longer and longer.
+   * requests to the forge. The first signal therefore takes effect immediately, but repeated signals are subject to an increasing delay.
    */
   private void pause(ShutdownSignal ending, Duration whole, BooleanSupplier hinted)
       throws InterruptedException {

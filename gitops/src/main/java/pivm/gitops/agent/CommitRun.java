@@ -120,8 +120,7 @@ record CommitRun(
   }
 
   /**
-   * Waits for the maintenance window. The commit is already the active one, so that people can see
-   * its plan, approve it, or apply it at once.
+   * Waits for the maintenance window. The commit already counts as the active one, so that people can view its plan, approve the plan, or apply it immediately.
    */
   private AgentState schedule(
       CommitTree tree, CommitDifference delta, AgentState state, WindowState window)
@@ -145,7 +144,7 @@ record CommitRun(
     }
   }
 
-  /** The status details list what can be approved before the window opens. */
+  /** The status details list what can be approved before the maintenance window opens. */
   private SyncStatus scheduled(
       Commit commit, CommitResult foreseen, String plan, WindowState window) {
     List<String> asked = foreseen.questions().stream().map(Question::question).toList();
@@ -210,9 +209,7 @@ record CommitRun(
   }
 
   /**
-   * Applies approved changes in a separate run. Changes that were added later may require a new
-   * approval for the plan as a whole, and waiting for that approval must not delay the changes that
-   * are already approved.
+   * Applies approved changes in a separate run. Later changes may mean that the plan as a whole needs a new approval, but that must not delay the changes that are already approved.
    */
   private void approvedFirst(ClusterManager manager, CommitDifference delta, ShutdownSignal ending)
       throws InterruptedException {
@@ -235,7 +232,7 @@ record CommitRun(
     }
   }
 
-  /** Stores the remaining plan under an id, so that a person can answer its questions. */
+  /** Stores the rest of the plan under an id, so that a person can answer the plan's open questions. */
   private static String asked(ClusterManager manager, Request request, ApplyOutcome outcome)
       throws InterruptedException {
     if (outcome.run() == null) {

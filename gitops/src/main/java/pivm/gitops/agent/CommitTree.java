@@ -72,7 +72,7 @@ record CommitTree(Commit commit, Path folder, Workspace site) {
   }
 
   /**
-   * This variant has a parameter for the config keys that Proxmox is known to support.
+   * This variant also takes the config keys that Proxmox is known to support.
    *
    * @throws CommitRefusal if any manifest has an error
    */

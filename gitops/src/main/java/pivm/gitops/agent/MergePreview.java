@@ -57,7 +57,7 @@ public record MergePreview(
     return new MergePreview(settings, repository, repository.mirror(), version);
   }
 
-  /** This variant is for another cluster that follows the same repository. */
+  /** Returns a preview for another cluster that follows the same repository. */
   public MergePreview on(Workspace other) {
     TokenOnly.check(other);
     return new MergePreview(other, RepositorySettings.of(other), mirror, version);
@@ -130,8 +130,7 @@ public record MergePreview(
 
   /**
    * Plans the guest changes in a commit whose author has no write access. The commit is untrusted,
-   * so its content never determines which API requests are sent. It is only compared with data
-   * about guests that were already declared.
+   * so its content never determines which API requests are sent. The commit is only compared with data about guests that were declared before it.
    */
   public @Nullable PlanningResult planOfStranger(Commit before, Commit after)
       throws GitException, InterruptedException {

@@ -1,7 +1,7 @@
 package pivm.gitops.agent;
 
 /**
- * The agent's status message, in one form with commands and one without.
+ * The agent's status message in two versions: with and without commands.
  *
  * @param sentence with commands, for a terminal or a message
  * @param plain without commands, for a page with buttons

@@ -26,7 +26,7 @@ import pivm.engine.workspace.Workspace;
  * cluster has a name.
  */
 public final class ManagedClusters {
-  /** The placeholder name for the cluster that wasn't given a name. */
+  /** The placeholder name of the unnamed cluster. */
   public static final String FIRST = "default";
 
   private static final Pattern NAME = Pattern.compile("[a-z0-9][a-z0-9-]{0,30}");
@@ -249,7 +249,7 @@ public final class ManagedClusters {
   }
 
   /**
-   * Returns a workspace with the settings of the cluster that the given workspace's options name.
+   * Returns a workspace with the settings of the cluster that is selected in the given workspace's options.
    * If they don't name a cluster, returns the given workspace.
    *
    * @throws PivmException if there is no cluster with that name

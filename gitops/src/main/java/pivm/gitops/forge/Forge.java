@@ -79,7 +79,7 @@ public interface Forge {
       throws GitException, InterruptedException;
 
   /**
-   * Sets the status of a commit, for branch rules that require a status before a merge.
+   * Sets a commit's status, for use by branch rules that require a status check before merging.
    *
    * @param good true if it may be merged
    * @param words a short reason

@@ -64,8 +64,7 @@ final class GitHub extends PullForge {
   }
 
   /**
-   * Returns true if a ruleset of the repository or its organization requires approval for this
-   * login's changes.
+   * Returns true if a repository or organization ruleset requires approval for changes made with this login.
    */
   private boolean ruled(String branch) throws GitException, InterruptedException {
     for (Json.Obj rule : rules(branch)) {

@@ -3,7 +3,7 @@ package pivm.gitops.forge;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 
-/** Encodes names for the path of an address. */
+/** Encodes names for use in a URL path. */
 final class PathText {
 
   /** Encodes a single path segment, escaping any slashes in it. */

@@ -18,13 +18,13 @@ import java.util.stream.Stream;
 record ObjectStoreLimit(Path folder, long most) {
   private static final int LOOK_MILLIS = 500;
 
-  /** Allows a folder to grow by a number of bytes. */
+  /** Creates a limit that lets a folder grow by the given number of bytes. */
   static ObjectStoreLimit by(Path folder, long bytes) {
     return new ObjectStoreLimit(folder, size(folder) + bytes);
   }
 
   /**
-   * Waits for a process for as long as the folder stays within the limit.
+   * Waits for a process to end, but stops waiting if the folder exceeds the limit.
    *
    * @return true if it exceeded the limit; its unfinished files are deleted
    */

@@ -16,8 +16,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Creates commits in a copy of a repository, and pushes them to separate branches. Pushing uses a
- * different login from fetching.
+ * Creates commits in a copy of a repository, and pushes them to separate branches. Pushes and fetches use different credentials.
  *
  * @param address to push to
  * @param access the credentials
@@ -125,9 +124,7 @@ public record OutgoingCommits(
   }
 
   /**
-   * Returns true if this login has write access to a branch. It tries an atomic push that no server
-   * can accept, since two of the branches in the push have conflicting names (one is a path prefix
-   * of the other). Servers check access before they reject such a push.
+   * Returns true if this login has write access to a branch. To find out, this method tries an atomic push that no server can accept, because two of its branch names conflict (one is a path prefix of the other). Servers check access before they reject such a push.
    *
    * @param head the newest commit of the branch
    * @throws GitException also if the server rejects the login

@@ -21,7 +21,7 @@ public final class RepositoryMirror {
   private static final Duration AWAY = Duration.ofMinutes(10);
   private static final Duration HERE = Duration.ofMinutes(2);
 
-  /** The limit for one fetch, in bytes. Manifests are only text, so they are small. */
+  /** The limit for one fetch, in bytes. This is ample, because manifests are small text files. */
   private static final long MOST = 2L << 30;
 
   private static final long MOST_OF_OTHERS = 64L << 20;
@@ -208,7 +208,7 @@ public final class RepositoryMirror {
     return new Commit(parts[0], parts[1], moment(parts[2]), parts[3]);
   }
 
-  /** The author sets the time of a commit, and can leave it out. */
+  /** A commit's timestamp is set by its author and may be missing. */
   static Instant moment(String seconds) {
     return seconds.matches("\\d{1,11}")
         ? Instant.ofEpochSecond(Long.parseLong(seconds))
@@ -336,7 +336,7 @@ public final class RepositoryMirror {
     return result;
   }
 
-  /** Returns the files that a commit has in a folder and its subfolders. */
+  /** Lists a commit's files in the given folder and its subfolders. */
   List<TreeFile> files(Commit commit, String below) throws GitException, InterruptedException {
     var words = new ArrayList<>(List.of("ls-tree", "-r", "-z", "-l", "--full-tree", commit.id()));
     if (!below.isEmpty()) {

@@ -53,9 +53,7 @@ public record ApprovalNeed(Needs needs, String why) {
           "options.description");
 
   /**
-   * The fields of an existing guest that an assistant may set without approval. Fields that could
-   * make the guest unreachable are excluded, as are changes that can't be undone, such as a larger
-   * disk.
+   * The fields of an existing guest that an assistant may set without approval. This excludes fields that could make the guest unreachable, and irreversible changes such as enlarging a disk.
    */
   private static final Set<String> OF_EXISTING =
       Set.of(
@@ -90,7 +88,7 @@ public record ApprovalNeed(Needs needs, String why) {
 
   private static final Pattern SIZE = Pattern.compile("storage=[^:]*:(\\d{1,9}).*");
 
-  /** Fields that give permanent permissions, run commands in guests, or give access to them. */
+  /** Fields that grant permanent permissions, run commands in guests, or give access to guests. */
   private static final Pattern CONSENT =
       Pattern.compile(
           "(restart|snapshot|setup|health|health_checks?|others|ignore|ssh_keys|password"
@@ -256,7 +254,7 @@ public record ApprovalNeed(Needs needs, String why) {
   }
 
   /**
-   * Returns the fields with a permanent effect, each with its object: {@code 106 restart=allowed}.
+   * Returns the fields that have a permanent effect, each preceded by the object it belongs to: {@code 106 restart=allowed}.
    * Approval pages list them by name.
    */
   public static List<String> consents(Json.Obj resolved) {
@@ -273,7 +271,7 @@ public record ApprovalNeed(Needs needs, String why) {
     return found.stream().distinct().toList();
   }
 
-  /** Returns the part of a request that only a person may decide; null if there is none. */
+  /** Returns the part of a request that needs a person's approval; null if there is none. */
   private static @Nullable String unusual(Json.Obj resolved) {
     long disks = 0;
     for (Json.Obj change : resolved.get("changes").objects()) {

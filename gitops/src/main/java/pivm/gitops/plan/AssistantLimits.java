@@ -41,7 +41,7 @@ public record AssistantLimits(
       ResourceKinds.ALL.stream().map(kind -> kind.entry()).toList();
 
   /**
-   * More unapproved plans per hour than this probably indicate a loop or a manipulated assistant.
+   * If an assistant applies more plans per hour than this without approval, it is probably stuck in a loop or being manipulated.
    */
   private static final int USUAL = 20;
 
@@ -123,8 +123,7 @@ public record AssistantLimits(
   }
 
   /**
-   * Names what a declaration affects (a node, all containers, all nodes or the whole cluster) if
-   * that is outside the limits; otherwise returns null.
+   * Returns the scope of a declaration (a node, all containers, all nodes or the whole cluster) if it exceeds the limits; otherwise returns null.
    */
   private @Nullable String wide(String kind, String id) {
     String node = id.replaceFirst("/.*", "");
@@ -143,8 +142,7 @@ public record AssistantLimits(
   }
 
   /**
-   * A guest's declared values count even if there is nothing to do now, since they will be applied
-   * later.
+   * The limits cover a guest's declared values even if nothing changes now, since those values will be applied later.
    */
   private @Nullable String declared(Json.Obj resolved, PlanningResult planned) {
     for (Json.Obj change : resolved.get("changes").objects()) {
@@ -215,7 +213,7 @@ public record AssistantLimits(
     return List.of(step.node(), target);
   }
 
-  /** A clone reads another guest's disks, and a disk can move from one guest to another. */
+  /** A step can involve two guests: a clone reads another guest's disks, and a disk can move from one guest to another. */
   private static List<Integer> guests(Step step) {
     return switch (step.operation()) {
       case Operation.Clone clone -> List.of(clone.vmid(), clone.source());

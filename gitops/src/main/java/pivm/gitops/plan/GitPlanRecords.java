@@ -97,7 +97,7 @@ public record GitPlanRecords(
     return new GitProposals(settings, caller.version(), time);
   }
 
-  /** Returns how much of a merged proposal has been applied; null if it isn't merged. */
+  /** Returns the sync state of a merged proposal; null if the proposal isn't merged. */
   public SyncStatus.@Nullable State merged(PlanRecord proposal) throws InterruptedException {
     if (!proposals().merged(proposal.run())) {
       return null;

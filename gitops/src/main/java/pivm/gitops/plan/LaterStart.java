@@ -12,13 +12,13 @@ import pivm.engine.rails.Answer;
 import pivm.engine.text.calendar.CalendarExpression;
 import pivm.proxmox.json.Json;
 
-/** The time at which an approved task starts by itself: see {@link ScheduledPlans}. */
+/** The time at which an approved task starts automatically; see {@link ScheduledPlans}. */
 public record LaterStart(Instant at) {
   private static final String MEMBER = "start";
   private static final DateTimeFormatter DAY =
       DateTimeFormatter.ofPattern("EEE uuuu-MM-dd HH:mm z", Locale.ROOT);
 
-  /** Tasks that discard data are missing, because nobody can approve the loss of future data. */
+  /** Tasks that discard data are left out, because nobody can approve the loss of data that doesn't exist yet. */
   private static final List<String> TASKS =
       List.of(
           "update",
@@ -41,7 +41,7 @@ public record LaterStart(Instant at) {
   }
 
   /**
-   * Resolves a task's {@code at} to the next matching moment.
+   * Resolves a task's {@code at} field to the next matching date and time.
    *
    * @throws PivmException if the task can't start then
    */
@@ -89,8 +89,7 @@ public record LaterStart(Instant at) {
   }
 
   /**
-   * True for a scheduled update. Like a timer's update, it installs whatever is available at its
-   * start. Every other task only runs if its plan is still the one that was approved.
+   * True for a scheduled update. Like an update started by a timer, it installs whatever is available when it starts. Any other task runs only if its plan hasn't changed since it was approved.
    */
   static boolean adapts(Json.Obj resolved) {
     return resolved.has(MEMBER) && resolved.text("task", "").equals("update");

@@ -183,7 +183,7 @@ public final class PlanDraft implements AutoCloseable {
   }
 
   /**
-   * Keeps the plan under its id.
+   * Stores the plan under its id.
    *
    * @param site the workspace with the manifests
    * @param asked the request as the assistant sent it
@@ -251,7 +251,7 @@ public final class PlanDraft implements AutoCloseable {
   }
 
   /**
-   * Returns the warnings about guests' entries that the request would cause, without their places.
+   * Returns the new warnings that the request would cause in guest entries, without their file locations.
    */
   List<String> newWarnings() {
     if (!ScheduleNotes.kinds(resolved).contains("guest")) {
@@ -283,7 +283,7 @@ public final class PlanDraft implements AutoCloseable {
     return request;
   }
 
-  /** Returns true if the plan destroys guests. Their manifest entries are removed after the run. */
+  /** Returns true if the plan destroys guests. The manifest entries of those guests are removed after the run. */
   boolean removes() {
     return !resolved.has("task") && AssistantRequests.removes(resolved);
   }

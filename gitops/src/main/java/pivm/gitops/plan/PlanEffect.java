@@ -57,7 +57,7 @@ final class PlanEffect {
   }
 
   /**
-   * Explains why a plan is out of date, based on what the history shows.
+   * Uses the run history to explain why a plan is out of date.
    *
    * @param now the current plan for the same request
    */
@@ -82,7 +82,7 @@ final class PlanEffect {
             + ".";
   }
 
-  /** The target nodes of guests, for example, vary with the free memory and aren't approved. */
+  /** Returns the text that an approval covers. For example, it omits the guests' target nodes, which vary with the free memory. */
   private static String approved(Step step) {
     return step.operation() instanceof Work work ? work.approved() : step.operation().toString();
   }

@@ -117,8 +117,7 @@ public final class PlanRuns implements AutoCloseable {
   }
 
   /**
-   * Updates the manifest entries after guests were started, stopped or moved, so that the next
-   * apply doesn't undo that action.
+   * Updates the manifest entries of guests that were started, stopped or moved, so that the next apply doesn't undo the change.
    */
   private static void declare(Request.Act act, ApplyOutcome outcome, ClusterManager manager)
       throws IOException {

@@ -28,12 +28,12 @@ public final class RequestedChanges {
           "ssh_keys", Set.of("sshkeys"),
           "password", Set.of("cipassword"));
 
-  /** The fields that already appear in the first line of a new guest's plan. */
+  /** The fields that a plan already shows on the first line for a new guest. */
   private static final Set<String> OF_NEW = Set.of("type", "hostname", "node", "state", "storage");
 
   private static final String DISK = "(rootfs|(scsi|virtio|sata|ide)\\d+)";
 
-  /** Returns the fields that a plan changes though the request doesn't name them. */
+  /** Returns the fields that a plan changes even though the request doesn't mention them. */
   public static List<FieldChange> beside(Json.Obj resolved, Change change) {
     Integer vmid = change.vmid();
     if (vmid == null || resolved.has("task")) {

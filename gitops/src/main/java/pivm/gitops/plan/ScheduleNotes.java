@@ -99,7 +99,7 @@ public record ScheduleNotes(Workspace site, DeclaredResources declared) {
     return needed;
   }
 
-  /** True if this machine's timers work with the manifests and approvals of a workspace. */
+  /** True if this machine's timers use the given workspace's manifests and approvals. */
   static boolean timersUse(Workspace site) {
     return new InstalledTimers(site).use(ManifestFolder.root(site));
   }
@@ -132,7 +132,7 @@ public record ScheduleNotes(Workspace site, DeclaredResources declared) {
   }
 
   /**
-   * Says which timers of these kinds are on, and how to enable the others; empty for other kinds.
+   * Reports which of the timers for these kinds are enabled, and how to enable the rest; empty if the kinds need no timers.
    */
   public List<String> timers(List<String> kinds) {
     var timers = new InstalledTimers(site);

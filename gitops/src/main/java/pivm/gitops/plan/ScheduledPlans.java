@@ -23,8 +23,7 @@ import pivm.gitops.cluster.PageAddress;
 import pivm.proxmox.TimeSource;
 
 /**
- * The approved plans that wait for their {@link LaterStart}. The web page's server and the timer
- * {@code pivm-scheduled} start them, whichever comes first.
+ * The approved plans that are waiting for their scheduled start time ({@link LaterStart}). They are started by the web server or by the {@code pivm-scheduled} timer, whichever gets to them first.
  */
 public record ScheduledPlans(Store store) {
   /** A plan that is overdue by more than this isn't started, because people no longer expect it. */
@@ -81,7 +80,7 @@ public record ScheduledPlans(Store store) {
     new AnswerStore(store).keepReserved(all().stream().map(PlanRecord::id).toList());
   }
 
-  /** Names what starts scheduled plans on this machine; empty if nothing does. */
+  /** Returns the name of the timer or server that starts scheduled plans on this machine; empty if there is none. */
   static String starter(Workspace site) {
     var timers = new InstalledTimers(site);
     if (timers.isOn(UnitKeys.SCHEDULED) && ScheduleNotes.timersUse(site)) {
@@ -90,7 +89,7 @@ public record ScheduledPlans(Store store) {
     return PageAddress.of(site).isEmpty() ? "" : "the web page's server";
   }
 
-  /** Returns the timer that a person can enable if nothing starts plans yet; otherwise null. */
+  /** If nothing starts scheduled plans yet, returns the timer that a person can enable for that purpose; otherwise returns null. */
   public static @Nullable String timerToEnable(Workspace site) {
     return starter(site).isEmpty() && ScheduleNotes.timersUse(site)
         ? new InstalledTimers(site).name(UnitKeys.SCHEDULED)
@@ -139,7 +138,7 @@ public record ScheduledPlans(Store store) {
   }
 
   /**
-   * Runs a plan that is due, waits for its end, and sends a notification.
+   * Runs a plan that is due, waits for it to finish, and sends a notification.
    *
    * @return the plan's new state; it is still open if the cluster is busy, so try again later
    */

@@ -17,7 +17,7 @@ import pivm.engine.run.progress.RunEvent;
 import pivm.engine.store.Store;
 import pivm.proxmox.TimeSource;
 
-/** Restricts a run to its plan, and ends it when a person stops all assistants. */
+/** Restricts a run to its plan, and ends the run if a person triggers the emergency stop for assistants. */
 final class WatchedRun implements ApplyClient {
   private static final Duration LOOK = Duration.ofSeconds(1);
 

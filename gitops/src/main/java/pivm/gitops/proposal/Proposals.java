@@ -79,7 +79,7 @@ public interface Proposals {
       throws InterruptedException;
 
   /**
-   * Describes a commit that was fetched before, by its id or an id prefix; null if it is unknown.
+   * Looks up a previously fetched commit by its id or an id prefix; returns null if it is unknown.
    */
   GuestReasons.@Nullable Origin commit(String id) throws InterruptedException;
 

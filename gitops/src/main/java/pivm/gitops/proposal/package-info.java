@@ -1,6 +1,5 @@
 /**
- * Proposes changes to manifests. The changes are made, planned, and then pushed as branches for
- * people to merge.
+ * Proposes changes to manifests. Each change is applied to the manifests, planned, and then pushed as a branch for a person to merge.
  */
 @NullMarked
 package pivm.gitops.proposal;

@@ -84,7 +84,7 @@ public final class ReasonFinder {
   }
 
   /**
-   * Finds the commits that declare some fields of an entry, without reading the cluster.
+   * Finds the commits that declare the given fields of an entry, without querying the cluster.
    *
    * @param fields as a plan names them; the empty name stands for the whole entry
    */
@@ -162,8 +162,7 @@ public final class ReasonFinder {
   }
 
   /**
-   * Returns true if the records account for the value. A run that created the guest or rolled it
-   * back only accounts for the settings that it recorded: any other may have been edited since.
+   * Returns true if the records account for the value. A run that created or rolled back the guest only accounts for the settings that the run recorded; other settings may have been edited since.
    */
   private boolean isExplained(String field, LastChange last) {
     if (last.manual() != null) {
@@ -216,7 +215,7 @@ public final class ReasonFinder {
         null);
   }
 
-  /** Returns the most recently changed fields, or an empty field name if no change is known. */
+  /** Returns the most recently changed fields; if no change is known, the list contains just an empty string. */
   private List<String> latest(List<ActivityEntry> deeds) {
     record Named(Instant at, String field) {}
     List<Named> all = new ArrayList<>();

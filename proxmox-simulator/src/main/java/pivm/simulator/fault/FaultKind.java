@@ -102,8 +102,7 @@ public enum FaultKind {
   };
 
   /**
-   * When an overload fault is injected, the guest's statistics show the load as having started this
-   * long ago.
+   * An injected overload is backdated by this much in the guest's statistics.
    */
   private static final Duration STRAINED = Duration.ofMinutes(40);
 

@@ -18,7 +18,7 @@ import pivm.simulator.schema.Method;
 import pivm.simulator.state.ApiError;
 import pivm.simulator.state.Settings;
 
-/** A type of row, as defined in {@code tables.txt}. */
+/** The definition of a table's rows, read from {@code tables.txt}. */
 public final class Table {
   /** Parameters that only control how the call behaves, and aren't stored. */
   private static final Set<String> MANNER =
@@ -49,7 +49,7 @@ public final class Table {
     parent = newParent;
   }
 
-  /** The path of a row, with parameter names in braces. */
+  /** The API path of a row, with parameter names in braces. */
   public String path() {
     return path;
   }

@@ -19,7 +19,7 @@ import pivm.simulator.json.Doc;
 /** The complete state of the cluster. Callers must hold the cluster's lock. */
 public final class Cluster {
 
-  /** The delay between a guest's start and the moment when it reads its cloud-init drive. */
+  /** The time from when a guest starts until it reads its cloud-init drive. */
   private static final Duration BOOT = Duration.ofSeconds(10);
 
   private final String name;
@@ -144,7 +144,7 @@ public final class Cluster {
     disarming = state;
   }
 
-  /** True if HA is disarmed and leaves control of its guests to users. */
+  /** True if HA is disarmed and lets users control HA-managed guests directly. */
   public boolean isHaIgnoring() {
     return disarming != null && disarming.mode().equals("ignore");
   }
@@ -306,8 +306,7 @@ public final class Cluster {
   }
 
   /**
-   * Controls whether guests have a complete operating system. Such a system configures the guest's
-   * network. In a VM, the system also responds to shutdown requests and to the removal of devices.
+   * Controls whether guests have a complete operating system. If they do, the operating system configures the guest's network. In a VM, the system also responds to shutdown requests and to the removal of devices.
    * Containers always respond to shutdown requests.
    */
   public void guestsCooperate(boolean on) {
@@ -372,7 +371,7 @@ public final class Cluster {
     changed();
   }
 
-  /** Gives a migrated guest a process on its new node, without resetting the guest's uptime. */
+  /** Assigns a migrated guest a process ID on its new node, without resetting the guest's uptime. */
   public void startProcessKeepingTime(Guest guest) {
     guest.pid(node(guest.node()).nextPid());
   }

@@ -165,7 +165,7 @@ public final class Guest {
     filled = 0;
   }
 
-  /** Returns the size of the root file system when it was last full and grew; 0 if it never did. */
+  /** Returns the size at which the root file system was last full before being enlarged; 0 if that never happened. */
   public long filled() {
     return filled;
   }

@@ -30,7 +30,7 @@ public final class Tasks {
     hook = newHook;
   }
 
-  /** Sets the speed of tasks, as a factor of their normal duration. */
+  /** Sets the factor by which the normal duration of each task is multiplied. */
   public void pace(double factor) {
     pace = factor;
   }

@@ -132,7 +132,7 @@ public final class Power {
     }
   }
 
-  /** Returns the format of network devices. */
+  /** Returns the property string format for network devices. */
   public static PropertyString network(Kind kind) {
     return ApiTable.get()
         .propertyStringOf("PUT", "/nodes/{node}/" + kind.word() + "/{vmid}/config", "net0");
