@@ -179,7 +179,7 @@ class GuestPageTest {
       String plan = "/plan?do=" + verb + "&of=100&with=before";
       assertThat(viewer.get(plan).body())
           .as(verb)
-          .contains("you don&#39;t have permission to do that: this requires VM.");
+          .contains("you don&#39;t have permission for this action, which requires VM.");
       assertThat(viewer.order(100, verb, "before").statusCode()).as(verb).isEqualTo(403);
     }
     assertThat(site.root().get("/plan?do=update-nodes&of=pve-1/../pve-2").statusCode())

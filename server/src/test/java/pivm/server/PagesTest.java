@@ -74,7 +74,7 @@ class PagesTest {
         .contains("<h2>Safety rails</h2>")
         .contains("<strong>destructive</strong> <span class=\"hide\">asks: </span>ct102 needs")
         .contains("<strong>quorum</strong> <span class=\"hide\">passed: </span>")
-        .contains("you can approve all of it");
+        .contains("you can give all required approvals");
   }
 
   @Test

@@ -70,8 +70,7 @@ public final class AssistantApi implements AutoCloseable {
   }
 
   /**
-   * Returns the services by cluster name. The service stored under the empty name selects the
-   * cluster from the client's token.
+   * Returns the services by cluster name. The empty name maps to a service that determines the cluster from the client's token.
    */
   public Map<String, AssistantService> services() {
     Map<String, Tools> all = clusters;

@@ -211,8 +211,7 @@ record AssistantPlans(ManagerFactory managers, String version) {
   }
 
   /**
-   * Returns an identifier for the displayed plan that only changes if the plan's changes or the
-   * data that it destroys are different.
+   * Returns a fingerprint of the displayed plan, based only on its changes and the data that it destroys.
    */
   private static String seen(PlanDraft draft, PlanRecord kept) {
     Proposal proposal = draft.proposal();
@@ -263,7 +262,7 @@ record AssistantPlans(ManagerFactory managers, String version) {
             .toList();
   }
 
-  /** Approves the questions for which the user typed the guest's name. */
+  /** Approves each change for which the user typed the guest's name. */
   private static List<Answer> answers(
       @Nullable Proposal proposal, List<String> typed, boolean backup) {
     List<Question> saved = saved(proposal);

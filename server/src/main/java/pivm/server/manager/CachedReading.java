@@ -15,7 +15,7 @@ import pivm.server.service.ServiceUnavailable;
 
 /** A cached value that all callers share. It is read again when it is too old. */
 final class CachedReading<T> {
-  /** Browsers and the web server both time out after half a minute. */
+  /** The maximum wait; browsers and the web server both time out after half a minute. */
   static final Duration LONGEST = Duration.ofSeconds(20);
 
   private final TimeSource time;

@@ -39,13 +39,13 @@ final class ClusterCache {
   /** This interval is longer because each reading also queries the images' download sources. */
   private static final Duration FRESH_VIEW = Duration.ofMinutes(1);
 
-  /** The maximum age of data in a reply that a person is actively waiting for. */
+  /** The maximum age of the data when a user is waiting for an immediate reply. */
   static final Duration AT_ONCE = Duration.ofSeconds(2);
 
   /** The maximum age of data that is expensive to read because it needs one request per guest. */
   static final Duration SLOWLY = Duration.ofMinutes(10);
 
-  /** While the cluster is reread, pages show the last observation unless it is older than this. */
+  /** While the cluster is being reread, pages show the last observation, provided that it isn't older than this. */
   private static final Duration USABLE = Duration.ofMinutes(5);
 
   /** How long a page waits for a new reading before it shows the previous one. */
@@ -197,7 +197,7 @@ final class ClusterCache {
   }
 
   /**
-   * Returns a recent reading, or reads it now.
+   * Returns the cached value if it is recent enough; otherwise reads it now.
    *
    * @param key identifies the reading
    * @throws Unavailable if the cluster can't be reached
@@ -218,7 +218,7 @@ final class ClusterCache {
     }
   }
 
-  /** Variant for values that can be read without a new observation of the cluster. */
+  /** Caches a value that can be read without a new observation of the cluster. */
   <T> T keep(Object key, Duration fresh, CachedReading.Source<T> source) {
     if (looks.size() > MOST) {
       looks.keySet().removeIf(one -> !one.equals(ALL));
@@ -242,13 +242,13 @@ final class ClusterCache {
     return look.value();
   }
 
-  /** Variant that waits briefly if there is no value yet. */
+  /** Like {@link #meanwhile}, but waits briefly if there is no value yet. */
   <T> @Nullable T shortly(Object key, Duration fresh, Reading<T> reading) {
     T known = meanwhile(key, fresh, reading);
     return known != null ? known : this.<T>look(key).awaited(AT_ONCE);
   }
 
-  /** Variant for values that rarely change; only the first caller has to wait. */
+  /** Returns a cached value that rarely changes; only the first caller has to wait. */
   <T> T lasting(Object key, Reading<T> reading) {
     T known = meanwhile(key, SLOWLY, reading);
     return known != null ? known : look(key, SLOWLY, reading);
@@ -276,8 +276,7 @@ final class ClusterCache {
   }
 
   /**
-   * Returns the last observation if only the changes since then have to be read, or null if all
-   * guests must be read again.
+   * Returns the last observation if it can be updated incrementally, or null if all guests must be read again.
    */
   private @Nullable EarlierObservation earlier(CachedReading<View> look, View before) {
     Inventory inventory = before.planned().inventory();

@@ -8,7 +8,7 @@ import pivm.server.service.PastMoment;
 
 /** The guests, commits and past runs of a cluster, prepared once for all pages. */
 final class ClusterIndex {
-  /** The agent records a commit as applied within this time after the end of its run. */
+  /** The maximum time between the end of a run and the agent recording its commit as applied. */
   private static final Duration RECORDING = Duration.ofSeconds(30);
 
   private final ClusterCache latest;

@@ -41,7 +41,7 @@ record DatacenterApi(ClusterCache latest) {
   private static final Duration FRESH = Duration.ofSeconds(10);
 
   /**
-   * A collection as PIVM's own account sees it.
+   * The objects of one kind that are visible to PIVM's own account.
    *
    * @param problem why it couldn't be read; empty if it could
    */
@@ -71,7 +71,7 @@ record DatacenterApi(ClusterCache latest) {
                 row.manifest(),
                 listing.problem().isEmpty()
                         && !(whole && row.toSee().holds(planned.inventory().rights()))
-                    ? "This list may be incomplete, because some objects are hidden from your account or from PIVM's."
+                    ? "This list may be incomplete, because your account or PIVM's account can't see all objects."
                     : listing.problem(),
                 row.toChange().holds(rights),
                 row.fields().values().stream()

@@ -91,8 +91,7 @@ final class DeclaredFields {
   }
 
   /**
-   * True if a page may change this field; other fields can only be changed by editing the
-   * manifests.
+   * True if this field can be edited on the web page; other fields can only be changed in the manifests.
    */
   static boolean may(String name) {
     if (name.startsWith(OPTIONS)) {

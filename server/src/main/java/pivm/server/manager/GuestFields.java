@@ -26,7 +26,7 @@ final class GuestFields {
   private static final Set<String> HIDDEN =
       Set.of("cipassword", "sshkeys", "digest", "vmgenid", "parent", "snaptime");
 
-  /** The fields that people look for most often, without their numbers. */
+  /** The most commonly used fields, without their numeric suffixes. */
   private static final List<String> FIRST =
       List.of("memory", "cores", "rootfs", "mp", "scsi", "virtio", "sata", "net", "state");
 

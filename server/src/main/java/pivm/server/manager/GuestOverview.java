@@ -183,7 +183,7 @@ record GuestOverview(
     return by;
   }
 
-  /** Uses the most recent change, because users are usually looking for recent changes. */
+  /** Returns when each guest's newest difference was first seen, because users are usually looking for recent changes. */
   private static Map<Integer, Instant> since(ClusterCache.View view) {
     var since = new HashMap<Integer, Instant>();
     try {
@@ -257,8 +257,7 @@ record GuestOverview(
   }
 
   /**
-   * Returns the nodes with all guests that the user may see, separating the matches from the other
-   * guests.
+   * Returns the nodes and all guests that the user may see, with the matching guests kept separate from the rest.
    */
   List<NodeView> found(AccessRights rights, Set<Integer> found) {
     return nodes(
@@ -280,7 +279,7 @@ record GuestOverview(
         .toList();
   }
 
-  /** Merges identical groups of guests and puts the largest guests first. */
+  /** Merges groups of identical-looking guests and puts the largest guests first. */
   private static List<Pile> joined(List<Pile> single) {
     var counts =
         new TreeMap<Pile, Integer>(

@@ -182,7 +182,7 @@ record MaintenanceApi(
         || !plan.steps().stream().allMatch(step -> isAsShown(step, request, moving))) {
       return new RequestResult(
           false,
-          "The guests of "
+          "The guests on "
               + request.object()
               + " have changed. Nothing was done; review the plan again.");
     }

@@ -79,8 +79,7 @@ final class MaintenanceTimer implements AutoCloseable {
   }
 
   /**
-   * Starts any maintenance that is due. If the cluster is busy or unreachable, the next tick tries
-   * again.
+   * Starts any maintenance that is due. If the cluster is busy or unreachable, the timer tries again on the next tick.
    */
   void tick() {
     try {

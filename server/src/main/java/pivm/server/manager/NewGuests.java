@@ -92,7 +92,7 @@ final class NewGuests {
         .toList();
   }
 
-  /** Returns the storage's largest amount of free space on any node. */
+  /** Returns the storage's free space on the node where it has the most. */
   private static long free(Storage storage) {
     return storage.use().values().stream()
         .map(Storage.Use::available)

@@ -5,7 +5,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Relates a cluster to the manager's other clusters. Users of shared realms don't have to log in
+ * Connects a cluster to the other clusters that the same manager runs. Users of shared realms don't have to log in
  * twice: their home cluster verifies their identity, and this cluster determines their permissions.
  *
  * @param name the cluster's name; empty if there is only one cluster

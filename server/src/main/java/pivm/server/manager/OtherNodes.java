@@ -104,7 +104,7 @@ record OtherNodes(PlanSheet sheet, AccessRights rights) {
         follows && mayPlace(rights, vmid, guest != null));
   }
 
-  /** Proposing a node requires the privilege that Proxmox requires for putting the guest there. */
+  /** To propose a node, the user needs the Proxmox privilege for placing the guest on that node. */
   private static boolean mayPlace(AccessRights rights, int vmid, boolean exists) {
     return GuestOverview.sees(rights, vmid)
         && (exists
@@ -113,7 +113,7 @@ record OtherNodes(PlanSheet sheet, AccessRights rights) {
   }
 
   /**
-   * True if a running guest grows, and would move if its entry pinned it to another node. A
+   * True if a running guest is being enlarged, and would be migrated if its entry pinned it to another node. A
    * container only moves if its entry allows the restart.
    */
   private static boolean canFollow(DesiredGuest entry, ObservedGuest guest, List<Step> steps) {
@@ -123,7 +123,7 @@ record OtherNodes(PlanSheet sheet, AccessRights rights) {
         && (guest.type() == GuestType.QEMU || entry.restart() == DesiredGuest.Restart.ALLOWED);
   }
 
-  /** Returns the node that a maintenance would choose for the grown guest; null if none fits. */
+  /** Returns the node that node maintenance would choose for the guest at its new size; null if no node has room. */
   private @Nullable String target(ObservedGuest guest, long growth, Map<String, Long> promised) {
     PlanningResult planned = sheet.planned();
     Inventory seen = planned.inventory();

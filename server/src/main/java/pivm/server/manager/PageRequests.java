@@ -105,8 +105,7 @@ final class PageRequests {
   }
 
   /**
-   * Planning reads guests and nodes, so users may only see a plan if they could perform the same
-   * action in Proxmox. The error message doesn't reveal whether a guest exists.
+   * Planning reads data from guests and nodes, so users may only see the plan for an action that they could perform in Proxmox. The error message doesn't reveal whether a guest exists.
    *
    * @throws AccessRefused for everyone else
    */
@@ -194,7 +193,7 @@ final class PageRequests {
     if (!holds) {
       throw new AccessRefused(
           false,
-          "Either the requested object doesn't exist, or you don't have permission to do that: this requires "
+          "The requested object doesn't exist, or you don't have permission for this action, which requires "
               + privilege
               + ".");
     }

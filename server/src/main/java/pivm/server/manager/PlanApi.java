@@ -218,7 +218,7 @@ final class PlanApi implements PlanService {
     said.removeIf(one -> !one.key().equals(question) || !sheet.sight().sees(PlanSheet.vmid(one)));
     if (said.isEmpty()) {
       return new RequestResult(
-          false, "This change is no longer approved or declined, so there is nothing to withdraw.");
+          false, "This change no longer has an approval or refusal to withdraw.");
     }
     String against =
         sheet.judge().against(PermissionCheck.steps(sheet.planned().plan(), said.getFirst()));
@@ -269,14 +269,14 @@ final class PlanApi implements PlanService {
   }
 
   /**
-   * True if the form approves a question. If a guest would lose data, the user must have typed its
+   * True if the submitted form gives the approval that the question asks for. If a guest would lose data, the user must have typed its
    * name.
    */
   private static boolean isGiven(Submission said, Question asked) {
     return !asked.takesName() || asked.isApprovedBy(said.typed());
   }
 
-  /** Returns the selected part of a plan with its answers. */
+  /** Returns the selected part of a plan, with the user's answers applied. */
   private static PlanningResult answered(PlanSheet sheet, PlanSelection choice) {
     PlanningResult chosen = sheet.planned().without(choice.leftOut(sheet.planned()));
     return chosen.answering(choice.given(chosen));

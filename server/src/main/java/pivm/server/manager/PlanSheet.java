@@ -191,7 +191,7 @@ final class PlanSheet {
     };
   }
 
-  /** Returns the steps of a line, plus all other steps for the same guests. */
+  /** Returns the steps for one line of the plan, plus all other steps for the same guests. */
   private Set<String> steps(PlanGroup.Line line) {
     var steps = new TreeSet<>(line.steps());
     for (Step step : planned.plan().steps()) {

@@ -123,7 +123,7 @@ record PlanViews(
         new RailCheck(
             Rail.RIGHTS,
             all ? RailCheck.State.PASSED : RailCheck.State.FORBIDS,
-            "you can approve " + (all ? "all" : may + " of " + asked.size()) + " of it");
+            "you can give " + (all ? "all" : may + " of " + asked.size()) + " required approvals");
     return rails.stream()
         .map(one -> one.rail() == Rail.RIGHTS && !asked.isEmpty() ? one.and(person) : one)
         .map(one ->

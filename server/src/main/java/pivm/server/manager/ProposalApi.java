@@ -52,12 +52,11 @@ final class ProposalApi implements ProposalService {
   private final ClusterIndex index;
   private volatile @Nullable Proposals proposals;
 
-  /** Kept so that proposals don't vanish from open pages after each change. */
+  /** The previous list, kept so that proposals don't briefly vanish from open pages after each change. */
   private volatile List<Proposals.Open> lastOpen = List.of();
 
   /**
-   * The effect of merging each branch. It is cached here, because it can only be stored with the
-   * proposal if there is a forge.
+   * The effect of merging each branch. The result is cached here, because without a git forge it can't be stored with the proposal.
    */
   private final Map<String, String> plans = new ConcurrentHashMap<>();
 

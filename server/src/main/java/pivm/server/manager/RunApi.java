@@ -26,12 +26,11 @@ record RunApi(
     RunBoard board,
     RunStarter starter)
     implements RunService {
-  /** The map shows the steps of a run for this long after its end. */
+  /** How long the map keeps showing a run's steps after the run has ended. */
   private static final Duration RECENT = Duration.ofMinutes(10);
 
   /**
-   * The map doesn't read the journals of longer runs, and only shows them while they are in
-   * progress.
+   * Runs with more steps than this only appear on the map while they are in progress; their journals aren't read.
    */
   private static final int MOST_STEPS = 60;
 

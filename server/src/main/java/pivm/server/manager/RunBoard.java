@@ -102,8 +102,7 @@ final class RunBoard implements RunEventListener {
   }
 
   /**
-   * Takes the step descriptions of the agent's runs from the journal, since their plans aren't
-   * announced.
+   * Reads the step descriptions from the journal, since the agent doesn't announce the plans for its runs.
    */
   synchronized void read(Run journal) {
     if (journal.id().equals(run)) {

@@ -89,7 +89,7 @@ record RunIndex(List<Entry> entries) {
     return new Entry(run(run, start, changes, vmids), vmids, tasks, run.ended() != null);
   }
 
-  /** True if PIVM started this task in Proxmox. */
+  /** True if PIVM started this Proxmox task. */
   boolean had(String task) {
     return !task.isEmpty() && entries.stream().anyMatch(one -> one.tasks().contains(task));
   }

@@ -10,7 +10,7 @@ import pivm.engine.report.PlanGroup.Category;
 import pivm.gitops.agent.AgentState;
 
 /**
- * The part of the newest commit that waits for the maintenance window.
+ * The changes in the latest commit that are waiting for the maintenance window.
  *
  * @param guests by VMID
  * @param opens the start of the window, in words

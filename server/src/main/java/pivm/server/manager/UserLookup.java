@@ -90,7 +90,7 @@ final class UserLookup {
 
   LoginResult login(String user, String password, String code) {
     if (!user.matches("[^\\s:/]+@[A-Za-z][A-Za-z0-9._-]*") || password.isEmpty()) {
-      return LoginResult.refused("Enter the user with its realm, such as root@pam.");
+      return LoginResult.refused("Enter the user name including its realm, such as root@pam.");
     }
     try (var door = door(user, "")) {
       LoginTicket ticket = LoginTicket.of(door, user, password);
@@ -222,7 +222,7 @@ final class UserLookup {
     known.put(key, new Known(rights, time.now()));
   }
 
-  /** Limits the wait, since Proxmox may take longer to answer than a page can wait. */
+  /** Queries the permissions with a timeout, so that a slow response from Proxmox doesn't block the page. */
   private AccessRights ask(LoggedInUser visitor, Duration patience) {
     var look = new CachedReading<AccessRights>(time);
     try {
@@ -254,8 +254,7 @@ final class UserLookup {
   }
 
   /**
-   * Returns the paths to check permissions on. They are listed with PIVM's own account, because
-   * users can't list them.
+   * Returns the paths to check permissions on. PIVM's own account is used to list the paths, because users can't list them.
    */
   private Collection<String> paths() {
     try (ClusterManager manager = managers.open(new Actor.Timer("page"))) {

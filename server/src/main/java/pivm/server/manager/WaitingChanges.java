@@ -44,7 +44,7 @@ record WaitingChanges(GuestOverview fleet, AccessRights rights, List<PlanGroup> 
     return lines(groups, mine.isEmpty() ? PlanApi.questions(fleet.view(), rights) : mine);
   }
 
-  /** Returns since when those changes have been waiting; null if it isn't known. */
+  /** Returns the time at which those changes started waiting; null if it isn't known. */
   @Nullable Instant askedSince() {
     return since(asked());
   }

@@ -30,8 +30,7 @@ final class CommitText {
   }
 
   /**
-   * This variant is for a commit whose timestamp shows when it was written rather than when it was
-   * merged.
+   * Describes a commit whose timestamp shows when it was written rather than when it was merged.
    */
   static Html written(CommitLine commit) {
     return Html.of(

@@ -68,7 +68,7 @@ final class Icons {
         shape(number, tone));
   }
 
-  /** Variant for a position on the map. */
+  /** Draws a numbered marker at the given position on the map. */
   static Html pin(int number, String tone, double x, double y) {
     return Html.of(
         "<g class=\"pin {}\" transform=\"translate({} {})\">{}</g>",

@@ -59,7 +59,7 @@ public final class MaintenancePage {
             seen.scheduled()));
   }
 
-  /** The user can only postpone bringing a node back if a guest would have to restart. */
+  /** Bringing a node back into service can only be postponed if a guest would have to restart. */
   private static Html later(MaintenanceView seen) {
     boolean waits =
         !seen.returns()

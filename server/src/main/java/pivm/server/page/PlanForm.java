@@ -63,8 +63,7 @@ final class PlanForm {
   }
 
   /**
-   * Changes that wait for the maintenance window are applied during that window, unless the user
-   * chooses to apply them now.
+   * Scheduled changes are applied during the maintenance window, unless the user chooses to apply them now.
    */
   private static Html buttons(PlanView plan) {
     String approve = plan.request().isAll() ? "Approve" : plan.request().verb().title();

@@ -93,7 +93,7 @@ public final class PlanPage {
       case DECLINED -> "Declined";
       case OTHER ->
           part.category() == Category.FREE
-              ? "You don’t have permission to change these"
+              ? "You don’t have permission to make these changes"
               : title(plan, part.category());
       case ASKS, FREE, BLOCKED -> title(plan, part.category());
     };

@@ -17,7 +17,7 @@ public final class ProposalsPage {
         title(seen),
         seen.followed()
             ? "A proposal changes a manifest. Nothing changes on the cluster until the proposal is merged."
-            : "To propose and review changes, let the cluster follow a git repository: pivm gitops"
+            : "To propose and review changes, connect a git repository by running: pivm gitops"
                 + " enable",
         Icons.icon("add"),
         seen.problem().isEmpty()

@@ -41,7 +41,7 @@ record ReasonCell(GuestView seen, Field field, @Nullable Why why) {
           "{}{}{}",
           editor != null
               ? manual(editor)
-              : run != null ? Html.of("set by {}", run(run)) : new Html("not set by a run of PIVM"),
+              : run != null ? Html.of("set by {}", run(run)) : new Html("not set by a PIVM run"),
           Html.when(!why.place().isEmpty(), Html.of("<small>git: {}{}</small>", declared, people)),
           editor != null && run != null
               ? Html.of("<small>before: {}</small>", run(run))
@@ -55,7 +55,7 @@ record ReasonCell(GuestView seen, Field field, @Nullable Why why) {
     return Html.of(
         "{}{}",
         run == null
-            ? new Html("<span class=\"soft\">not set by a run of PIVM</span>")
+            ? new Html("<span class=\"soft\">not set by a PIVM run</span>")
             : Html.of("set by {}", run(run)),
         Html.when(!why.place().isEmpty(), Html.of("<small>{}</small>", declared)));
   }

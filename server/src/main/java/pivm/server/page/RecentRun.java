@@ -15,7 +15,7 @@ final class RecentRun {
         Html.of("<section><h2>Last run</h2><p>{}</p></section>", last(seen.last())));
   }
 
-  /** A run that has ended is only shown if no other process has made a later one. */
+  /** A finished run is only shown if no other process has started a run since. */
   private static boolean showsRun(Overview seen) {
     RunView run = seen.recent();
     return run != null

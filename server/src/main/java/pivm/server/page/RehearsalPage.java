@@ -74,17 +74,17 @@ public final class RehearsalPage {
           case STARTED ->
               List.of(
                   "The backup isn’t proven",
-                  "A backup is only proven once a restored copy passes a health check. Declare a check in the guest’s entry; a VM also needs its guest agent.");
+                  "A backup is only proven once a restored copy passes a health check. Declare a check in the guest’s entry; for a VM, the guest agent is also required.");
           case FAILED ->
               switch (ended(result)) {
                 case NEEDS ->
                     List.of(
                         "This backup wasn’t tested",
-                        "The guests in this guest’s “needs” field are restored first. Fix the one that failed, then rehearse again.");
+                        "The guests in this guest’s “needs” field are restored first. Fix the guest that failed, then run the rehearsal again.");
                 case RESTORE ->
                     List.of(
                         "The backup couldn’t be restored",
-                        "The backup may be damaged, or a storage may have failed. Make a new backup, then rehearse again.");
+                        "The backup may be damaged, or a storage may have failed. Make a new backup, then run the rehearsal again.");
                 case START ->
                     List.of(
                         "The copy didn’t start",

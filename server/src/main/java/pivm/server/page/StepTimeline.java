@@ -12,7 +12,7 @@ import pivm.server.service.RunView;
 import pivm.server.service.RunView.StepView;
 
 /**
- * A timeline of a run. Each node has its own lanes, or each guest if there are only a few. The
+ * A timeline of a run. Steps are grouped into lanes by node, or by guest if there are only a few guests. The
  * length of a bar is the duration of the step.
  */
 final class StepTimeline {
@@ -55,7 +55,7 @@ final class StepTimeline {
     return of(run, WIDE);
   }
 
-  /** Variant for a column of a page. */
+  /** Draws a narrow timeline that fits in a page column. */
   static Html narrow(RunView run) {
     return of(run, NARROW);
   }

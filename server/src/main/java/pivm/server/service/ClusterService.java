@@ -56,8 +56,7 @@ public interface ClusterService {
   RunService runs();
 
   /**
-   * Stops all AI assistants in an emergency, or lets them continue. Any user may stop them; letting
-   * them continue needs more permissions.
+   * Stops all AI assistants in an emergency, or lets them continue. Any user may stop the assistants, but resuming them requires additional permissions.
    *
    * @param stopped true to prevent any further assistant plans from starting
    */
@@ -68,7 +67,7 @@ public interface ClusterService {
 
   /**
    * Approves or declines an AI assistant's plan. An approval only covers the plan as it was shown.
-   * Only a person can do this.
+   * Only a person can approve or decline a plan.
    *
    * @param seen {@link AssistantPlan.Effect#seen}; empty to decline the plan
    * @param typed names of guests whose data is lost

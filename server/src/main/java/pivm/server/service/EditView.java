@@ -3,7 +3,7 @@ package pivm.server.service;
 import java.util.List;
 
 /**
- * The manifest entry of a guest in the editor.
+ * A guest's manifest entry, as shown in the editor.
  *
  * @param followed true if the cluster follows git; otherwise nothing can be proposed
  * @param fields the commonly used fields, plus any others that the entry sets

@@ -1,6 +1,6 @@
 package pivm.server.service;
 
-/** Shows a guest, and holds or releases guests. */
+/** Provides a guest's details, and places or releases holds. */
 public interface GuestService {
 
   GuestView guest(LoggedInUser visitor, int vmid);

@@ -34,7 +34,7 @@ public record ImagesView(
       List<Spot> spots,
       String note) {}
 
-  /** The state of an image at one place; the place is null if it isn't known. */
+  /** The state of an image in one location; the location is null if it isn't known. */
   public record Spot(@Nullable ImagePlace place, State state) {
 
     /** True if the file has to be downloaded. */

@@ -1,7 +1,7 @@
 package pivm.server.service;
 
 /**
- * A request that the web page receives through a form or URL.
+ * A request that a user submits through a form or URL.
  *
  * @param verb see {@link Verb}
  * @param object a VMID, a node or a run; empty for everything that is declared
@@ -45,12 +45,12 @@ public record PageRequest(Verb verb, String object, String detail) {
     REHEARSE("Rehearse", "Rehearse the backup of NAME", "", Detail.NONE),
     TRY(
         "Try on copies",
-        "Try the changes of NAME on a copy",
+        "Try the changes on a copy of NAME",
         "Try the changes on copies",
         Detail.NONE),
     RESTORE("Restore", "Restore NAME from a backup", "", Detail.BACKUP),
     RESTORE_COPY("Restore as a copy", "Restore a copy of NAME", "", Detail.BACKUP),
-    /** Reverts the run that is named as the request's object. */
+    /** Undoes the run specified in the request's {@code object} field. */
     UNDO("Undo", "Undo the run of NAME", "", Detail.NONE),
     FETCH_IMAGES("Fetch", "", "Fetch images", Detail.NONE),
     /** Applies the nodes' network configurations; each node's change has to be confirmed. */

@@ -47,7 +47,7 @@ public record PlanView(
   public record Requested(int vmid, List<CommitLine> commits) {}
 
   /**
-   * Another node for a guest that doesn't fit on its own.
+   * An alternative node for a guest that doesn't fit on its assigned node.
    *
    * @param free the share of that node's memory that stays free, in percent
    * @param pins true if the guest exists, so that it only moves if its entry pins it to the node

@@ -1,6 +1,6 @@
 package pivm.server.service;
 
-/** Shows and stops the runs of a cluster. */
+/** Shows a cluster's runs and lets users stop them. */
 public interface RunService {
 
   /**

@@ -48,7 +48,7 @@ public final class SocketCaller implements InvocationHandler {
   }
 
   /**
-   * Variant for one of several named services.
+   * Returns a proxy for the service with the given name.
    *
    * @param name one of {@link #names}
    */

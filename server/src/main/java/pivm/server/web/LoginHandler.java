@@ -218,8 +218,7 @@ final class LoginHandler {
   }
 
   /**
-   * User names from a directory may contain an @, so the part after it only counts as a realm if
-   * that realm is known.
+   * User names from a directory service may contain an @, so the text after the @ is only treated as a realm if it matches a known realm.
    */
   private String whole(String typed, String realm) {
     boolean named =

@@ -169,7 +169,7 @@ record PageViews(ClusterService service) {
         "/plan", "Plan", PlanPage.of(service.plans().plan(visitor, request), seen, frame, filled));
   }
 
-  /** This page asks for the confirmation itself, so it omits the banner that links here. */
+  /** Builds the confirmation page, without the banner that links to it from other pages. */
   private String confirm(String node, LoggedInUser visitor, PageFrame frame) {
     Unconfirmed open =
         service.networks(visitor).nodes().stream()
