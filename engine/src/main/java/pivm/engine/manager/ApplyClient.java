@@ -18,7 +18,8 @@ public interface ApplyClient {
   PlanDecision decide(Proposal proposal) throws InterruptedException;
 
   /**
-   * True if guests are backed up before they are destroyed, even if the user gives approval by passing a confirmation id.
+   * True if guests are backed up before they are destroyed, even if the user gives approval by
+   * passing a confirmation id.
    */
   default boolean backsUpFirst() {
     return false;

@@ -162,7 +162,8 @@ public final class ClusterManager implements AutoCloseable {
   }
 
   /**
-   * This overload reads the user's answers lazily, because PIVM doesn't know where they are stored until the cluster has responded.
+   * This overload reads the user's answers lazily, because PIVM doesn't know where they are stored
+   * until the cluster has responded.
    */
   private Proposal plan(
       Request request, Supplier<PlanApprovals> answers, @Nullable EarlierObservation earlier)
@@ -187,7 +188,8 @@ public final class ClusterManager implements AutoCloseable {
   }
 
   /**
-   * True if guests that were changed by a run still need a health check, because the run was killed or their state couldn't be read.
+   * True if guests that were changed by a run still need a health check, because the run was killed
+   * or their state couldn't be read.
    */
   public static boolean isUnsettled(Store store) {
     return !HealthWatch.of(store).isEmpty();

@@ -235,7 +235,8 @@ final class ClusterParts {
   }
 
   /**
-   * Puts guests on hold right before a rollback. Without the hold, the next apply would revert the rollback if the run were interrupted.
+   * Puts guests on hold right before a rollback. Without the hold, the next apply would revert the
+   * rollback if the run were interrupted.
    */
   PlanRenewal holding(DesiredState entries, String snapshot) {
     return agreed -> {

@@ -119,7 +119,8 @@ final class HealthRollback {
   }
 
   /**
-   * The health check's command runs as root in the guest, so the user who wrote the entry must have permission to run commands in that guest.
+   * The health check's command runs as root in the guest, so the user who wrote the entry must have
+   * permission to run commands in that guest.
    */
   private ContainerShell shell(AccessRights rights) {
     ContainerShell shell = ContainerShell.over(around.shell());

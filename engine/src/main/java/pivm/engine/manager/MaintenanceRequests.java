@@ -57,7 +57,10 @@ public final class MaintenanceRequests {
         parts.around().policy());
   }
 
-  /** Returns the component that updates nodes, configured with the user's choices for guests that can't be moved. */
+  /**
+   * Returns the component that updates nodes, configured with the user's choices for guests that
+   * can't be moved.
+   */
   HostUpdate hostUpdate(Request.UpdateHosts request) {
     return parts
         .hostUpdate()

@@ -6,7 +6,9 @@ import pivm.engine.store.Store;
 import pivm.proxmox.json.Json;
 
 /**
- * Keeps a record of an undo until the undo is complete and the manifests have been updated. The journal isn't enough, because it shows the run as successful even if the process was killed before the manifests were written.
+ * Keeps a record of an undo until the undo is complete and the manifests have been updated. The
+ * journal isn't enough, because it shows the run as successful even if the process was killed
+ * before the manifests were written.
  */
 final class OpenUndo {
   private static final String DOCUMENT = "undo";

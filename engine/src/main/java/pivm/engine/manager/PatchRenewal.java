@@ -24,7 +24,8 @@ public final class PatchRenewal implements PlanRenewal {
   private final Consumer<SortedSet<Integer>> told;
 
   /**
-   * Plans and reviews the container updates from the prepared data, reusing the answers given for the previous plan.
+   * Plans and reviews the container updates from the prepared data, reusing the answers given for
+   * the previous plan.
    */
   @FunctionalInterface
   public interface Planning {

@@ -76,7 +76,8 @@ public final class PlanApprovals {
   }
 
   /**
-   * Approves a plan exactly as it was shown; the approval applies to the plan's next run. If the plan relies on standing approvals in the manifests, this approval covers them too.
+   * Approves a plan exactly as it was shown; the approval applies to the plan's next run. If the
+   * plan relies on standing approvals in the manifests, this approval covers them too.
    *
    * @param answers must include the questions for which a guest's name is typed; all others are
    *     approved by this call

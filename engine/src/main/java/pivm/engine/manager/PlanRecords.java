@@ -42,7 +42,10 @@ public record PlanRecords(Store store) {
   /** Times at which proposals were opened in git. */
   private static final String PROPOSED = "assistant-proposed";
 
-  /** Proposals are limited because a person has to review each one, and they all stay in the repository. */
+  /**
+   * Proposals are limited because a person has to review each one, and they all stay in the
+   * repository.
+   */
   private static final int MOST_PROPOSED = 20;
 
   private static final Duration LATELY = Duration.ofHours(1);

@@ -66,7 +66,8 @@ record RecoveryRequests(
   }
 
   /**
-   * Returns an unused VMID. The result stays the same as long as nothing changes, because a plan's confirmation id depends on the VMID.
+   * Returns an unused VMID. The result stays the same as long as nothing changes, because a plan's
+   * confirmation id depends on the VMID.
    */
   int spare(Inventory seen) {
     return spare(seen, 0);

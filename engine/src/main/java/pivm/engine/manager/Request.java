@@ -121,8 +121,8 @@ public sealed interface Request {
     }
 
     /**
-     * True if the request covers just one kind of resource, and that kind isn't applied by default. In this
-     * case {@code --manifest} names the manifest of that kind, and guests are not read.
+     * True if the request covers just one kind of resource, and that kind isn't applied by default.
+     * In this case {@code --manifest} names the manifest of that kind, and guests are not read.
      */
     boolean alone() {
       return resources.size() == 1 && resources.first().apply() == ResourceKind.Apply.IF_NAMED;

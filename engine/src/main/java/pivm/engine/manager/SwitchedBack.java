@@ -15,7 +15,8 @@ import pivm.engine.rails.Hold;
 import pivm.engine.run.progress.RunResult;
 
 /**
- * Releases the hold on a guest that was started or stopped manually, once a user has reset it to its declared state.
+ * Releases the hold on a guest that was started or stopped manually, once a user has reset it to
+ * its declared state.
  *
  * @param leftOut guests that were requested but not selected
  */

@@ -70,7 +70,10 @@ record UpdateRequests(
         renewal);
   }
 
-  /** Returns a note if the combined update of guests and nodes skips running VMs; otherwise returns an empty list. */
+  /**
+   * Returns a note if the combined update of guests and nodes skips running VMs; otherwise returns
+   * an empty list.
+   */
   private List<String> unselectedVms(Inventory seen) {
     ContainerUpdates settings = declared.of(ResourceKinds.CONTAINER_UPDATES);
     long left =

@@ -139,7 +139,8 @@ final class ClusterReading {
   }
 
   /**
-   * Returns the privileges by path. A value of 0 means that the privilege doesn't propagate to subpaths.
+   * Returns the privileges by path. A value of 0 means that the privilege doesn't propagate to
+   * subpaths.
    */
   static AccessRights rights(Json permissions) {
     var here = new TreeMap<String, SortedSet<String>>();

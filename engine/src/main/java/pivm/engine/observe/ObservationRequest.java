@@ -24,8 +24,8 @@ public record ObservationRequest(
   }
 
   /**
-   * Returns a request that only reads the guests that seem to have changed since the given observation.
-   * If that observation is null, all requested guests are read.
+   * Returns a request that only reads the guests that seem to have changed since the given
+   * observation. If that observation is null, all requested guests are read.
    */
   public ObservationRequest since(@Nullable EarlierObservation before) {
     return new ObservationRequest(managed, everyConfig, before);

@@ -17,9 +17,7 @@ final class ParallelReads {
   /** Beyond this number of connections, a Proxmox node doesn't process quick reads any faster. */
   static final int QUICK = 4;
 
-  /**
-   * Opening another TLS connection takes about as long as this many quick reads.
-   */
+  /** Opening another TLS connection takes about as long as this many quick reads. */
   private static final int WORTH_A_CONNECTION = 16;
 
   /**

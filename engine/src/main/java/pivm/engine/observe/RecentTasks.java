@@ -26,7 +26,8 @@ final class RecentTasks {
   private static final long ROUNDS = 60;
 
   /**
-   * The assumed maximum duration, in seconds, of a task whose log entry has been pushed out by newer entries.
+   * The assumed maximum duration, in seconds, of a task whose log entry has been pushed out by
+   * newer entries.
    */
   private static final long LONG_TASK = 300;
 

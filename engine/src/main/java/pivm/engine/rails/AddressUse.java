@@ -94,7 +94,8 @@ public final class AddressUse {
   }
 
   /**
-   * If the plan doesn't change this guest's addresses, the result includes those that the guest only keeps until its next start.
+   * If the plan doesn't change this guest's addresses, the result includes those that the guest
+   * only keeps until its next start.
    */
   private static SequencedMap<Address, String> held(GuestConfig config, @Nullable Config then) {
     SequencedMap<Address, String> planned = of(then);

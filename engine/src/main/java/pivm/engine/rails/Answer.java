@@ -6,7 +6,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A user's answer to a question about a plan. An answer for the current run expires when that run
- * ends. An advance approval is valid for at most {@link #VALID}. It ends earlier if it is used or withdrawn, or if what the plan would do or destroy changes. A refusal is valid until the plan's actions change or a user approves the plan.
+ * ends. An advance approval is valid for at most {@link #VALID}. It ends earlier if it is used or
+ * withdrawn, or if what the plan would do or destroy changes. A refusal is valid until the plan's
+ * actions change or a user approves the plan.
  *
  * @param by the user; empty for the one who started the current run
  * @param backup true if a backup is made before anything is destroyed
@@ -53,7 +55,8 @@ public record Answer(Question question, When when, String by, Instant at, boolea
   }
 
   /**
-   * Answers a question for the current run. Every front end uses this method to approve data loss, which is declined unless the user has typed the guest's name.
+   * Answers a question for the current run. Every front end uses this method to approve data loss,
+   * which is declined unless the user has typed the guest's name.
    */
   public static Answer typed(Question question, When when, @Nullable String typed) {
     boolean accepted = !question.takesName() || question.isApprovedBy(typed);

@@ -24,7 +24,9 @@ public record BootTime(Instant at, Duration uptime) {
 
   /**
    * True if the guest was restarted between two readings. A restart moves the start time forward by
-   * at least the uptime in the first reading, so half of that uptime is used as the tolerance. If the second reading gives an earlier start time, that only means that it was less delayed than the first.
+   * at least the uptime in the first reading, so half of that uptime is used as the tolerance. If
+   * the second reading gives an earlier start time, that only means that it was less delayed than
+   * the first.
    */
   boolean isOlderThan(BootTime later) {
     Duration half = uptime.dividedBy(2);

@@ -21,7 +21,8 @@ import pivm.engine.model.inventory.TextDigest;
  * Generates commands that grant missing privileges on a path without taking away any existing
  * privileges. A role on a path replaces all inherited roles (pve-access-control,
  * src/PVE/AccessControl.pm {@code roles}), so the new role also contains the existing privileges.
- * The commands create their own role, because the role {@code PIVM} only exists once PIVM has been set up.
+ * The commands create their own role, because the role {@code PIVM} only exists once PIVM has been
+ * set up.
  *
  * @param who {@code USER@REALM} or {@code USER@REALM!TOKEN}; null if unknown
  * @param rights the current privileges
@@ -36,8 +37,9 @@ public record GrantCommands(
   }
 
   /**
-   * Paths of the same type get the same privileges, so that one role can be used for all of them. A token has at
-   * most the privileges of its user, so the user may need to be granted the same privileges.
+   * Paths of the same type get the same privileges, so that one role can be used for all of them. A
+   * token has at most the privileges of its user, so the user may need to be granted the same
+   * privileges.
    *
    * @param missing privileges by path
    */
@@ -70,7 +72,8 @@ public record GrantCommands(
   }
 
   /**
-   * Returns the privileges needed on a path. Each key is the command-line option for the user or token that needs the privileges.
+   * Returns the privileges needed on a path. Each key is the command-line option for the user or
+   * token that needs the privileges.
    */
   private SequencedMap<String, SortedSet<String>> own(String path, SortedSet<String> missing) {
     var all = new LinkedHashMap<String, SortedSet<String>>();
@@ -116,7 +119,8 @@ public record GrantCommands(
     }
 
     /**
-     * True if the role can be used for this path too without granting unrequested privileges on any path.
+     * True if the role can be used for this path too without granting unrequested privileges on any
+     * path.
      */
     private boolean takes(String path, SortedSet<String> asked) {
       return addsNothing(path, privileges, asked)

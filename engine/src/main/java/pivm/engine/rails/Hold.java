@@ -92,7 +92,9 @@ public record Hold(
     return cause == Cause.SWITCHED || cause == Cause.CHANGED;
   }
 
-  /** True if the hold only keeps the guest in a power state that differs from its manifest entry. */
+  /**
+   * True if the hold only keeps the guest in a power state that differs from its manifest entry.
+   */
   public boolean keepsPower() {
     return cause == Cause.SWITCHED;
   }

@@ -132,7 +132,8 @@ public record Preflight(
   }
 
   /**
-   * Returns the facts that apply when a restore overwrites the guest. Such a restore keeps all references to the guest.
+   * Returns the facts that apply when a restore overwrites the guest. Such a restore keeps all
+   * references to the guest.
    */
   public Preflight keepingAll() {
     return with(lastDown, duty, rehearsal, Reading.of(List.of()));

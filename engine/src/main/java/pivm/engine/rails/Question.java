@@ -36,8 +36,8 @@ public record Question(
   private static final int KEY_DIGITS = 8;
 
   /**
-   * The subject of a question about a whole plan is this prefix followed by the plan's id.
-   * Subjects identify stored answers, so this must not change.
+   * The subject of a question about a whole plan is this prefix followed by the plan's id. Subjects
+   * identify stored answers, so this must not change.
    */
   public static final String WHOLE_PLAN = "plan ";
 

@@ -69,7 +69,8 @@ public record QuestionBinding(
   }
 
   /**
-   * Uses the boot time that the pre-flight check read from the guest's node, unless the guest has been restarted since then.
+   * Uses the boot time that the pre-flight check read from the guest's node, unless the guest has
+   * been restarted since then.
    */
   private static @Nullable BootTime booted(
       ObservedGuest guest, @Nullable Preflight preflight, Instant now) {
@@ -132,7 +133,8 @@ public record QuestionBinding(
   }
 
   /**
-   * Describes anything that would now be lost but wasn't shown to the user. Losing less than the user was shown is not reported.
+   * Describes anything that would now be lost but wasn't shown to the user. Losing less than the
+   * user was shown is not reported.
    */
   public List<String> lostSince(QuestionBinding now) {
     List<String> more = new ArrayList<>();

@@ -28,7 +28,8 @@ public record Verdict(
   }
 
   /**
-   * The possible results, from best to worst. An approval stays valid unless one of the results gets worse.
+   * The possible results, from best to worst. An approval stays valid unless one of the results
+   * gets worse.
    */
   public enum Result {
     ALLOWED,

@@ -84,7 +84,8 @@ public record LoadText(DateText dates, UnaryOperator<String> path) {
   }
 
   /**
-   * Describes the resource that a node is currently short of, such as {@code waits for disks 45 % of the time since 09:10}.
+   * Describes the resource that a node is currently short of, such as {@code waits for disks 45 %
+   * of the time since 09:10}.
    */
   public @Nullable String shortage(NodeLoad load) {
     return shortage(load.series(), "disks");
@@ -237,7 +238,9 @@ public record LoadText(DateText dates, UnaryOperator<String> path) {
   }
 
   /**
-   * Returns a sentence that explains why a running VM's file system usage is unknown, so that the user doesn't assume from a low load that there is enough free space. Returns null if they are known.
+   * Returns a sentence that explains why a running VM's file system usage is unknown, so that the
+   * user doesn't assume from a low load that there is enough free space. Returns null if they are
+   * known.
    */
   public static @Nullable String unknownFileSystems(ObservedGuest guest, GuestLoad load) {
     GuestConfig config = guest.config();

@@ -41,7 +41,8 @@ final class LossText {
   }
 
   /**
-   * Describes how to recover the data lost in a change that doesn't destroy the guest, such as a rollback.
+   * Describes how to recover the data lost in a change that doesn't destroy the guest, such as a
+   * rollback.
    */
   static String recovery(Preflight check, DateText dates) {
     var losses = new LossText(check, dates);

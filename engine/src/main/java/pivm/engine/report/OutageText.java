@@ -58,7 +58,8 @@ public record OutageText(DateText dates) {
   }
 
   /**
-   * Describes the worst outage. The worst outage is the one that leaves the most guests down even though they are configured to start again. Returns null if there is no such outage.
+   * Describes the worst outage. The worst outage is the one that leaves the most guests down even
+   * though they are configured to start again. Returns null if there is no such outage.
    */
   public static @Nullable String risk(OutageForecast forecast) {
     return forecast.all().stream()

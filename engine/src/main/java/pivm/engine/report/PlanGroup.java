@@ -131,7 +131,8 @@ public record PlanGroup(Category category, List<Line> lines) {
   }
 
   /**
-   * Returns the groups, giving each change that needs approval its own line. If many harmless changes need approval as a group, similar changes still share a line.
+   * Returns the groups, giving each change that needs approval its own line. If many harmless
+   * changes need approval as a group, similar changes still share a line.
    */
   public static List<PlanGroup> toAnswer(PlanReport report, DateText dates) {
     List<PlanLine> each = PlanLines.each(report, dates);

@@ -10,7 +10,10 @@ import pivm.engine.rails.Rail;
 import pivm.engine.rails.Verdict;
 import pivm.engine.report.PlanGroup.Category;
 
-/** Builds the lines of a plan that don't describe a change: obstacles, and objects that couldn't be read. */
+/**
+ * Builds the lines of a plan that don't describe a change: obstacles, and objects that couldn't be
+ * read.
+ */
 record UnplannedLines(PlanReport report, DateText dates) {
   List<PlanLine> all() {
     List<PlanLine> lines = new ArrayList<>();

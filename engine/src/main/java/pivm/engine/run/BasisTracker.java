@@ -212,8 +212,8 @@ final class BasisTracker {
   }
 
   /**
-   * Updates a guest's expected state when a step for another guest also affects this one. If
-   * the guest was not read since planning, only a hash of its config is known, and a hash can't be
+   * Updates a guest's expected state when a step for another guest also affects this one. If the
+   * guest was not read since planning, only a hash of its config is known, and a hash can't be
    * updated. For such a guest, only the power state is compared.
    */
   private static Expected and(Expected now, Operation.Call operation) {

@@ -168,7 +168,9 @@ final class CallSender {
   }
 
   /**
-   * Returns true if the call only sent a request to the HA manager. The task's type shows whether this is the case. If the connection can't identify the task, the result is derived from the guest's state.
+   * Returns true if the call only sent a request to the HA manager. The task's type shows whether
+   * this is the case. If the connection can't identify the task, the result is derived from the
+   * guest's state.
    */
   private static boolean onlyAsked(Sending sending) {
     Upid upid = sending.flight().upid();
@@ -363,8 +365,8 @@ final class CallSender {
   }
 
   /**
-   * An object that already exists belongs to this run only if a task from an earlier attempt created it. That attempt may
-   * have been interrupted, or its response lost.
+   * An object that already exists belongs to this run only if a task from an earlier attempt
+   * created it. That attempt may have been interrupted, or its response lost.
    */
   private StepAttempt exists(Sending sending, String message) {
     if (!sending.life().sentBefore()) {

@@ -16,7 +16,10 @@ sealed interface StepAttempt {
   record End(StepStatus status, String message, List<String> log, boolean settled)
       implements StepAttempt {
 
-    /** Returns the message. If the step succeeded with warnings, the warnings are appended to the message. */
+    /**
+     * Returns the message. If the step succeeded with warnings, the warnings are appended to the
+     * message.
+     */
     String told() {
       List<String> warnings = status == StepStatus.DONE ? TaskWarnings.in(log) : List.<String>of();
       return warnings.isEmpty() ? message : message + ", but " + String.join("; ", warnings);

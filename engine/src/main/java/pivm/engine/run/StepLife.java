@@ -7,8 +7,8 @@ import pivm.engine.model.plan.Step;
 final class StepLife {
 
   /**
-   * The number of migrations by other users that are tolerated during a step. Any further
-   * migration counts as a failed attempt.
+   * The number of migrations by other users that are tolerated during a step. Any further migration
+   * counts as a failed attempt.
    */
   private static final int MOVES = 10;
 

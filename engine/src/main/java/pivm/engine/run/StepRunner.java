@@ -21,7 +21,8 @@ import pivm.proxmox.ProxmoxException;
 
 /**
  * Executes a step: reads the guest, compares it with the plan, checks the safety rails, sends the
- * call and waits for the result. If an attempt had no effect, the step is retried from the beginning.
+ * call and waits for the result. If an attempt had no effect, the step is retried from the
+ * beginning.
  */
 final class StepRunner {
 

@@ -65,7 +65,8 @@ public final class NodeStore implements Store {
   }
 
   /**
-   * If the document isn't in the cluster file system yet, it is created there from the node's local copy.
+   * If the document isn't in the cluster file system yet, it is created there from the node's local
+   * copy.
    */
   @Override
   public void change(String document, UnaryOperator<Json> change) {
@@ -92,7 +93,8 @@ public final class NodeStore implements Store {
   }
 
   /**
-   * For a run that was started on another node, returns the extract of its journal. If the run was finished on this node, the extract includes the run's closing entry.
+   * For a run that was started on another node, returns the extract of its journal. If the run was
+   * finished on this node, the extract includes the run's closing entry.
    */
   @Override
   public String journal(String name) {

@@ -82,9 +82,7 @@ record TextGap(List<Comment> comments, int comma, int newlines) {
       return end;
     }
 
-    /**
-     * Returns true if only comments follow on this line and the gap extends to the next line.
-     */
+    /** Returns true if only comments follow on this line and the gap extends to the next line. */
     private boolean lineEnds(int from) {
       int at = from;
       while (at < to && text.charAt(at) != '\n') {

@@ -109,7 +109,10 @@ public final class GuestManifests {
     return files().isEmpty() ? site.directory().resolve(FOLDER).resolve(FILE) : files().getFirst();
   }
 
-  /** Simplifies edits so that they don't repeat values that a profile or the defaults already define. */
+  /**
+   * Simplifies edits so that they don't repeat values that a profile or the defaults already
+   * define.
+   */
   public static List<EntryEdit> plainest(Workspace site, List<EntryEdit> edits, KnownKeys keys)
       throws IOException {
     if (edits.isEmpty()) {

@@ -53,7 +53,8 @@ public final class ManifestFile<T> {
   }
 
   /**
-   * Finds the manifest of a kind, for commands that only use that kind. For these commands, {@code --manifest} specifies the file.
+   * Finds the manifest of a kind, for commands that only use that kind. For these commands, {@code
+   * --manifest} specifies the file.
    *
    * @throws PivmException if a named file doesn't exist, or another user can write to it
    */

@@ -112,7 +112,8 @@ public final class AgentLoop {
 
   /**
    * Waits for the next check or a wake-up signal. Any user can send a signal, and each check sends
-   * requests to the forge. The first signal therefore takes effect immediately, but repeated signals are subject to an increasing delay.
+   * requests to the forge. The first signal therefore takes effect immediately, but repeated
+   * signals are subject to an increasing delay.
    */
   private void pause(ShutdownSignal ending, Duration whole, BooleanSupplier hinted)
       throws InterruptedException {

@@ -196,7 +196,8 @@ public record AgentState(
   }
 
   /**
-   * Returns the state after a commit that changes nothing on this cluster. Such a commit doesn't restart the waiting periods between rollout rings.
+   * Returns the state after a commit that changes nothing on this cluster. Such a commit doesn't
+   * restart the waiting periods between rollout rings.
    */
   AgentState untouched(String commit, SyncStatus result, Instant now) {
     AgentState after = applied(commit, Left.NOTHING, result, now);

@@ -151,7 +151,8 @@ record ClusterRings(List<ManagedCluster> before, Duration rest, String version) 
   }
 
   /**
-   * Finds the newest commit, up to and including the given one, whose waiting period on the other cluster is over.
+   * Finds the newest commit, up to and including the given one, whose waiting period on the other
+   * cluster is over.
    */
   private @Nullable Commit passed(
       AgentState state, Commit most, RepositoryMirror mirror, Instant now)

@@ -21,7 +21,8 @@ record CommitDifference(
     SortedSet<Integer> guests, SortedSet<ResourceKind<?>> resources, int dropped) {
 
   /**
-   * Returns the difference for the first commit, in which everything that is declared counts as new.
+   * Returns the difference for the first commit, in which everything that is declared counts as
+   * new.
    */
   static CommitDifference all(DesiredState declared) {
     var guests = new TreeSet<Integer>();

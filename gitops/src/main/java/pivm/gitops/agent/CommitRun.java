@@ -120,7 +120,8 @@ record CommitRun(
   }
 
   /**
-   * Waits for the maintenance window. The commit already counts as the active one, so that people can view its plan, approve the plan, or apply it immediately.
+   * Waits for the maintenance window. The commit already counts as the active one, so that people
+   * can view its plan, approve the plan, or apply it immediately.
    */
   private AgentState schedule(
       CommitTree tree, CommitDifference delta, AgentState state, WindowState window)
@@ -209,7 +210,8 @@ record CommitRun(
   }
 
   /**
-   * Applies approved changes in a separate run. Later changes may mean that the plan as a whole needs a new approval, but that must not delay the changes that are already approved.
+   * Applies approved changes in a separate run. Later changes may mean that the plan as a whole
+   * needs a new approval, but that must not delay the changes that are already approved.
    */
   private void approvedFirst(ClusterManager manager, CommitDifference delta, ShutdownSignal ending)
       throws InterruptedException {
@@ -232,7 +234,9 @@ record CommitRun(
     }
   }
 
-  /** Stores the rest of the plan under an id, so that a person can answer the plan's open questions. */
+  /**
+   * Stores the rest of the plan under an id, so that a person can answer the plan's open questions.
+   */
   private static String asked(ClusterManager manager, Request request, ApplyOutcome outcome)
       throws InterruptedException {
     if (outcome.run() == null) {

@@ -150,7 +150,8 @@ public final class GitAgent {
   }
 
   /**
-   * Handles the newest commit. If this cluster waits for other clusters, handles the newest commit that has succeeded on those clusters instead.
+   * Handles the newest commit. If this cluster waits for other clusters, handles the newest commit
+   * that has succeeded on those clusters instead.
    */
   private AgentState through(
       Commit head, AgentState state, CommitChecks checks, ShutdownSignal ending)

@@ -130,7 +130,8 @@ public record MergePreview(
 
   /**
    * Plans the guest changes in a commit whose author has no write access. The commit is untrusted,
-   * so its content never determines which API requests are sent. The commit is only compared with data about guests that were declared before it.
+   * so its content never determines which API requests are sent. The commit is only compared with
+   * data about guests that were declared before it.
    */
   public @Nullable PlanningResult planOfStranger(Commit before, Commit after)
       throws GitException, InterruptedException {

@@ -249,8 +249,8 @@ public final class ManagedClusters {
   }
 
   /**
-   * Returns a workspace with the settings of the cluster that is selected in the given workspace's options.
-   * If they don't name a cluster, returns the given workspace.
+   * Returns a workspace with the settings of the cluster that is selected in the given workspace's
+   * options. If they don't name a cluster, returns the given workspace.
    *
    * @throws PivmException if there is no cluster with that name
    */

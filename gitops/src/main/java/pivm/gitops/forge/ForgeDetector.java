@@ -37,7 +37,8 @@ public final class ForgeDetector {
 
   /**
    * Returns the address of a commit's web page, in a form that works on GitHub, GitLab, Gitea and
-   * Forgejo. The result is empty if the repository is a local folder, or if its ssh user name isn't one that forges typically use.
+   * Forgejo. The result is empty if the repository is a local folder, or if its ssh user name isn't
+   * one that forges typically use.
    *
    * @param web the forge's web address; null if it is that of the git server
    */

@@ -64,7 +64,8 @@ final class GitHub extends PullForge {
   }
 
   /**
-   * Returns true if a repository or organization ruleset requires approval for changes made with this login.
+   * Returns true if a repository or organization ruleset requires approval for changes made with
+   * this login.
    */
   private boolean ruled(String branch) throws GitException, InterruptedException {
     for (Json.Obj rule : rules(branch)) {

@@ -13,7 +13,8 @@ final class FolderServer {
   private static final int ROOT = 0;
 
   /**
-   * Reading from a repository doesn't run hooks or configured commands, so it is enough to mark the folder as safe.
+   * Reading from a repository doesn't run hooks or configured commands, so it is enough to mark the
+   * folder as safe.
    */
   static List<String> toRead(RepositoryAddress address) {
     return isOthers(address)

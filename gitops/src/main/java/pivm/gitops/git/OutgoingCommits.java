@@ -16,7 +16,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Creates commits in a copy of a repository, and pushes them to separate branches. Pushes and fetches use different credentials.
+ * Creates commits in a copy of a repository, and pushes them to separate branches. Pushes and
+ * fetches use different credentials.
  *
  * @param address to push to
  * @param access the credentials
@@ -124,7 +125,9 @@ public record OutgoingCommits(
   }
 
   /**
-   * Returns true if this login has write access to a branch. To find out, this method tries an atomic push that no server can accept, because two of its branch names conflict (one is a path prefix of the other). Servers check access before they reject such a push.
+   * Returns true if this login has write access to a branch. To find out, this method tries an
+   * atomic push that no server can accept, because two of its branch names conflict (one is a path
+   * prefix of the other). Servers check access before they reject such a push.
    *
    * @param head the newest commit of the branch
    * @throws GitException also if the server rejects the login

@@ -15,7 +15,8 @@ import pivm.engine.report.PrintableText;
 import pivm.engine.store.OwnerOnly;
 
 /**
- * Records who requested the commits that PIVM has proposed from this machine. The commit message can't be trusted for this, because anyone with push access can write one.
+ * Records who requested the commits that PIVM has proposed from this machine. The commit message
+ * can't be trusted for this, because anyone with push access can write one.
  *
  * @param file has a line for each commit: its id, the id of its patch, and the user
  */

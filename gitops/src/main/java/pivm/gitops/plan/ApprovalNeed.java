@@ -53,7 +53,9 @@ public record ApprovalNeed(Needs needs, String why) {
           "options.description");
 
   /**
-   * The fields of an existing guest that an assistant may set without approval. This excludes fields that could make the guest unreachable, and irreversible changes such as enlarging a disk.
+   * The fields of an existing guest that an assistant may set without approval. This excludes
+   * fields that could make the guest unreachable, and irreversible changes such as enlarging a
+   * disk.
    */
   private static final Set<String> OF_EXISTING =
       Set.of(
@@ -254,8 +256,8 @@ public record ApprovalNeed(Needs needs, String why) {
   }
 
   /**
-   * Returns the fields that have a permanent effect, each preceded by the object it belongs to: {@code 106 restart=allowed}.
-   * Approval pages list them by name.
+   * Returns the fields that have a permanent effect, each preceded by the object it belongs to:
+   * {@code 106 restart=allowed}. Approval pages list them by name.
    */
   public static List<String> consents(Json.Obj resolved) {
     List<String> found = new ArrayList<>();

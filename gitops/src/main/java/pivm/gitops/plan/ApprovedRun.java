@@ -10,11 +10,13 @@ import pivm.engine.workspace.Workspace;
 import pivm.proxmox.TimeSource;
 
 /**
- * Applies an approved plan when the assistant that made it is no longer connected. The plan still runs on the assistant's behalf, so the same safety rails, limits and emergency stop apply.
+ * Applies an approved plan when the assistant that made it is no longer connected. The plan still
+ * runs on the assistant's behalf, so the same safety rails, limits and emergency stop apply.
  */
 public record ApprovedRun(PlanRecords records, String version, TimeSource time) {
   /**
-   * Runs the plan and waits for it to finish. If the plan can no longer run, it is marked as expired and the reason is recorded.
+   * Runs the plan and waits for it to finish. If the plan can no longer run, it is marked as
+   * expired and the reason is recorded.
    *
    * @return false if another process has started or ended the plan
    * @throws PivmException if Proxmox can't be reached; the plan then stays open

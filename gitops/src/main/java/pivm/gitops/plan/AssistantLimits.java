@@ -41,7 +41,8 @@ public record AssistantLimits(
       ResourceKinds.ALL.stream().map(kind -> kind.entry()).toList();
 
   /**
-   * If an assistant applies more plans per hour than this without approval, it is probably stuck in a loop or being manipulated.
+   * If an assistant applies more plans per hour than this without approval, it is probably stuck in
+   * a loop or being manipulated.
    */
   private static final int USUAL = 20;
 
@@ -123,7 +124,8 @@ public record AssistantLimits(
   }
 
   /**
-   * Returns the scope of a declaration (a node, all containers, all nodes or the whole cluster) if it exceeds the limits; otherwise returns null.
+   * Returns the scope of a declaration (a node, all containers, all nodes or the whole cluster) if
+   * it exceeds the limits; otherwise returns null.
    */
   private @Nullable String wide(String kind, String id) {
     String node = id.replaceFirst("/.*", "");
@@ -142,7 +144,8 @@ public record AssistantLimits(
   }
 
   /**
-   * The limits cover a guest's declared values even if nothing changes now, since those values will be applied later.
+   * The limits cover a guest's declared values even if nothing changes now, since those values will
+   * be applied later.
    */
   private @Nullable String declared(Json.Obj resolved, PlanningResult planned) {
     for (Json.Obj change : resolved.get("changes").objects()) {
@@ -213,7 +216,10 @@ public record AssistantLimits(
     return List.of(step.node(), target);
   }
 
-  /** A step can involve two guests: a clone reads another guest's disks, and a disk can move from one guest to another. */
+  /**
+   * A step can involve two guests: a clone reads another guest's disks, and a disk can move from
+   * one guest to another.
+   */
   private static List<Integer> guests(Step step) {
     return switch (step.operation()) {
       case Operation.Clone clone -> List.of(clone.vmid(), clone.source());

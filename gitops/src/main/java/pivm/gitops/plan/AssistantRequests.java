@@ -156,7 +156,8 @@ final class AssistantRequests {
   }
 
   /**
-   * Resolves the targets of a task on guests. If a target such as {@code all} is also a guest's name, it refers to that guest.
+   * Resolves the targets of a task on guests. If a target such as {@code all} is also a guest's
+   * name, it refers to that guest.
    */
   private static SortedSet<Integer> guests(List<String> targets, ClusterManager manager) {
     try {
@@ -244,7 +245,10 @@ final class AssistantRequests {
     return vms == 0 ? new Request.UpdateContainers(guests) : new Request.UpdateVms(guests);
   }
 
-  /** Returns the running VMs that aren't excluded from updates; empty if the manifest explicitly selects the VMs to update. */
+  /**
+   * Returns the running VMs that aren't excluded from updates; empty if the manifest explicitly
+   * selects the VMs to update.
+   */
   private static SortedSet<Integer> allVms(Inventory seen, ClusterManager manager) {
     ContainerUpdates settings = manager.declared().of(ResourceKinds.CONTAINER_UPDATES);
     return seen.guests().values().stream()

@@ -18,7 +18,10 @@ public record LaterStart(Instant at) {
   private static final DateTimeFormatter DAY =
       DateTimeFormatter.ofPattern("EEE uuuu-MM-dd HH:mm z", Locale.ROOT);
 
-  /** Tasks that discard data are left out, because nobody can approve the loss of data that doesn't exist yet. */
+  /**
+   * Tasks that discard data are left out, because nobody can approve the loss of data that doesn't
+   * exist yet.
+   */
   private static final List<String> TASKS =
       List.of(
           "update",
@@ -89,7 +92,9 @@ public record LaterStart(Instant at) {
   }
 
   /**
-   * True for a scheduled update. Like an update started by a timer, it installs whatever is available when it starts. Any other task runs only if its plan hasn't changed since it was approved.
+   * True for a scheduled update. Like an update started by a timer, it installs whatever is
+   * available when it starts. Any other task runs only if its plan hasn't changed since it was
+   * approved.
    */
   static boolean adapts(Json.Obj resolved) {
     return resolved.has(MEMBER) && resolved.text("task", "").equals("update");

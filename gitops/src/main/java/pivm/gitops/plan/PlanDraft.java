@@ -251,7 +251,8 @@ public final class PlanDraft implements AutoCloseable {
   }
 
   /**
-   * Returns the new warnings that the request would cause in guest entries, without their file locations.
+   * Returns the new warnings that the request would cause in guest entries, without their file
+   * locations.
    */
   List<String> newWarnings() {
     if (!ScheduleNotes.kinds(resolved).contains("guest")) {
@@ -283,7 +284,10 @@ public final class PlanDraft implements AutoCloseable {
     return request;
   }
 
-  /** Returns true if the plan destroys guests. The manifest entries of those guests are removed after the run. */
+  /**
+   * Returns true if the plan destroys guests. The manifest entries of those guests are removed
+   * after the run.
+   */
   boolean removes() {
     return !resolved.has("task") && AssistantRequests.removes(resolved);
   }

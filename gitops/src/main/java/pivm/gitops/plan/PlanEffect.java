@@ -82,7 +82,10 @@ final class PlanEffect {
             + ".";
   }
 
-  /** Returns the text that an approval covers. For example, it omits the guests' target nodes, which vary with the free memory. */
+  /**
+   * Returns the text that an approval covers. For example, it omits the guests' target nodes, which
+   * vary with the free memory.
+   */
   private static String approved(Step step) {
     return step.operation() instanceof Work work ? work.approved() : step.operation().toString();
   }

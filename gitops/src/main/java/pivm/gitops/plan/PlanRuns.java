@@ -117,7 +117,8 @@ public final class PlanRuns implements AutoCloseable {
   }
 
   /**
-   * Updates the manifest entries of guests that were started, stopped or moved, so that the next apply doesn't undo the change.
+   * Updates the manifest entries of guests that were started, stopped or moved, so that the next
+   * apply doesn't undo the change.
    */
   private static void declare(Request.Act act, ApplyOutcome outcome, ClusterManager manager)
       throws IOException {

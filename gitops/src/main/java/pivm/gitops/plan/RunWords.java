@@ -93,7 +93,8 @@ record RunWords(State state, String run, String told, boolean untouched) {
   }
 
   /**
-   * Lists the final backups, enlarged file systems and passed health checks: {@code 106 works: port 80 answers}.
+   * Lists the final backups, enlarged file systems and passed health checks: {@code 106 works: port
+   * 80 answers}.
    */
   private static List<String> working(ApplyOutcome outcome, RunResult result) {
     List<String> working = new ArrayList<>();
@@ -133,7 +134,10 @@ record RunWords(State state, String run, String told, boolean untouched) {
     return steps.isEmpty() ? "" : word + ": " + String.join(", ", steps);
   }
 
-  /** Returns the failure reason only for steps on nodes and images, where PIVM writes that text itself. */
+  /**
+   * Returns the failure reason only for steps on nodes and images, where PIVM writes that text
+   * itself.
+   */
   private static String why(StepResult step) {
     boolean guest = step.step().matches("\\d+/.*");
     return step.done() || guest || step.message().isEmpty()

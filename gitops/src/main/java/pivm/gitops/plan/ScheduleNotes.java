@@ -132,7 +132,8 @@ public record ScheduleNotes(Workspace site, DeclaredResources declared) {
   }
 
   /**
-   * Reports which of the timers for these kinds are enabled, and how to enable the rest; empty if the kinds need no timers.
+   * Reports which of the timers for these kinds are enabled, and how to enable the rest; empty if
+   * the kinds need no timers.
    */
   public List<String> timers(List<String> kinds) {
     var timers = new InstalledTimers(site);

@@ -23,7 +23,8 @@ import pivm.gitops.cluster.PageAddress;
 import pivm.proxmox.TimeSource;
 
 /**
- * The approved plans that are waiting for their scheduled start time ({@link LaterStart}). They are started by the web server or by the {@code pivm-scheduled} timer, whichever gets to them first.
+ * The approved plans that are waiting for their scheduled start time ({@link LaterStart}). They are
+ * started by the web server or by the {@code pivm-scheduled} timer, whichever gets to them first.
  */
 public record ScheduledPlans(Store store) {
   /** A plan that is overdue by more than this isn't started, because people no longer expect it. */
@@ -80,7 +81,10 @@ public record ScheduledPlans(Store store) {
     new AnswerStore(store).keepReserved(all().stream().map(PlanRecord::id).toList());
   }
 
-  /** Returns the name of the timer or server that starts scheduled plans on this machine; empty if there is none. */
+  /**
+   * Returns the name of the timer or server that starts scheduled plans on this machine; empty if
+   * there is none.
+   */
   static String starter(Workspace site) {
     var timers = new InstalledTimers(site);
     if (timers.isOn(UnitKeys.SCHEDULED) && ScheduleNotes.timersUse(site)) {
@@ -89,7 +93,10 @@ public record ScheduledPlans(Store store) {
     return PageAddress.of(site).isEmpty() ? "" : "the web page's server";
   }
 
-  /** If nothing starts scheduled plans yet, returns the timer that a person can enable for that purpose; otherwise returns null. */
+  /**
+   * If nothing starts scheduled plans yet, returns the timer that a person can enable for that
+   * purpose; otherwise returns null.
+   */
   public static @Nullable String timerToEnable(Workspace site) {
     return starter(site).isEmpty() && ScheduleNotes.timersUse(site)
         ? new InstalledTimers(site).name(UnitKeys.SCHEDULED)

@@ -16,7 +16,8 @@ import pivm.proxmox.Proxmox;
 import pivm.proxmox.json.Json;
 
 /**
- * The rights of a Proxmox user who either works through an assistant or approves an assistant's plans. In both cases, PIVM only allows what the user could do directly.
+ * The rights of a Proxmox user who either works through an assistant or approves an assistant's
+ * plans. In both cases, PIVM only allows what the user could do directly.
  *
  * @param user {@code ops@pve}
  */
@@ -28,7 +29,9 @@ public record UserRights(String user, AccessRights rights) {
   }
 
   /**
-   * Explains why a plan's approver no longer has the required permissions; returns null if the approver still has them. People who approve on this machine's command line need no Proxmox account.
+   * Explains why a plan's approver no longer has the required permissions; returns null if the
+   * approver still has them. People who approve on this machine's command line need no Proxmox
+   * account.
    */
   public static @Nullable String lost(
       PlanRecord kept, PlanDraft draft, Proxmox proxmox, Instant now) {

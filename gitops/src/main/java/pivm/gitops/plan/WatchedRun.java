@@ -17,7 +17,10 @@ import pivm.engine.run.progress.RunEvent;
 import pivm.engine.store.Store;
 import pivm.proxmox.TimeSource;
 
-/** Restricts a run to its plan, and ends the run if a person triggers the emergency stop for assistants. */
+/**
+ * Restricts a run to its plan, and ends the run if a person triggers the emergency stop for
+ * assistants.
+ */
 final class WatchedRun implements ApplyClient {
   private static final Duration LOOK = Duration.ofSeconds(1);
 

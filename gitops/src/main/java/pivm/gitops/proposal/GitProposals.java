@@ -175,7 +175,8 @@ public final class GitProposals implements Proposals {
   }
 
   /**
-   * If the newest commit hasn't been applied to the guest yet, proposing the guest's current state would revert that commit.
+   * If the newest commit hasn't been applied to the guest yet, proposing the guest's current state
+   * would revert that commit.
    */
   private static void refuseOutdated(SortedSet<Integer> guests, SortedSet<Integer> waiting) {
     for (int vmid : guests) {

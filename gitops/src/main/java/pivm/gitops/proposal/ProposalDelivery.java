@@ -20,7 +20,8 @@ import pivm.gitops.git.OutgoingCommits;
 import pivm.gitops.git.RepositoryAddress;
 
 /**
- * Sends proposals using a token or an ssh key. The token or key must not be able to change the watched branch.
+ * Sends proposals using a token or an ssh key. The token or key must not be able to change the
+ * watched branch.
  *
  * @param forge that shows them; null if the forge is unknown
  */

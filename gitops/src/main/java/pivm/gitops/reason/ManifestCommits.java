@@ -53,7 +53,8 @@ public final class ManifestCommits {
   }
 
   /**
-   * Returns the names of the fields that a commit changes, by VMID. Fields that don't belong to a guest are listed under VMID 0.
+   * Returns the names of the fields that a commit changes, by VMID. Fields that don't belong to a
+   * guest are listed under VMID 0.
    */
   public SortedMap<Integer, SortedSet<String>> fields(Commit commit)
       throws GitException, InterruptedException {

@@ -162,7 +162,9 @@ public final class ReasonFinder {
   }
 
   /**
-   * Returns true if the records account for the value. A run that created or rolled back the guest only accounts for the settings that the run recorded; other settings may have been edited since.
+   * Returns true if the records account for the value. A run that created or rolled back the guest
+   * only accounts for the settings that the run recorded; other settings may have been edited
+   * since.
    */
   private boolean isExplained(String field, LastChange last) {
     if (last.manual() != null) {
@@ -215,7 +217,10 @@ public final class ReasonFinder {
         null);
   }
 
-  /** Returns the most recently changed fields; if no change is known, the list contains just an empty string. */
+  /**
+   * Returns the most recently changed fields; if no change is known, the list contains just an
+   * empty string.
+   */
   private List<String> latest(List<ActivityEntry> deeds) {
     record Named(Instant at, String field) {}
     List<Named> all = new ArrayList<>();

@@ -166,7 +166,8 @@ public final class CommandProxmox implements Proxmox {
 
   /**
    * For a task on another node, {@code pvesh} returns a single string that contains the whole log
-   * and the quoted task ID (pve-manager, PVE/CLI/pvesh.pm {@code proxy_handler}). The only way to tell whether the task failed is to look up its status by that ID.
+   * and the quoted task ID (pve-manager, PVE/CLI/pvesh.pm {@code proxy_handler}). The only way to
+   * tell whether the task failed is to look up its status by that ID.
    */
   private static Json unwrapped(ApiCall call, Json answer) {
     String text = call.isRead() ? null : answer.asText();

@@ -38,7 +38,9 @@ public final class NodeCommand {
   private static final Set<String> UNPROMPTED =
       Set.of("token", "keyring", "encryption-key", "master-pubkey", "otel-headers");
 
-  /** {@code qm} and {@code pct} read these values from files; {@code pvesh} takes them as arguments. */
+  /**
+   * {@code qm} and {@code pct} read these values from files; {@code pvesh} takes them as arguments.
+   */
   private static final Set<String> FILES = Set.of("sshkeys", "ssh-public-keys");
 
   private static final Set<String> POWER =

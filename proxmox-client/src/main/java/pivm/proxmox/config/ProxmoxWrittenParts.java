@@ -8,7 +8,8 @@ import pivm.proxmox.schema.GuestKey;
 
 /**
  * The parts of a property string that Proxmox sets automatically, and the parts that describe a
- * volume's content and can't be removed. Omitting any of these parts from a manifest doesn't count as a change.
+ * volume's content and can't be removed. Omitting any of these parts from a manifest doesn't count
+ * as a change.
  */
 public final class ProxmoxWrittenParts {
 

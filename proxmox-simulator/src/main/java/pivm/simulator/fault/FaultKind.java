@@ -101,9 +101,7 @@ public enum FaultKind {
     }
   };
 
-  /**
-   * An injected overload is backdated by this much in the guest's statistics.
-   */
+  /** An injected overload is backdated by this much in the guest's statistics. */
   private static final Duration STRAINED = Duration.ofMinutes(40);
 
   private final String word;

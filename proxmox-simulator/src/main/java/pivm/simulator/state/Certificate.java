@@ -43,7 +43,8 @@ public final class Certificate {
       DateTimeFormatter.ofPattern("yyyyMMddHHmmss'Z'").withZone(ZoneOffset.UTC);
 
   /**
-   * Tests use a shorter key; with a full-length key, they would spend a third of their CPU time on signing.
+   * Tests use a shorter key; with a full-length key, they would spend a third of their CPU time on
+   * signing.
    */
   private static final int KEY_BITS = Integer.getInteger("pivm.simulator.keyBits", 2048);
 

@@ -306,8 +306,9 @@ public final class Cluster {
   }
 
   /**
-   * Controls whether guests have a complete operating system. If they do, the operating system configures the guest's network. In a VM, the system also responds to shutdown requests and to the removal of devices.
-   * Containers always respond to shutdown requests.
+   * Controls whether guests have a complete operating system. If they do, the operating system
+   * configures the guest's network. In a VM, the system also responds to shutdown requests and to
+   * the removal of devices. Containers always respond to shutdown requests.
    */
   public void guestsCooperate(boolean on) {
     guestsCooperate = on;
@@ -371,7 +372,9 @@ public final class Cluster {
     changed();
   }
 
-  /** Assigns a migrated guest a process ID on its new node, without resetting the guest's uptime. */
+  /**
+   * Assigns a migrated guest a process ID on its new node, without resetting the guest's uptime.
+   */
   public void startProcessKeepingTime(Guest guest) {
     guest.pid(node(guest.node()).nextPid());
   }

@@ -8,7 +8,8 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A user's second factors, and the lockouts caused by failed attempts (proxmox-tfa, src/api/mod.rs). If the user has no second factor, the password is sufficient.
+ * A user's second factors, and the lockouts caused by failed attempts (proxmox-tfa,
+ * src/api/mod.rs). If the user has no second factor, the password is sufficient.
  */
 public final class Factors {
   private static final String TOTP = "totp:";

@@ -165,7 +165,10 @@ public final class Guest {
     filled = 0;
   }
 
-  /** Returns the size at which the root file system was last full before being enlarged; 0 if that never happened. */
+  /**
+   * Returns the size at which the root file system was last full before being enlarged; 0 if that
+   * never happened.
+   */
   public long filled() {
     return filled;
   }

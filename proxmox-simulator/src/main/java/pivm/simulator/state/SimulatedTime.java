@@ -5,7 +5,9 @@ import java.time.Instant;
 import java.util.PriorityQueue;
 
 /**
- * The cluster's clock with its scheduled events. The clock is either advanced manually or driven by the system clock, optionally at a higher speed. Callers must hold the cluster's lock to change it.
+ * The cluster's clock with its scheduled events. The clock is either advanced manually or driven by
+ * the system clock, optionally at a higher speed. Callers must hold the cluster's lock to change
+ * it.
  */
 public final class SimulatedTime {
   private record Event(long at, long order, Runnable action) implements Comparable<Event> {

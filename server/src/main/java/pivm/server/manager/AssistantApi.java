@@ -70,7 +70,8 @@ public final class AssistantApi implements AutoCloseable {
   }
 
   /**
-   * Returns the services by cluster name. The empty name maps to a service that determines the cluster from the client's token.
+   * Returns the services by cluster name. The empty name maps to a service that determines the
+   * cluster from the client's token.
    */
   public Map<String, AssistantService> services() {
     Map<String, Tools> all = clusters;

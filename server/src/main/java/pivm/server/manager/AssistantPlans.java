@@ -211,7 +211,8 @@ record AssistantPlans(ManagerFactory managers, String version) {
   }
 
   /**
-   * Returns a fingerprint of the displayed plan, based only on its changes and the data that it destroys.
+   * Returns a fingerprint of the displayed plan, based only on its changes and the data that it
+   * destroys.
    */
   private static String seen(PlanDraft draft, PlanRecord kept) {
     Proposal proposal = draft.proposal();

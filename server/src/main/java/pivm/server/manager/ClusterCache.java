@@ -45,7 +45,10 @@ final class ClusterCache {
   /** The maximum age of data that is expensive to read because it needs one request per guest. */
   static final Duration SLOWLY = Duration.ofMinutes(10);
 
-  /** While the cluster is being reread, pages show the last observation, provided that it isn't older than this. */
+  /**
+   * While the cluster is being reread, pages show the last observation, provided that it isn't
+   * older than this.
+   */
   private static final Duration USABLE = Duration.ofMinutes(5);
 
   /** How long a page waits for a new reading before it shows the previous one. */
@@ -276,7 +279,8 @@ final class ClusterCache {
   }
 
   /**
-   * Returns the last observation if it can be updated incrementally, or null if all guests must be read again.
+   * Returns the last observation if it can be updated incrementally, or null if all guests must be
+   * read again.
    */
   private @Nullable EarlierObservation earlier(CachedReading<View> look, View before) {
     Inventory inventory = before.planned().inventory();

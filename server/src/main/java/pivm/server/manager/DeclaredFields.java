@@ -91,7 +91,8 @@ final class DeclaredFields {
   }
 
   /**
-   * True if this field can be edited on the web page; other fields can only be changed in the manifests.
+   * True if this field can be edited on the web page; other fields can only be changed in the
+   * manifests.
    */
   static boolean may(String name) {
     if (name.startsWith(OPTIONS)) {

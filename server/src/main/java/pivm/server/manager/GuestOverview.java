@@ -183,7 +183,10 @@ record GuestOverview(
     return by;
   }
 
-  /** Returns when each guest's newest difference was first seen, because users are usually looking for recent changes. */
+  /**
+   * Returns when each guest's newest difference was first seen, because users are usually looking
+   * for recent changes.
+   */
   private static Map<Integer, Instant> since(ClusterCache.View view) {
     var since = new HashMap<Integer, Instant>();
     try {
@@ -257,7 +260,8 @@ record GuestOverview(
   }
 
   /**
-   * Returns the nodes and all guests that the user may see, with the matching guests kept separate from the rest.
+   * Returns the nodes and all guests that the user may see, with the matching guests kept separate
+   * from the rest.
    */
   List<NodeView> found(AccessRights rights, Set<Integer> found) {
     return nodes(

@@ -57,7 +57,8 @@ final class ImageApi implements ManagedKinds.Source {
   }
 
   /**
-   * Returns the declared images. The guests that use each image are omitted, because finding them would require reading every guest's configuration.
+   * Returns the declared images. The guests that use each image are omitted, because finding them
+   * would require reading every guest's configuration.
    */
   static List<Image> declared(ClusterManager manager, Inventory inventory, AccessRights rights)
       throws InterruptedException {
@@ -78,7 +79,10 @@ final class ImageApi implements ManagedKinds.Source {
     return place == null || rights.has("/storage/" + place.storage(), "Datastore.Audit");
   }
 
-  /** Returns the file's column. A shared storage has a single column, regardless of which node it was read from. */
+  /**
+   * Returns the file's column. A shared storage has a single column, regardless of which node it
+   * was read from.
+   */
   private static @Nullable ImagePlace column(ImageState one) {
     ImagePlace place = one.at();
     return place == null ? null : new ImagePlace(place.storage(), place.owner(), place.shared());

@@ -79,7 +79,8 @@ final class MaintenanceTimer implements AutoCloseable {
   }
 
   /**
-   * Starts any maintenance that is due. If the cluster is busy or unreachable, the timer tries again on the next tick.
+   * Starts any maintenance that is due. If the cluster is busy or unreachable, the timer tries
+   * again on the next tick.
    */
   void tick() {
     try {

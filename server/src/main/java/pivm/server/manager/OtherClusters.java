@@ -5,8 +5,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Connects a cluster to the other clusters that the same manager runs. Users of shared realms don't have to log in
- * twice: their home cluster verifies their identity, and this cluster determines their permissions.
+ * Connects a cluster to the other clusters that the same manager runs. Users of shared realms don't
+ * have to log in twice: their home cluster verifies their identity, and this cluster determines
+ * their permissions.
  *
  * @param name the cluster's name; empty if there is only one cluster
  * @param realms the realms whose users have the same identity on all clusters that share the realm

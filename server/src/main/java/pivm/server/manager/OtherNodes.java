@@ -113,8 +113,8 @@ record OtherNodes(PlanSheet sheet, AccessRights rights) {
   }
 
   /**
-   * True if a running guest is being enlarged, and would be migrated if its entry pinned it to another node. A
-   * container only moves if its entry allows the restart.
+   * True if a running guest is being enlarged, and would be migrated if its entry pinned it to
+   * another node. A container only moves if its entry allows the restart.
    */
   private static boolean canFollow(DesiredGuest entry, ObservedGuest guest, List<Step> steps) {
     return guest.running()
@@ -123,7 +123,10 @@ record OtherNodes(PlanSheet sheet, AccessRights rights) {
         && (guest.type() == GuestType.QEMU || entry.restart() == DesiredGuest.Restart.ALLOWED);
   }
 
-  /** Returns the node that node maintenance would choose for the guest at its new size; null if no node has room. */
+  /**
+   * Returns the node that node maintenance would choose for the guest at its new size; null if no
+   * node has room.
+   */
   private @Nullable String target(ObservedGuest guest, long growth, Map<String, Long> promised) {
     PlanningResult planned = sheet.planned();
     Inventory seen = planned.inventory();

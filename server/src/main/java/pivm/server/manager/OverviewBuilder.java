@@ -225,7 +225,8 @@ record OverviewBuilder(
   }
 
   /**
-   * Summarizes the state for users who can only see some guests. Guests that the user can't see are neither shown nor reported as healthy.
+   * Summarizes the state for users who can only see some guests. Guests that the user can't see are
+   * neither shown nor reported as healthy.
    */
   private static String standing(List<GuestLine> seen) {
     long scheduled = seen.stream().filter(guest -> guest.state() == GuestState.SCHEDULED).count();

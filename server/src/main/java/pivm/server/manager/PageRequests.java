@@ -105,7 +105,8 @@ final class PageRequests {
   }
 
   /**
-   * Planning reads data from guests and nodes, so users may only see the plan for an action that they could perform in Proxmox. The error message doesn't reveal whether a guest exists.
+   * Planning reads data from guests and nodes, so users may only see the plan for an action that
+   * they could perform in Proxmox. The error message doesn't reveal whether a guest exists.
    *
    * @throws AccessRefused for everyone else
    */

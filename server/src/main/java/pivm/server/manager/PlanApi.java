@@ -269,8 +269,8 @@ final class PlanApi implements PlanService {
   }
 
   /**
-   * True if the submitted form gives the approval that the question asks for. If a guest would lose data, the user must have typed its
-   * name.
+   * True if the submitted form gives the approval that the question asks for. If a guest would lose
+   * data, the user must have typed its name.
    */
   private static boolean isGiven(Submission said, Question asked) {
     return !asked.takesName() || asked.isApprovedBy(said.typed());

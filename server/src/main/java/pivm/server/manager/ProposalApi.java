@@ -52,11 +52,15 @@ final class ProposalApi implements ProposalService {
   private final ClusterIndex index;
   private volatile @Nullable Proposals proposals;
 
-  /** The previous list, kept so that proposals don't briefly vanish from open pages after each change. */
+  /**
+   * The previous list, kept so that proposals don't briefly vanish from open pages after each
+   * change.
+   */
   private volatile List<Proposals.Open> lastOpen = List.of();
 
   /**
-   * The effect of merging each branch. The result is cached here, because without a git forge it can't be stored with the proposal.
+   * The effect of merging each branch. The result is cached here, because without a git forge it
+   * can't be stored with the proposal.
    */
   private final Map<String, String> plans = new ConcurrentHashMap<>();
 

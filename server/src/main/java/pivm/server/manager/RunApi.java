@@ -30,7 +30,8 @@ record RunApi(
   private static final Duration RECENT = Duration.ofMinutes(10);
 
   /**
-   * Runs with more steps than this only appear on the map while they are in progress; their journals aren't read.
+   * Runs with more steps than this only appear on the map while they are in progress; their
+   * journals aren't read.
    */
   private static final int MOST_STEPS = 60;
 

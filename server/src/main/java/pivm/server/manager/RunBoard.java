@@ -102,7 +102,8 @@ final class RunBoard implements RunEventListener {
   }
 
   /**
-   * Reads the step descriptions from the journal, since the agent doesn't announce the plans for its runs.
+   * Reads the step descriptions from the journal, since the agent doesn't announce the plans for
+   * its runs.
    */
   synchronized void read(Run journal) {
     if (journal.id().equals(run)) {

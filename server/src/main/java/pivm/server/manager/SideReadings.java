@@ -48,7 +48,10 @@ final class SideReadings {
     return value(view, key, basis, FIRST, source);
   }
 
-  /** Like {@link #last}, but waits longer and only uses a cached value if it was read for the same key. */
+  /**
+   * Like {@link #last}, but waits longer and only uses a cached value if it was read for the same
+   * key.
+   */
   <T> @Nullable T exact(ClusterCache.View view, Object key, ClusterCache.Reading<T> source) {
     return value(view, key, key, ClusterCache.AT_ONCE, source);
   }

@@ -222,7 +222,10 @@ final class UserLookup {
     known.put(key, new Known(rights, time.now()));
   }
 
-  /** Queries the permissions with a timeout, so that a slow response from Proxmox doesn't block the page. */
+  /**
+   * Queries the permissions with a timeout, so that a slow response from Proxmox doesn't block the
+   * page.
+   */
   private AccessRights ask(LoggedInUser visitor, Duration patience) {
     var look = new CachedReading<AccessRights>(time);
     try {
@@ -254,7 +257,8 @@ final class UserLookup {
   }
 
   /**
-   * Returns the paths to check permissions on. PIVM's own account is used to list the paths, because users can't list them.
+   * Returns the paths to check permissions on. PIVM's own account is used to list the paths,
+   * because users can't list them.
    */
   private Collection<String> paths() {
     try (ClusterManager manager = managers.open(new Actor.Timer("page"))) {

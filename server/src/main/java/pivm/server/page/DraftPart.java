@@ -8,7 +8,8 @@ import pivm.server.service.DraftView;
 import pivm.server.service.EntryEditRequest;
 
 /**
- * The preview of a proposal. If there is no repository, the preview shows the command for making the change locally.
+ * The preview of a proposal. If there is no repository, the preview shows the command for making
+ * the change locally.
  */
 record DraftPart(@Nullable EntryEditRequest request, @Nullable DraftView draft) {
   private static final String PLAIN = "[A-Za-z0-9_.:/=,@+%-]+";

@@ -63,7 +63,8 @@ final class PlanForm {
   }
 
   /**
-   * Scheduled changes are applied during the maintenance window, unless the user chooses to apply them now.
+   * Scheduled changes are applied during the maintenance window, unless the user chooses to apply
+   * them now.
    */
   private static Html buttons(PlanView plan) {
     String approve = plan.request().isAll() ? "Approve" : plan.request().verb().title();

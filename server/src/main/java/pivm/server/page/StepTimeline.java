@@ -12,8 +12,8 @@ import pivm.server.service.RunView;
 import pivm.server.service.RunView.StepView;
 
 /**
- * A timeline of a run. Steps are grouped into lanes by node, or by guest if there are only a few guests. The
- * length of a bar is the duration of the step.
+ * A timeline of a run. Steps are grouped into lanes by node, or by guest if there are only a few
+ * guests. The length of a bar is the duration of the step.
  */
 final class StepTimeline {
   private static final double LEFT = 76;

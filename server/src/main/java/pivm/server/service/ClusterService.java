@@ -56,7 +56,8 @@ public interface ClusterService {
   RunService runs();
 
   /**
-   * Stops all AI assistants in an emergency, or lets them continue. Any user may stop the assistants, but resuming them requires additional permissions.
+   * Stops all AI assistants in an emergency, or lets them continue. Any user may stop the
+   * assistants, but resuming them requires additional permissions.
    *
    * @param stopped true to prevent any further assistant plans from starting
    */

@@ -19,7 +19,8 @@ final class WireFormat {
   static final RecordCodec CODEC = RecordCodec.COMMON;
 
   /**
-   * True if a method returns a sub-interface of a service. Calls to the sub-interface are sent in the same way as calls to the service.
+   * True if a method returns a sub-interface of a service. Calls to the sub-interface are sent in
+   * the same way as calls to the service.
    */
   static boolean isPart(Method method) {
     Class<?> type = method.getReturnType();

@@ -26,8 +26,9 @@ import pivm.server.service.PastMoment;
 import pivm.server.service.SearchQuery;
 
 /**
- * Serves the list of all clusters and the search across all clusters. Each cluster's results come from its last observation and are filtered by the user's permissions on that cluster. An unresponsive cluster doesn't
- * delay the others.
+ * Serves the list of all clusters and the search across all clusters. Each cluster's results come
+ * from its last observation and are filtered by the user's permissions on that cluster. An
+ * unresponsive cluster doesn't delay the others.
  *
  * @param routes returns the pages of a cluster by its name
  */

@@ -218,7 +218,8 @@ final class LoginHandler {
   }
 
   /**
-   * User names from a directory service may contain an @, so the text after the @ is only treated as a realm if it matches a known realm.
+   * User names from a directory service may contain an @, so the text after the @ is only treated
+   * as a realm if it matches a known realm.
    */
   private String whole(String typed, String realm) {
     boolean named =

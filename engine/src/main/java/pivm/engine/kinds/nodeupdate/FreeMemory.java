@@ -156,8 +156,9 @@ final class FreeMemory {
   }
 
   /**
-   * True if, with all recorded guests back, the node would have no more memory allocated than before. In that case the guests are moved back even if the node was above the memory
-   * rail's limit.
+   * True if, with all recorded guests back, the node would have no more memory allocated than
+   * before. In that case the guests are moved back even if the node was above the memory rail's
+   * limit.
    */
   boolean fitsAsBefore(String node, Json.Obj record, WorkContext context) {
     SortedSet<Integer> vmids = DrainRecord.away(record);

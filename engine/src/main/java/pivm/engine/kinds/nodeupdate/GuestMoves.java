@@ -166,8 +166,8 @@ final class GuestMoves {
   }
 
   /**
-   * Waits for the guest to finish shutting down if an interrupted run started a shutdown. Otherwise, PIVM would treat the guest
-   * as running although it is about to stop.
+   * Waits for the guest to finish shutting down if an interrupted run started a shutdown.
+   * Otherwise, PIVM would treat the guest as running although it is about to stop.
    */
   void awaitShutdown(Guest guest) {
     ApiCall tasks =

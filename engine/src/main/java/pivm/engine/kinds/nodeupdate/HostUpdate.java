@@ -102,7 +102,8 @@ public final class HostUpdate {
   }
 
   /**
-   * Returns the nodes whose update is unfinished, each with the changes to revert. The description of the changes is empty if the update hasn't changed anything on that node yet.
+   * Returns the nodes whose update is unfinished, each with the changes to revert. The description
+   * of the changes is empty if the update hasn't changed anything on that node yet.
    */
   public SortedMap<String, String> unfinished() {
     var unfinished = new TreeMap<String, String>();

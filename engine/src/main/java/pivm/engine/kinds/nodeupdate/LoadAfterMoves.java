@@ -18,7 +18,10 @@ import pivm.engine.rails.move.GuestMovability;
 
 /** Describes the effects of emptying a node on the nodes that take its guests. */
 record LoadAfterMoves(Evacuation guests, Inventory inventory) {
-  /** Describes the nodes' memory usage, and adds a warning for each group whose guests would end up on the same node. */
+  /**
+   * Describes the nodes' memory usage, and adds a warning for each group whose guests would end up
+   * on the same node.
+   */
   List<String> sentences(GuestGroups groups) {
     List<Fate> moving =
         guests.fates().stream().filter(fate -> fate.moves() && !fate.isStopped()).toList();

@@ -70,7 +70,8 @@ final class MigrationQueue {
    * Migrates some guests, and waits for them.
    *
    * <p>During a migration, a guest's memory is briefly counted twice: once as a reservation, and
-   * once as used memory on its new node. For this reason, if there seems to be no room for a guest, its migration is retried later.
+   * once as used memory on its new node. For this reason, if there seems to be no room for a guest,
+   * its migration is retried later.
    *
    * @param persists true to continue with the other guests after a problem
    * @return the problems

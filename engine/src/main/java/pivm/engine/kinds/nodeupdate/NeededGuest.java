@@ -21,8 +21,8 @@ public record NeededGuest(WorkContext context, NodeShell shell) {
   private static final Duration PAUSE = Duration.ofSeconds(2);
 
   /**
-   * Returns the health checks that the guest must pass; null if there are none. Checks that run a command inside
-   * the guest are left out, since they need separate approval.
+   * Returns the health checks that the guest must pass; null if there are none. Checks that run a
+   * command inside the guest are left out, since they need separate approval.
    */
   public static @Nullable GuestHealth checks(@Nullable DesiredGuest entry) {
     GuestHealth health = entry == null ? null : entry.health();
@@ -31,7 +31,9 @@ public record NeededGuest(WorkContext context, NodeShell shell) {
         : new GuestHealth(health.tcp(), health.http(), health.agent(), null, health.within());
   }
 
-  /** Waits until the guest passes its checks, and adds a remark to the result if the wait times out. */
+  /**
+   * Waits until the guest passes its checks, and adds a remark to the result if the wait times out.
+   */
   public void await(ObservedGuest guest, GuestHealth health) throws InterruptedException {
     var check =
         new HealthCheck(context.proxmox(), ContainerShell.over(shell), context.time(), shell);

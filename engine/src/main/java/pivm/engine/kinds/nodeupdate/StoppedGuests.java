@@ -27,7 +27,9 @@ final class StoppedGuests {
   }
 
   /**
-   * Describes the guests that would lose a device because of pending changes. The plan can't ask for a separate approval for each guest, so it is blocked until the user has restarted these guests.
+   * Describes the guests that would lose a device because of pending changes. The plan can't ask
+   * for a separate approval for each guest, so it is blocked until the user has restarted these
+   * guests.
    */
   List<Obstacle> losses(String node) {
     List<Obstacle> losses = new ArrayList<>();

@@ -109,7 +109,8 @@ public record ClusterPower(
   }
 
   /**
-   * Describes what PIVM must wait for before starting the cluster, such as missing nodes or quorum; null if the cluster is ready or wasn't shut down.
+   * Describes what PIVM must wait for before starting the cluster, such as missing nodes or quorum;
+   * null if the cluster is ready or wasn't shut down.
    */
   public @Nullable String awaited() {
     ShutdownRecord record = ShutdownRecord.read(store);

@@ -250,7 +250,8 @@ final class PowerPlan {
   }
 
   /**
-   * Returns the guests that were stopped by the shutdown and can now be started, including any that are already running again.
+   * Returns the guests that were stopped by the shutdown and can now be started, including any that
+   * are already running again.
    */
   static List<ObservedGuest> recorded(ShutdownRecord record, Inventory inventory) {
     return inventory.guests().values().stream()

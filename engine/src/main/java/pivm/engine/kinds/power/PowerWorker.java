@@ -152,7 +152,8 @@ final class PowerWorker implements OperationWorker {
   }
 
   /**
-   * HA remembers a request to stop a guest. If HA were disarmed after such a request, it would stop the guest again as soon as it was rearmed at the next cluster start.
+   * HA remembers a request to stop a guest. If HA were disarmed after such a request, it would stop
+   * the guest again as soon as it was rearmed at the next cluster start.
    */
   private static @Nullable String shutDown(ObservedGuest guest, int seconds, WorkContext context)
       throws InterruptedException {

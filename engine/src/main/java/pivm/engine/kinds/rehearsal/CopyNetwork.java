@@ -34,7 +34,8 @@ final class CopyNetwork {
   }
 
   /**
-   * A bridge name contains a VMID and a letter. Even with the longest VMID, the name stays within Linux's limit of 15 characters.
+   * A bridge name contains a VMID and a letter. Even with the longest VMID, the name stays within
+   * Linux's limit of 15 characters.
    */
   static CopyNetwork of(NodeShell shell, String node, RehearsalOperation.Rehearse rehearsal) {
     return new CopyNetwork(shell, node, "pivmr" + rehearsal.members().getFirst().copy());

@@ -75,7 +75,9 @@ record CopyRemoval(WorkContext context, GuestUnlocker unlocker) {
   }
 
   /**
-   * Proxmox doesn't write a copy's tags and description until the end of the restore. So if PIVM's restore was aborted, a guest that is still locked is treated as PIVM's copy, unless another task has used the VMID since then.
+   * Proxmox doesn't write a copy's tags and description until the end of the restore. So if PIVM's
+   * restore was aborted, a guest that is still locked is treated as PIVM's copy, unless another
+   * task has used the VMID since then.
    */
   private boolean isCutOff(ObservedGuest guest, Upid restore) {
     if (!"create".equals(guest.lock())

@@ -15,7 +15,10 @@ import pivm.proxmox.ProxmoxException;
 /** Rehearses the guests of one step, and removes their copies whatever the result. */
 final class GroupRun {
 
-  /** The prefix of the checkpoint that is written before a copy is created. The copy's VMID is appended to this prefix. */
+  /**
+   * The prefix of the checkpoint that is written before a copy is created. The copy's VMID is
+   * appended to this prefix.
+   */
   static final String MAKING = "copy ";
 
   private final RehearsalWorker parts;

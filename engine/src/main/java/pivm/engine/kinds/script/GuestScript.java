@@ -57,7 +57,10 @@ public final class GuestScript {
   private final String name;
   private final Supplier<String> text;
 
-  /** Returns a script with the given name and text, for tasks other than upgrades and setup. It runs through a node's shell. */
+  /**
+   * Returns a script with the given name and text, for tasks other than upgrades and setup. It runs
+   * through a node's shell.
+   */
   public static GuestScript of(NodeShell shell, GuestType type, String name, String text) {
     return new GuestScript(shell, null, type, name, () -> text);
   }

@@ -31,7 +31,8 @@ public final class AnswerStore {
   private static final String RESERVED = "reserved-consents";
 
   /**
-   * The maximum number of declined questions to keep. The oldest are deleted first; most of them concern old commits.
+   * The maximum number of declined questions to keep. The oldest are deleted first; most of them
+   * concern old commits.
    */
   private static final int MOST_DECLINES = 200;
 
@@ -220,7 +221,10 @@ public final class AnswerStore {
     forget(questions);
   }
 
-  /** Returns the approvals that are reserved for a plan. They only take effect once they are stored as ordinary approvals again. */
+  /**
+   * Returns the approvals that are reserved for a plan. They only take effect once they are stored
+   * as ordinary approvals again.
+   */
   public List<Answer> reserved(String plan) {
     return store.read(RESERVED).asObject().get(plan).objects().stream()
         .map(form -> CODEC.read(Answer.class, form))

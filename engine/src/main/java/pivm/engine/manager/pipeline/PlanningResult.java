@@ -44,7 +44,8 @@ public record PlanningResult(
   }
 
   /**
-   * Removes the given steps and any that depend on them, and reviews the remaining steps as if nothing else had been requested.
+   * Removes the given steps and any that depend on them, and reviews the remaining steps as if
+   * nothing else had been requested.
    */
   public PlanningResult without(Collection<String> steps) {
     return without(steps, List.of());
@@ -63,7 +64,9 @@ public record PlanningResult(
     return judged(rest, Rails.review(rest));
   }
 
-  /** Reviews the plan again with additional answers, which are treated as if a user had given them. */
+  /**
+   * Reviews the plan again with additional answers, which are treated as if a user had given them.
+   */
   public PlanningResult answering(List<Answer> more) {
     Actor actor = request.actor() instanceof Actor.Human one ? one : new Actor.Human("page");
     ReviewRequest answered =
@@ -79,7 +82,8 @@ public record PlanningResult(
   }
 
   /**
-   * True if every step that may run requires the user's approval, whether or not the approval has been given yet.
+   * True if every step that may run requires the user's approval, whether or not the approval has
+   * been given yet.
    */
   public boolean asksAboutAll() {
     return Rails.review(request.withGiven(List.of()).withApprovals(List.of())).asksAboutAll();

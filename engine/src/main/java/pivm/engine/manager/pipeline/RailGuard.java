@@ -96,7 +96,8 @@ final class RailGuard implements StepGuard {
   }
 
   /**
-   * Returns the guests that the finished steps have moved to another node or whose memory they have freed.
+   * Returns the guests that the finished steps have moved to another node or whose memory they have
+   * freed.
    */
   private SortedSet<Integer> freed() {
     var freed = new TreeSet<Integer>();
@@ -163,7 +164,10 @@ final class RailGuard implements StepGuard {
     return present;
   }
 
-  /** Reads the cluster again if the guest to be cloned is missing, since this run may have created that guest after the last read. */
+  /**
+   * Reads the cluster again if the guest to be cloned is missing, since this run may have created
+   * that guest after the last read.
+   */
   private Reading forCopying(Step step, Reading present) {
     return step.operation() instanceof Operation.Clone clone
             && present.inventory().guest(clone.source()) == null

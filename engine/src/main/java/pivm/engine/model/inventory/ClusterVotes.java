@@ -18,7 +18,9 @@ public record ClusterVotes(
   public static final ClusterVotes UNKNOWN = new ClusterVotes(false, new TreeMap<>(), 0, false);
 
   /**
-   * Adds a QDevice. With an odd number of nodes, Proxmox uses the "last man standing" algorithm, and the device has one vote fewer than all nodes together. With an even number, the device has one vote (pve-cluster, src/PVE/CLI/pvecm.pm; pve-docs, pvecm.adoc).
+   * Adds a QDevice. With an odd number of nodes, Proxmox uses the "last man standing" algorithm,
+   * and the device has one vote fewer than all nodes together. With an even number, the device has
+   * one vote (pve-cluster, src/PVE/CLI/pvecm.pm; pve-docs, pvecm.adoc).
    */
   public ClusterVotes with(String algorithm, boolean votes) {
     boolean one = algorithm.toLowerCase(Locale.ROOT).matches("fifty.*|ffsplit");

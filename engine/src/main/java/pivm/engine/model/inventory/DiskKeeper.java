@@ -4,7 +4,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A temporary guest that holds the data disks of another guest while that guest is being
- * re-created. If the temporary guest still exists after the run, PIVM was interrupted while re-creating the other guest.
+ * re-created. If the temporary guest still exists after the run, PIVM was interrupted while
+ * re-creating the other guest.
  */
 public final class DiskKeeper {
   private static final String PREFIX = "keeps-disks-of-";

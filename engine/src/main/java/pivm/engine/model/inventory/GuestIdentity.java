@@ -11,7 +11,8 @@ public final class GuestIdentity {
   /**
    * Returns a digest that identifies the guest. For a VM, it is based on the SMBIOS UUID, which
    * Proxmox generates randomly; for a container, on the MAC address of the first network device. If
-   * neither is available, the name is used. PIVM includes this digest in some of the text that it stores.
+   * neither is available, the name is used. PIVM includes this digest in some of the text that it
+   * stores.
    */
   public static String of(GuestType type, @Nullable GuestConfig config, String name) {
     String born = null;

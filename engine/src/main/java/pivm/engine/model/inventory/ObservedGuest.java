@@ -83,7 +83,10 @@ public record ObservedGuest(
     return power == PowerState.RUNNING;
   }
 
-  /** Returns true if the root file system is almost full; false if it isn't, or if its usage is unknown. */
+  /**
+   * Returns true if the root file system is almost full; false if it isn't, or if its usage is
+   * unknown.
+   */
   public boolean diskFull() {
     return running() && root != null && root.full();
   }
@@ -107,7 +110,9 @@ public record ObservedGuest(
   /**
    * Returns true if the creation of the guest has not finished or was interrupted. In that case,
    * missing settings don't count as differences, and the guest must not be changed. The lock
-   * normally shows this state. A container may have been unlocked for deletion, however. In that case PIVM checks for a missing root disk, because Proxmox adds the root disk last (pve-container, src/PVE/API2/LXC.pm {@code create_vm}, {@code clone_vm}).
+   * normally shows this state. A container may have been unlocked for deletion, however. In that
+   * case PIVM checks for a missing root disk, because Proxmox adds the root disk last
+   * (pve-container, src/PVE/API2/LXC.pm {@code create_vm}, {@code clone_vm}).
    */
   public boolean unfinished() {
     return beingMade()

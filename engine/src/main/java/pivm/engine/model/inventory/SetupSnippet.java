@@ -5,7 +5,9 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The file that tells cloud-init to set up a VM at its first start. PIVM sets the VM's {@code cicustom} to this file just before that start, and removes the setting right afterwards. The setting is only left behind if the run is interrupted between these two steps.
+ * The file that tells cloud-init to set up a VM at its first start. PIVM sets the VM's {@code
+ * cicustom} to this file just before that start, and removes the setting right afterwards. The
+ * setting is only left behind if the run is interrupted between these two steps.
  *
  * @param id identifies the set-up inside the VM: {@code 310-1790000000}
  */

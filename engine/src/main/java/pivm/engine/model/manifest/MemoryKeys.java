@@ -44,7 +44,8 @@ public final class MemoryKeys {
   }
 
   /**
-   * True if Proxmox would interpret the amount the same way PIVM does. The allowed range is checked elsewhere.
+   * True if Proxmox would interpret the amount the same way PIVM does. The allowed range is checked
+   * elsewhere.
    */
   private static boolean isPlain(String amount) {
     return amount.matches("-?\\d+");

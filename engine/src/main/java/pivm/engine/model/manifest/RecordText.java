@@ -22,8 +22,8 @@ final class RecordText {
    */
   interface Added {
     /**
-     * True if the component's value makes PIVM behave as it did before the component was added. Such
-     * a value is omitted from the text.
+     * True if the component's value makes PIVM behave as it did before the component was added.
+     * Such a value is omitted from the text.
      */
     boolean asBefore();
   }

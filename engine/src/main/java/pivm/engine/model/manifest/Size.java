@@ -9,7 +9,8 @@ import pivm.proxmox.config.ByteSize;
  * Parses and formats sizes of disks and memory: {@code 2G}, {@code 2048M}, {@code 2 GB}.
  *
  * <p>Units are powers of 1024, as in Proxmox's web interface. A number without a unit means GiB for
- * a disk in a manifest or for a new volume. For memory, such a number means MiB, and for {@code size=} in a config, it means bytes.
+ * a disk in a manifest or for a new volume. For memory, such a number means MiB, and for {@code
+ * size=} in a config, it means bytes.
  */
 public final class Size {
   public static final long KIB = 1L << 10;

@@ -12,7 +12,8 @@ import pivm.engine.model.outage.StartNeeds.Sort;
 import pivm.proxmox.config.GuestConfig;
 
 /**
- * Handles guests that act as storage servers. The prediction for such a server also affects the guests whose disks it stores.
+ * Handles guests that act as storage servers. The prediction for such a server also affects the
+ * guests whose disks it stores.
  */
 final class StorageServers {
   private final Map<String, Integer> servers;

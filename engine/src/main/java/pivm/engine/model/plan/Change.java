@@ -88,7 +88,8 @@ public record Change(
   /**
    * Returns the fields that should be displayed alongside the values in the manifest entry. An
    * undeclared key with a pending change appears in {@link #fields} twice: once as undeclared, and
-   * once as a change that a restart applies. The pending value doesn't come from the entry, so the second occurrence is left out.
+   * once as a change that a restart applies. The pending value doesn't come from the entry, so the
+   * second occurrence is left out.
    */
   public List<FieldChange> compared() {
     return fields.stream()
@@ -97,7 +98,8 @@ public record Change(
   }
 
   /**
-   * Returns the pending change to the undeclared key that the given field reports; null if no change is pending.
+   * Returns the pending change to the undeclared key that the given field reports; null if no
+   * change is pending.
    */
   public @Nullable FieldChange pendingOf(FieldChange reported) {
     return fields.stream().filter(one -> isPendingValue(one, reported)).findFirst().orElse(null);

@@ -20,7 +20,8 @@ public enum ChangeAction {
   /** The object exists but isn't declared, so it is only reported. */
   REPORT("report", "?"),
   /**
-   * The guest is declared but no longer exists. Re-creating the guest from its entry wouldn't restore its data, so a user has to decide what to do.
+   * The guest is declared but no longer exists. Re-creating the guest from its entry wouldn't
+   * restore its data, so a user has to decide what to do.
    */
   GONE("gone", "x");
 

@@ -9,9 +9,10 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * The earlier declarations of guests. An entry should specify the complete value of each key, but older entries may omit parts of a value that the guest should keep. A part that is
- * missing from the entry is therefore removed from the guest only if the entry is known to be
- * complete, or if the entry contained the part before.
+ * The earlier declarations of guests. An entry should specify the complete value of each key, but
+ * older entries may omit parts of a value that the guest should keep. A part that is missing from
+ * the entry is therefore removed from the guest only if the entry is known to be complete, or if
+ * the entry contained the part before.
  *
  * @param whole guests that PIVM created or imported under this rule, or for which a user has
  *     approved the rule

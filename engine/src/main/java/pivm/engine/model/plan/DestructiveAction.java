@@ -20,7 +20,8 @@ public record DestructiveAction(Kind kind, String words, boolean obvious) {
     RESTART(true),
     ROLLBACK(false),
     /**
-     * A rollback to the snapshot that the same run took before the update. This only discards that run's changes, so a manifest that requests the rollback also approves it.
+     * A rollback to the snapshot that the same run took before the update. This only discards that
+     * run's changes, so a manifest that requests the rollback also approves it.
      */
     UNDO_UPGRADE(true),
     DELETE_SNAPSHOT(false),
@@ -47,9 +48,7 @@ public record DestructiveAction(Kind kind, String words, boolean obvious) {
      * that comes from an assistant.
      */
     RUN_SCRIPT(true),
-    /**
-     * The action is approved only by a manifest, which an assistant may have written.
-     */
+    /** The action is approved only by a manifest, which an assistant may have written. */
     AGREED_BY_MANIFEST(true);
 
     private final boolean standing;
@@ -75,7 +74,8 @@ public record DestructiveAction(Kind kind, String words, boolean obvious) {
   }
 
   /**
-   * Returns an action for an assistant's request that is approved only by a manifest. A person must approve this action.
+   * Returns an action for an assistant's request that is approved only by a manifest. A person must
+   * approve this action.
    */
   public static DestructiveAction agreedByManifest(String words) {
     return new DestructiveAction(Kind.AGREED_BY_MANIFEST, words);

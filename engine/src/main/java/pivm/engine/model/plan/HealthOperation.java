@@ -13,7 +13,8 @@ public record HealthOperation(GuestType type, int vmid, GuestHealth health) impl
       new ObjectKind("health", "health check", "guest", ObjectKind.Made.CREATED, false);
 
   /**
-   * The names of the operations in journals. These names must never change, because existing journals contain them.
+   * The names of the operations in journals. These names must never change, because existing
+   * journals contain them.
    */
   public static final Map<String, Class<? extends Record>> JOURNAL_WORDS =
       Map.of("await-health", HealthOperation.class);

@@ -11,7 +11,8 @@ public sealed interface HostOperation extends Work {
   ObjectKind KIND = new ObjectKind("hosts", "node", "host_updates", ObjectKind.Made.CREATED, true);
 
   /**
-   * The names of the operations in journals. These names must never change, because existing journals contain them.
+   * The names of the operations in journals. These names must never change, because existing
+   * journals contain them.
    */
   Map<String, Class<? extends Record>> JOURNAL_WORDS =
       Map.of(

@@ -11,7 +11,8 @@ public sealed interface ImageOperation extends Work {
   ObjectKind KIND = new ObjectKind("images", "image", "image", ObjectKind.Made.FETCHED, false);
 
   /**
-   * The names of the operations in journals. These names must never change, because existing journals contain them.
+   * The names of the operations in journals. These names must never change, because existing
+   * journals contain them.
    */
   Map<String, Class<? extends Record>> JOURNAL_WORDS =
       Map.of(

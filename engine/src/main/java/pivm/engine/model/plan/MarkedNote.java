@@ -11,7 +11,10 @@ import java.util.Set;
 public record MarkedNote(String text, String general, Set<Mark> marks) {
   /** The properties of a note. */
   public enum Mark {
-    /** The text changes over time (for example, it contains the uptime), so approvals don't depend on it. */
+    /**
+     * The text changes over time (for example, it contains the uptime), so approvals don't depend
+     * on it.
+     */
     MOMENTARY,
     /** The note only says that nothing was found, so short reports omit it. */
     EMPTY,

@@ -13,7 +13,8 @@ public sealed interface NetworkOperation extends Work {
       new ObjectKind("network", "node network", "network", ObjectKind.Made.CREATED, true);
 
   /**
-   * The names of the operations in journals. These names must never change, because existing journals contain them.
+   * The names of the operations in journals. These names must never change, because existing
+   * journals contain them.
    */
   Map<String, Class<? extends Record>> JOURNAL_WORDS =
       Map.of(

@@ -46,7 +46,8 @@ public sealed interface Operation permits Operation.Call, Work {
   /** A single action on a guest. {@link OperationCalls} converts it to an API call. */
   sealed interface Call extends Operation {
     /**
-     * The names of the operations in journals. These names must never change, because existing journals contain them.
+     * The names of the operations in journals. These names must never change, because existing
+     * journals contain them.
      */
     Map<String, Class<? extends Record>> JOURNAL_WORDS =
         Map.ofEntries(
@@ -194,7 +195,10 @@ public sealed interface Operation permits Operation.Call, Work {
       without = Collections.unmodifiableSortedSet(new TreeSet<>(without));
     }
 
-    /** Builds the operation that changes the disk's options, based on the current config; null if the disk doesn't exist. */
+    /**
+     * Builds the operation that changes the disk's options, based on the current config; null if
+     * the disk doesn't exist.
+     */
     public @Nullable Configure on(GuestConfig config) {
       String present = config.next(disk);
       GuestKey key = GuestKeys.of(type).find(disk);

@@ -191,10 +191,7 @@ public final class Planner {
         plans.stream().map(Plan::id).toList());
   }
 
-  /**
-   * Returns a copy of a plan with new dependencies between its steps. The copy
-   * gets a new id.
-   */
+  /** Returns a copy of a plan with new dependencies between its steps. The copy gets a new id. */
   static Plan reordered(Plan plan, List<Step> steps) {
     List<Step> ordered = ordered(steps);
     return new Plan(

@@ -70,7 +70,8 @@ public record SetupOperation(
   }
 
   /**
-   * The script runs as root in the guest. If the setup is triggered by a commit, PIVM's token needs the privileges to run commands in the guest.
+   * The script runs as root in the guest. If the setup is triggered by a commit, PIVM's token needs
+   * the privileges to run commands in the guest.
    */
   @Override
   public List<RequiredPrivileges> privileges(String node, boolean byCommit) {

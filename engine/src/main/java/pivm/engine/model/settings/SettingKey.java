@@ -39,7 +39,8 @@ public record SettingKey(
   }
 
   /**
-   * This method is implemented explicitly, because the one that Java generates for a record is slow on first use.
+   * This method is implemented explicitly, because the one that Java generates for a record is slow
+   * on first use.
    */
   @Override
   public boolean equals(@Nullable Object other) {

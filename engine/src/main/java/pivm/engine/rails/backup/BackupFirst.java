@@ -37,7 +37,9 @@ public final class BackupFirst {
 
   private BackupFirst() {}
 
-  /** Returns the backup to offer; null if nothing is destroyed, or if a backup will be made anyway. */
+  /**
+   * Returns the backup to offer; null if nothing is destroyed, or if a backup will be made anyway.
+   */
   public static @Nullable Offer offer(Question question, ReviewRequest request) {
     QuestionBinding about = question.binding();
     ObservedGuest guest = about == null ? null : request.inventory().guest(about.vmid());

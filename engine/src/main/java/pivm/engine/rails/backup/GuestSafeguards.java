@@ -60,7 +60,8 @@ public final class GuestSafeguards {
   }
 
   /**
-   * The steps to insert, in order. If several are inserted before the same step, they keep their order in this list.
+   * The steps to insert, in order. If several are inserted before the same step, they keep their
+   * order in this list.
    */
   public List<Insertion> insertions() {
     return List.copyOf(insertions);
@@ -130,7 +131,8 @@ public final class GuestSafeguards {
   }
 
   /**
-   * Records that a step could use a standing approval in a manifest. If that approval isn't valid for the current user or program, PIVM chooses a safer action instead of asking for approval.
+   * Records that a step could use a standing approval in a manifest. If that approval isn't valid
+   * for the current user or program, PIVM chooses a safer action instead of asking for approval.
    *
    * @return true if the approval is valid
    */

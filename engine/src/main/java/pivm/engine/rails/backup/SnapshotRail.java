@@ -100,9 +100,10 @@ public final class SnapshotRail {
   }
 
   /**
-   * Returns the snapshots that prevent a migration. If the storage can't migrate snapshots, every snapshot prevents it. Otherwise, a VM's snapshot prevents the migration if it refers to a CD-ROM image on
-   * the node's local storage (qemu-server, src/PVE/QemuMigrate.pm, scan_local_volumes), even if the
-   * drive is empty now.
+   * Returns the snapshots that prevent a migration. If the storage can't migrate snapshots, every
+   * snapshot prevents it. Otherwise, a VM's snapshot prevents the migration if it refers to a
+   * CD-ROM image on the node's local storage (qemu-server, src/PVE/QemuMigrate.pm,
+   * scan_local_volumes), even if the drive is empty now.
    */
   public static List<Snapshot> inTheWay(
       ObservedGuest guest, List<Snapshot> snapshots, boolean running, Inventory inventory) {

@@ -54,7 +54,8 @@ public record EvacuationPlanner(
   }
 
   /**
-   * Decides what happens to the running guests, then plans the migration of any stopped guests that can be moved.
+   * Decides what happens to the running guests, then plans the migration of any stopped guests that
+   * can be moved.
    *
    * @param unmoved receives a sentence for each stopped guest that stays
    */

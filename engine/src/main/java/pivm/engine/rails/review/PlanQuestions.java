@@ -280,7 +280,9 @@ final class PlanQuestions {
     };
   }
 
-  /** A timer may use a confirmation id only if PIVM was able to show the user what would be lost. */
+  /**
+   * A timer may use a confirmation id only if PIVM was able to show the user what would be lost.
+   */
   private boolean timerMayUse(Answer given) {
     QuestionBinding binding = given.question().binding();
     Preflight preflight = binding == null ? null : request.preflights().get(binding.vmid());

@@ -31,7 +31,9 @@ import pivm.engine.rails.review.RailCheck.State;
 import pivm.engine.rails.rule.BlastRadiusRail;
 
 /**
- * Summarizes each rail's result. A rail that allows a step usually adds no verdict, so the numbers in the summary are taken from the rail's input. A check doesn't count as passed if the facts that it needs couldn't be read.
+ * Summarizes each rail's result. A rail that allows a step usually adds no verdict, so the numbers
+ * in the summary are taken from the rail's input. A check doesn't count as passed if the facts that
+ * it needs couldn't be read.
  */
 public final class RailChecks {
   private static final int MOST = 4;
@@ -110,7 +112,8 @@ public final class RailChecks {
   }
 
   /**
-   * Returns the message of a single verdict. If there are several verdicts, only the guests' names are returned, because the plan already shows the reasons.
+   * Returns the message of a single verdict. If there are several verdicts, only the guests' names
+   * are returned, because the plan already shows the reasons.
    */
   private String told(List<Verdict> verdicts) {
     Set<String> names = names(verdicts);
@@ -138,7 +141,10 @@ public final class RailChecks {
     return id == null ? null : all.get(id);
   }
 
-  /** Returns the names of the guests that the verdicts refer to, hiding names that the user isn't allowed to see. */
+  /**
+   * Returns the names of the guests that the verdicts refer to, hiding names that the user isn't
+   * allowed to see.
+   */
   private Set<String> names(List<Verdict> verdicts) {
     var names = new LinkedHashSet<String>();
     for (Verdict verdict : verdicts) {

@@ -109,7 +109,8 @@ public final class ReviewedPlan {
 
   /**
    * Returns a question for each guest that a user can select individually, whether or not the
-   * question has been answered. If the plan needs approval because of its size, changes that wouldn't need approval on their own also get a question.
+   * question has been answered. If the plan needs approval because of its size, changes that
+   * wouldn't need approval on their own also get a question.
    */
   public List<Question> singleConfirmations() {
     return single;
@@ -160,7 +161,10 @@ public final class ReviewedPlan {
     return runnable().stream().allMatch(step -> about.contains(step.id()));
   }
 
-  /** True if something is blocked. Steps that are only postponed by a lock, a hold or a closed maintenance window don't count. */
+  /**
+   * True if something is blocked. Steps that are only postponed by a lock, a hold or a closed
+   * maintenance window don't count.
+   */
   public boolean blocked() {
     return verdicts.stream().anyMatch(one -> one.stopsRun() && one.rail() != Rail.TOKEN);
   }

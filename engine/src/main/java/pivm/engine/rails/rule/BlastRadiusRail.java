@@ -23,7 +23,8 @@ import pivm.engine.rails.Verdict;
 public final class BlastRadiusRail implements RailRule {
 
   /**
-   * Returns the steps that the question covers. All other steps can run before the question is answered.
+   * Returns the steps that the question covers. All other steps can run before the question is
+   * answered.
    *
    * @param chosen guests whose change a user has approved individually and is therefore clearly
    *     intentional

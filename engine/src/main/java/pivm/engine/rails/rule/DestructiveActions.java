@@ -247,7 +247,8 @@ public final class DestructiveActions {
   }
 
   /**
-   * Returns both the current and the pending value, because the guest may be stopped before the step runs, which applies the pending value.
+   * Returns both the current and the pending value, because the guest may be stopped before the
+   * step runs, which applies the pending value.
    */
   private static Stream<GuestDisk> values(GuestConfig config, String key) {
     List<String> values = new ArrayList<>();

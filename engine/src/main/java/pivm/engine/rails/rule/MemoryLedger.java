@@ -86,7 +86,10 @@ public final class MemoryLedger {
     return sum;
   }
 
-  /** Marks the step as complete. From now on, the node's statistics may include the memory reserved for the step. */
+  /**
+   * Marks the step as complete. From now on, the node's statistics may include the memory reserved
+   * for the step.
+   */
   public synchronized void done(String step, Instant at) {
     byNode.values().stream()
         .flatMap(List::stream)

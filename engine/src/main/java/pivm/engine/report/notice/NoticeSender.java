@@ -57,7 +57,8 @@ public final class NoticeSender {
       RecordCodec.COMMON.withNames(Map.of("Refusal.at", "refused"));
 
   /**
-   * The notification's JSON members are stored directly in the entry. The same applies to the members that describe a refusal, if there was one.
+   * The notification's JSON members are stored directly in the entry. The same applies to the
+   * members that describe a refusal, if there was one.
    */
   private static final RecordCodec CODEC =
       MEMBERS

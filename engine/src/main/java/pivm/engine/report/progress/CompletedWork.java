@@ -31,8 +31,8 @@ public final class CompletedWork {
   }
 
   /**
-   * True if a run made some of its changes and skipped the rest only because they weren't approved. Users see such
-   * a run as done, since nothing went wrong.
+   * True if a run made some of its changes and skipped the rest only because they weren't approved.
+   * Users see such a run as done, since nothing went wrong.
    */
   public static boolean isDoneExceptUnapproved(Run run, List<String> planned) {
     return leftOnlyUnapproved(run) && !done(run, planned).isEmpty();

@@ -147,7 +147,8 @@ public final class RunProgress {
   }
 
   /**
-   * Returns a count with its noun, such as {@code 40 guests}, or just the number if the objects are of different kinds.
+   * Returns a count with its noun, such as {@code 40 guests}, or just the number if the objects are
+   * of different kinds.
    */
   private static String things(List<TrackedObject> items) {
     List<String> nouns = items.stream().map(TrackedObject::noun).distinct().toList();

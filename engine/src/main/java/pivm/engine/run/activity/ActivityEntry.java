@@ -54,7 +54,10 @@ public record ActivityEntry(
     return new ActivityEntry(at, by, vmid, about, type.words(), false, "", type, List.of());
   }
 
-  /** Returns the entry for a change of settings; {@code edits} is empty if the individual settings weren't logged. */
+  /**
+   * Returns the entry for a change of settings; {@code edits} is empty if the individual settings
+   * weren't logged.
+   */
   static ActivityEntry of(Instant at, String by, int vmid, String about, List<Edit> edits) {
     if (edits.isEmpty()) {
       return of(at, by, vmid, about, ActivityType.CONFIGURED);

@@ -79,7 +79,9 @@ final class ApiLog {
   }
 
   /**
-   * Removes the log entries about the resource pools that make up a cluster lock. Only the entry that records the removal names the lock; the entries for creating and renewing it come earlier in the log.
+   * Removes the log entries about the resource pools that make up a cluster lock. Only the entry
+   * that records the removal names the lock; the entries for creating and renewing it come earlier
+   * in the log.
    */
   private static void forgetPool(List<ActivityEntry> deeds, String by) {
     for (int i = deeds.size() - 1; i >= 0; i--) {

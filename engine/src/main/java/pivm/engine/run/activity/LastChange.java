@@ -81,7 +81,10 @@ public record LastChange(@Nullable OwnChange run, @Nullable Manual manual) {
     return new Search(guest, field, false, null, own).in(deeds);
   }
 
-  /** Returns the last run that set the given field, either individually or along with all other fields; null if there is none. */
+  /**
+   * Returns the last run that set the given field, either individually or along with all other
+   * fields; null if there is none.
+   */
   public static @Nullable OwnChange run(
       ObservedGuest guest, String field, @Nullable String now, List<OwnChange> own) {
     return new Search(guest, field, true, now, own).run();

@@ -24,7 +24,9 @@ import pivm.engine.run.history.Run;
  */
 public record OwnChange(
     Run run, Instant at, Action action, Map<String, FieldChange> fields, boolean done) {
-  /** The ways in which a run changes a guest. Every action except {@link #SET} affects all fields. */
+  /**
+   * The ways in which a run changes a guest. Every action except {@link #SET} affects all fields.
+   */
   public enum Action {
     SET("set"),
     CREATED("created"),

@@ -21,8 +21,8 @@ public final class TaskRuns {
   private final Map<String, List<LocalCall>> byGuest = new HashMap<>();
 
   /**
-   * A step that ran a command directly on a node. Such a command waits for its task and doesn't print the
-   * UPID.
+   * A step that ran a command directly on a node. Such a command waits for its task and doesn't
+   * print the UPID.
    */
   private record LocalCall(Run run, String node, Instant from, Instant to) {}
 

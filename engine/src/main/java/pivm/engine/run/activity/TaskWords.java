@@ -92,7 +92,10 @@ final class TaskWords {
     return known == null ? "task " + type : known;
   }
 
-  /** Returns the activity type for a task type; null if PIVM only displays such tasks and draws no conclusions from them. */
+  /**
+   * Returns the activity type for a task type; null if PIVM only displays such tasks and draws no
+   * conclusions from them.
+   */
   static @Nullable ActivityType activity(String type) {
     return switch (type) {
       case "qmigrate", "vzmigrate" -> ActivityType.MIGRATED;

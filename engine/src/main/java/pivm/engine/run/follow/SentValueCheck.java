@@ -16,8 +16,10 @@ import pivm.proxmox.schema.GuestKeys;
 import pivm.proxmox.schema.ValueKind;
 
 /**
- * Compares a config value with the value that was sent. The comparison tolerates parts that Proxmox fills in, such as a MAC address or a volume's name. A falsely reported difference never causes a call to be
- * sent twice; at worst, the result of a call remains unclear after its response was lost.
+ * Compares a config value with the value that was sent. The comparison tolerates parts that Proxmox
+ * fills in, such as a MAC address or a volume's name. A falsely reported difference never causes a
+ * call to be sent twice; at worst, the result of a call remains unclear after its response was
+ * lost.
  */
 public final class SentValueCheck {
 

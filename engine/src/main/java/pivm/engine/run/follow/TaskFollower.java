@@ -173,8 +173,8 @@ public final class TaskFollower {
 
   /**
    * Returns true if it is certain that no other task of these types has worked on the guest since
-   * this task started. Finished tasks that were started by the same user are ignored. A node shows other users' tasks
-   * only to users with audit permission.
+   * this task started. Finished tasks that were started by the same user are ignored. A node shows
+   * other users' tasks only to users with audit permission.
    */
   public boolean alone(Upid own, int vmid, List<String> types) {
     String path = "/nodes/" + own.node();

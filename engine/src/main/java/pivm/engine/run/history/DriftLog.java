@@ -156,7 +156,10 @@ public final class DriftLog {
         });
   }
 
-  /** Most guests are compared at the same moment, so each timestamp is stored only once, with a list of guests. */
+  /**
+   * Most guests are compared at the same moment, so each timestamp is stored only once, with a list
+   * of guests.
+   */
   private static SortedMap<Integer, Instant> looks(Json document) {
     var looks = new TreeMap<Integer, Instant>();
     document

@@ -74,7 +74,8 @@ public sealed interface JournalRecord {
       implements JournalRecord {}
 
   /**
-   * The fields that the next call will change, recorded so that the change can be undone. This record is written just before the call's intent record, and both are flushed to disk together.
+   * The fields that the next call will change, recorded so that the change can be undone. This
+   * record is written just before the call's intent record, and both are flushed to disk together.
    *
    * @param fields from {@link pivm.engine.model.plan.CallFields}
    */

@@ -17,7 +17,8 @@ import pivm.engine.store.Store;
 public final class OpenPart {
   /**
    * The number of recent tasks to keep; it exceeds the number of tasks that can start at the same
-   * time. When PIVM later finds a task in Proxmox, it uses this list to check whether the task belongs to another call.
+   * time. When PIVM later finds a task in Proxmox, it uses this list to check whether the task
+   * belongs to another call.
    */
   private static final int LAST_TASKS = 40;
 

@@ -123,8 +123,9 @@ public record Run(String id, List<JournalRecord> records, int damaged) {
   }
 
   /**
-   * Returns the shutdown records of containers that the run meant to restart but never started again.
-   * Containers whose start failed or was refused are left out, because those errors have already been reported.
+   * Returns the shutdown records of containers that the run meant to restart but never started
+   * again. Containers whose start failed or was refused are left out, because those errors have
+   * already been reported.
    */
   public List<JournalRecord.Intent> openRestarts() {
     Map<String, StepRecord> steps = new LinkedHashMap<>();

@@ -25,10 +25,11 @@ import pivm.proxmox.TimeSource;
  *       if the pool exists. Inside that pool, the manager creates a uniquely named pool, which is
  *       its mark. The manager holds the lock if it then finds only its own mark in N, no pool with
  *       a higher number, and no change in the pools with lower numbers.
- *   <li>The holder regularly updates the comment of its mark. Before each write, it checks that its mark exists and that N is still the highest number; if not, it stops writing.
+ *   <li>The holder regularly updates the comment of its mark. Before each write, it checks that its
+ *       mark exists and that N is still the highest number; if not, it stops writing.
  *   <li>A lock expires if its pools don't change for {@link #LIFETIME}. The waiting manager
- *       measures this itself, independently of the holder's clock. It takes over the lock by creating pool N+1.
- *       Only the new holder then removes the older pools.
+ *       measures this itself, independently of the holder's clock. It takes over the lock by
+ *       creating pool N+1. Only the new holder then removes the older pools.
  * </ul>
  *
  * <p>Each mark is created only once, and renewed or removed only by its creator or a later holder.
@@ -195,7 +196,10 @@ public final class PoolLock implements ClusterLock {
     return expired ? null : holderOf(seen);
   }
 
-  /** The caller holds the store's lock, so no other run that uses this state folder can still be active. */
+  /**
+   * The caller holds the store's lock, so no other run that uses this state folder can still be
+   * active.
+   */
   private boolean leftByUs(LockPools.View seen) {
     String last = seen.at(seen.highest()).toString();
     return own.left().stream().anyMatch(last::contains);

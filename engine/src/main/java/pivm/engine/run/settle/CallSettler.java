@@ -57,7 +57,8 @@ public final class CallSettler {
   }
 
   /**
-   * Determines the result of a call. Waits until Proxmox can't still be processing the request and the call's task has ended.
+   * Determines the result of a call. Waits until Proxmox can't still be processing the request and
+   * the call's task has ended.
    *
    * @param log receives the lines of the task's log
    * @param found receives the task once it is known

@@ -32,7 +32,8 @@ import pivm.proxmox.json.Json;
  * Removes what a failed task of this run left behind. Proxmox does this itself unless the task was
  * interrupted. This class only touches objects that this run provably created: the task is known
  * and has ended, no other task is working on the guest, and the lock is of the type that this task
- * sets. An incomplete guest is only removed if it still has the lock that was set when it was created; its VMID was unused before then.
+ * sets. An incomplete guest is only removed if it still has the lock that was set when it was
+ * created; its VMID was unused before then.
  */
 public final class TaskLeftovers {
 
@@ -310,7 +311,8 @@ public final class TaskLeftovers {
 
   /**
    * Removes volumes whose VMID doesn't belong to any guest. Proxmox writes a new guest's config
-   * before it creates the volumes. So if there is still no config after the volumes have been listed, the volumes are orphaned.
+   * before it creates the volumes. So if there is still no config after the volumes have been
+   * listed, the volumes are orphaned.
    */
   private List<String> removeVolumes(SentCall flight, Upid upid) {
     int vmid = flight.operation().vmid();

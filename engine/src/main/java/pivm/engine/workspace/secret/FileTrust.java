@@ -17,11 +17,13 @@ import org.jspecify.annotations.Nullable;
  * Checks whether other users could have modified a file. The check applies to files that PIVM found
  * by searching, not to files that the user named. The file is trusted if it, every parent folder
  * and every symbolic link on its path belong to this user or root, and are not writable by others.
- * Folders with the sticky bit, such as {@code /tmp}, may be writable by everyone, because a file in such a folder can only be replaced by its owner. Group write permission is accepted if the group is
- * the {@linkplain OwnGroups user's private group}.
+ * Folders with the sticky bit, such as {@code /tmp}, may be writable by everyone, because a file in
+ * such a folder can only be replaced by its owner. Group write permission is accepted if the group
+ * is the {@linkplain OwnGroups user's private group}.
  *
  * <p>Java can't read access control lists. If a file has an access control list, its group
- * permissions include the permissions of every user on that list. PIVM accepts this limitation, because only this user or root could have created the list.
+ * permissions include the permissions of every user on that list. PIVM accepts this limitation,
+ * because only this user or root could have created the list.
  */
 public final class FileTrust {
   /**

@@ -89,7 +89,8 @@ public final class Call {
   }
 
   /**
-   * Removes a parameter and returns its value. Callers remove parameters this way until only configuration keys remain.
+   * Removes a parameter and returns its value. Callers remove parameters this way until only
+   * configuration keys remain.
    */
   public @Nullable String take(String name) {
     var value = get(name);

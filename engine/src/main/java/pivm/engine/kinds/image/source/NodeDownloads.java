@@ -47,7 +47,8 @@ final class NodeDownloads {
 
   /**
    * Checks the URL from the node first, since the node retries a failing download, which takes a
-   * long time. If this check fails for any reason, PIVM transfers the file itself. If the node is unreachable, that transfer will reveal the problem.
+   * long time. If this check fails for any reason, PIVM transfers the file itself. If the node is
+   * unreachable, that transfer will reveal the problem.
    */
   private static UrlCheck checkUrl(
       ImageOperation.Download download, String node, WorkContext context) {

@@ -29,7 +29,8 @@ final class SourceCatalog {
   private final Map<String, List<Json.Obj>> lists = new ConcurrentHashMap<>();
 
   /**
-   * Provides information about stored files. This information can save a request to the file's source.
+   * Provides information about stored files. This information can save a request to the file's
+   * source.
    */
   interface Known {
     /**

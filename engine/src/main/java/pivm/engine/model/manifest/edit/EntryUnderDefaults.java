@@ -115,7 +115,8 @@ public final class EntryUnderDefaults {
   }
 
   /**
-   * Each of these fields causes a cloud-init drive to be created. The {@code cloud_init} group also creates the drive, unless the group is disabled.
+   * Each of these fields causes a cloud-init drive to be created. The {@code cloud_init} group also
+   * creates the drive, unless the group is disabled.
    */
   private static void impliedDrive(Map<String, JsonTree.Member> fields) {
     JsonTree.Member group = fields.get("cloud_init");
