@@ -122,7 +122,7 @@ final class AllClusters {
       throw new PivmException(
           ExitCode.FAILED,
           List.of(
-              "No cluster is set up on this machine to follow a git repository, so there are no clusters to run the command on.",
+              "No cluster on this machine follows a git repository, so there is nothing to run the command on.",
               "To add one: pivm gitops enable URL --name NAME --endpoint https://NODE:8006 --token file:PATH"),
           null);
     }

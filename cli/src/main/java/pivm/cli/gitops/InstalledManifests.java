@@ -25,8 +25,8 @@ import pivm.gitops.cluster.ManagedCluster;
  */
 final class InstalledManifests {
   /**
-   * Copies the manifests of the applied commit to the installation, and backs up the replaced
-   * files.
+   * Copies the manifests from the applied commit to the installed manifest folder, and backs up the
+   * replaced files.
    *
    * @param now the time used to name the backup folder
    * @return a message for the user; null if PIVM is not installed

@@ -60,7 +60,7 @@ public final class GuestApproveCommand implements Command {
         show(call, entry(desired, vmid), planned);
       }
       if (!prompt.said(
-          "Remove the values that these entries leave out, starting with the next apply?")) {
+          "From the next apply on, should PIVM remove these values from the guests?")) {
         return ExitCode.UNCONFIRMED;
       }
       manager.approvals().approveOmissions(vmids);

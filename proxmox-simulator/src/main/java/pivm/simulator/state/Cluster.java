@@ -372,9 +372,7 @@ public final class Cluster {
     changed();
   }
 
-  /**
-   * Assigns a migrated guest a process ID on its new node, without resetting the guest's uptime.
-   */
+  /** Assigns a migrated guest a process ID on its new node, without resetting its uptime. */
   public void startProcessKeepingTime(Guest guest) {
     guest.pid(node(guest.node()).nextPid());
   }

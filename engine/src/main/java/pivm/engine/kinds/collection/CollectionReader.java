@@ -95,14 +95,15 @@ public final class CollectionReader {
       shared.putAll(settings(members));
     } else if (defaults != null) {
       found.error(
-          defaults.value().start(), "defaults is " + defaults.value().what() + "; write an object");
+          defaults.value().start(),
+          "defaults is " + defaults.value().what() + "; it must be an object");
     }
     for (JsonTree element : entries.elements()) {
       if (element instanceof JsonTree.Obj entry) {
         entry(entry, fields, shared);
         found.about("");
       } else {
-        found.error(element.start(), "an entry is " + element.what() + "; write an object");
+        found.error(element.start(), "an entry is " + element.what() + "; it must be an object");
       }
     }
   }

@@ -54,7 +54,8 @@ final class PatchUpgrade {
       String busy = guest.begin(id, upgrade.terms().lockWait(), upgrade.terms().healthCheck());
       if (busy != null) {
         return stopIfStarted(
-            WorkEnd.skipped("another upgrade (" + busy + ") is running in it; try again later"));
+            WorkEnd.skipped(
+                "another upgrade (" + busy + ") is running in this guest; try again later"));
       }
       result = followed(id, deadline());
     } catch (GuestSession.Silent silent) {

@@ -166,7 +166,7 @@ public final class SetupWorker implements OperationWorker {
     try {
       String said = begin(id, setup, text, guest);
       if (said.startsWith("busy ")) {
-        return WorkEnd.skipped("another setup is running in it; try again later");
+        return WorkEnd.skipped("another setup is running in this guest; try again later");
       }
       due.begun(setup.vmid());
       String failure = SetupEnd.failure(guest.follow(id, began.plus(LONGEST)), id, setup);

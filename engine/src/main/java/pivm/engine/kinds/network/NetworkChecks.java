@@ -76,8 +76,7 @@ final class NetworkChecks {
       problems.add(bond.name() + " has no members; list them in slaves");
     }
     if (bond.settings().containsKey("bond-primary") && !mode.equals("active-backup")) {
-      problems.add(
-          bond.name() + " has a bond-primary, which its mode " + mode + " ignores; set it to null");
+      problems.add(bond.name() + ": bond-primary is ignored in " + mode + " mode; set it to null");
     }
     if (bond.settings().containsKey("bond_xmit_hash_policy")
         && !Set.of("balance-xor", "802.3ad").contains(mode)) {

@@ -19,8 +19,8 @@ public sealed interface PatchOperation extends Work {
   ObjectKind VM_KIND = new ObjectKind("vms", "VM", KIND.entry(), ObjectKind.Made.CREATED, false);
 
   /**
-   * The names of the operations in journals. They must never change, because existing journals
-   * contain them.
+   * The names under which the journal records these operations. They must never change, because
+   * existing journals contain them.
    */
   Map<String, Class<? extends Record>> JOURNAL_WORDS =
       Map.of(

@@ -57,7 +57,7 @@ final class CloudInitReader {
       return;
     }
     if (!(value instanceof JsonTree.Obj object)) {
-      findings.error(value.start(), "cloud_init is " + value.what() + "; write an object");
+      findings.error(value.start(), "cloud_init is " + value.what() + "; it must be an object");
       return;
     }
     var members = check.read(object, SchemaFields.CLOUD_INIT, "cloud_init.");

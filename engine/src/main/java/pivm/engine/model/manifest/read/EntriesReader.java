@@ -45,7 +45,7 @@ final class EntriesReader {
         entry(entry, shared, found);
         found.about("");
       } else {
-        found.error(element.start(), "an entry is " + element.what() + "; write an object");
+        found.error(element.start(), "an entry is " + element.what() + "; it must be an object");
       }
     }
   }

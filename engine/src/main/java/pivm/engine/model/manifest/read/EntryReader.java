@@ -249,7 +249,10 @@ final class EntryReader {
   private void notAnObject(JsonTree.Member member) {
     findings.error(
         member.value().start(),
-        member.name() + " is " + member.value().what() + "; write an object: {\"KEY\": VALUE}");
+        member.name()
+            + " is "
+            + member.value().what()
+            + "; it must be an object: {\"KEY\": VALUE}");
   }
 
   private DesiredGuest.Power power() {

@@ -122,7 +122,7 @@ public record EntryRow(
           for (String own : List.of("vmid", "except")) {
             JsonTree.Member wrong = fields.remove(own);
             if (wrong != null) {
-              findings.error(wrong.start(), own + " can't be set in except; leave it out");
+              findings.error(wrong.start(), own + " can't be set under \"except\"; leave it out");
             }
           }
           exceptions.put(vmid, new EntryLayer(object.start(), object.end(), false, fields));

@@ -28,7 +28,7 @@ final class HaReader {
     }
     findings.error(
         member.value().start(),
-        "ha is " + member.value().what() + "; write an object: {\"KEY\": VALUE}");
+        "ha is " + member.value().what() + "; it must be an object: {\"KEY\": VALUE}");
     return null;
   }
 

@@ -57,7 +57,7 @@ public final class ImageReader {
               tree.start(),
               "the manifest is "
                   + tree.what()
-                  + "; write a list of images, or {\"storage\": \"local\", \"images\": […]}");
+                  + "; it must be a list of images, or {\"storage\": \"local\", \"images\": […]}");
     }
   }
 
@@ -79,7 +79,7 @@ public final class ImageReader {
     } else if (list.value() instanceof JsonTree.Arr array) {
       entries(array);
     } else {
-      found.error(list.value().start(), "images is " + list.value().what() + "; write a list");
+      found.error(list.value().start(), "images is " + list.value().what() + "; it must be a list");
     }
   }
 
@@ -102,7 +102,7 @@ public final class ImageReader {
         }
         found.about("");
       } else {
-        found.error(element.start(), "an entry is " + element.what() + "; write an object");
+        found.error(element.start(), "an entry is " + element.what() + "; it must be an object");
       }
     }
   }

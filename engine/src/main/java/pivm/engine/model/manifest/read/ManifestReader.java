@@ -89,7 +89,7 @@ public final class ManifestReader {
               tree.start(),
               "the manifest is "
                   + tree.what()
-                  + "; write a list of guests, or {\"defaults\": {…}, \"guests\": […]}");
+                  + "; it must be a list of guests, or {\"defaults\": {…}, \"guests\": […]}");
     }
   }
 
@@ -112,7 +112,7 @@ public final class ManifestReader {
     } else if (list.value() instanceof JsonTree.Arr array) {
       entries.read(array, shared, found);
     } else {
-      found.error(list.value().start(), "guests is " + list.value().what() + "; write a list");
+      found.error(list.value().start(), "guests is " + list.value().what() + "; it must be a list");
     }
   }
 }

@@ -90,7 +90,7 @@ public final class NetworkReader {
     } else {
       found.error(
           member.value().start(),
-          "nodes is " + member.value().what() + "; write an object: {\"NODE\": […]}");
+          "nodes is " + member.value().what() + "; it must be an object: {\"NODE\": […]}");
     }
   }
 
@@ -120,7 +120,7 @@ public final class NetworkReader {
           node
               + " is "
               + member.value().what()
-              + "; write a list of interfaces, or {\"interfaces\": […], \"dns\": {…}, \"hosts\":"
+              + "; it must be a list of interfaces, or {\"interfaces\": […], \"dns\": {…}, \"hosts\":"
               + " […]}");
     } else if (node.equals("*")) {
       everywhere = read;
@@ -160,7 +160,8 @@ public final class NetworkReader {
     if (list != null && list.value() instanceof JsonTree.Arr array) {
       interfaces = interfaces(array, where);
     } else if (list != null) {
-      found.error(list.value().start(), "interfaces is " + list.value().what() + "; write a list");
+      found.error(
+          list.value().start(), "interfaces is " + list.value().what() + "; it must be a list");
     }
     return new DesiredNetwork.OfNode(
         place(object),
@@ -174,7 +175,8 @@ public final class NetworkReader {
     Map<String, Place> names = new HashMap<>();
     for (JsonTree element : list.elements()) {
       if (!(element instanceof JsonTree.Obj entry)) {
-        found.error(element.start(), "an interface is " + element.what() + "; write an object");
+        found.error(
+            element.start(), "an interface is " + element.what() + "; it must be an object");
         continue;
       }
       JsonTree.Member name = entry.find("iface");
@@ -201,7 +203,8 @@ public final class NetworkReader {
       return null;
     }
     if (!(member.value() instanceof JsonTree.Obj object)) {
-      found.error(member.value().start(), "dns is " + member.value().what() + "; write an object");
+      found.error(
+          member.value().start(), "dns is " + member.value().what() + "; it must be an object");
       return null;
     }
     found.about("dns" + where);
@@ -240,7 +243,8 @@ public final class NetworkReader {
       return hosts;
     }
     if (!(member.value() instanceof JsonTree.Arr list)) {
-      found.error(member.value().start(), "hosts is " + member.value().what() + "; write a list");
+      found.error(
+          member.value().start(), "hosts is " + member.value().what() + "; it must be a list");
       return hosts;
     }
     found.about("hosts" + where);

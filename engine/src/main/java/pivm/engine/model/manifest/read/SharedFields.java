@@ -86,7 +86,7 @@ public record SharedFields(
     JsonTree value = member.value();
     findings.within(member.start(), value.end(), name.replace("profiles.", "profile "));
     if (!(value instanceof JsonTree.Obj object)) {
-      findings.error(value.start(), name + " is " + value.what() + "; write an object");
+      findings.error(value.start(), name + " is " + value.what() + "; it must be an object");
       return EntryLayer.NONE;
     }
     SequencedMap<String, JsonTree.Member> fields =

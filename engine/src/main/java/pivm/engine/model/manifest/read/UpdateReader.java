@@ -55,7 +55,7 @@ public final class UpdateReader {
   private static Map<String, JsonTree.Member> members(
       JsonTree tree, SchemaFields table, Findings found) {
     if (!(tree instanceof JsonTree.Obj object)) {
-      found.error(tree.start(), "the manifest is " + tree.what() + "; write an object: {…}");
+      found.error(tree.start(), "the manifest is " + tree.what() + "; it must be an object: {…}");
       return new TreeMap<>();
     }
     return new MemberCheck(found)

@@ -79,7 +79,8 @@ public final class VmidText {
     int number = rest.group(2) == null ? 0 : Integer.parseInt(rest.group(2));
     int result = "-".equals(rest.group(1)) ? vmid - number : vmid + number;
     if (result < 0) {
-      listener.error(text.start(), mark + " is " + result + " for guest " + vmid);
+      listener.error(
+          text.start(), mark + " gives a negative number (" + result + ") for guest " + vmid);
     }
     return padded(result, rest.group(3));
   }

@@ -163,7 +163,7 @@ class ManifestErrorsTest extends ManifestScene {
         "\"ha\": {\"max_restarts\": 1}    | unknown field ha.max_restarts; did you mean"
             + " max_restart?",
         "\"cloud_init\": {\"usr\": \"x\"} | unknown field cloud_init.usr; did you mean user?",
-        "\"cloud_init\": 1                | cloud_init is 1; write an object",
+        "\"cloud_init\": 1                | cloud_init is 1; it must be an object",
         "\"nte0\": \"virtio\"             | unknown field nte0; did you mean net0?",
       })
   void whatWouldDoHarmIsRefused(String members, String message) {
@@ -184,10 +184,10 @@ class ManifestErrorsTest extends ManifestScene {
       quoteCharacter = '`',
       value = {
         "``            | 1:1 | is empty",
-        "`{\"guests\": 1}` | 1:12 | guests is 1; write a list",
+        "`{\"guests\": 1}` | 1:12 | guests is 1; it must be a list",
         "`{\"guest\": []}` | 1:2 | unknown field guest; did you mean guests?",
         "7             | 1:1 | the manifest is 7",
-        "[7]           | 1:2 | an entry is 7; write an object",
+        "[7]           | 1:2 | an entry is 7; it must be an object",
         "`[\n  {]`     | 2:4 | is not JSON",
         "`[] []`       | 1:4 | text after the JSON value",
         "`{\"defaults\": {\"vmid\": 1}, \"guests\": []}` | 1:15 | defaults can't contain vmid",
