@@ -13,6 +13,7 @@ import pivm.gitops.plan.ApprovalNeed;
 import pivm.gitops.plan.LaterStart;
 import pivm.gitops.plan.PlanDraft;
 import pivm.gitops.plan.PlanRuns;
+import pivm.gitops.plan.RunObserver;
 import pivm.gitops.plan.UserRights;
 import pivm.proxmox.TimeSource;
 
@@ -52,7 +53,7 @@ record PlanExecution(
       if (refusal != null) {
         return refusal;
       }
-      begun = runs.begin(draft, kept, records(), caller);
+      begun = runs.begin(draft, kept, records(), caller, RunObserver.none());
     } finally {
       if (!begun) {
         draft.close();

@@ -74,7 +74,7 @@ final class PlanStatus {
     }
     String head = "Plan " + kept.id() + ": ";
     return switch (kept.state()) {
-      case OPEN -> ScheduledPlans.includes(kept) ? scheduled(kept) : open(kept);
+      case OPEN -> waitsForItsTime(kept) ? scheduled(kept) : open(kept);
       case RUNNING -> running(kept, head);
       case DONE ->
           ToolAnswer.of(
@@ -167,6 +167,9 @@ final class PlanStatus {
         && scene.manager().changing() != null) {
       return ToolAnswer.of(head + "running as scheduled").with(data(kept, Needs.NOTHING));
     }
+    if (done == null && !kept.told().isEmpty()) {
+      return ToolAnswer.of(head + "running\n" + kept.told()).with(data(kept, Needs.NOTHING));
+    }
     return done == null
         ? ToolAnswer.error(
                 head
@@ -192,7 +195,15 @@ final class PlanStatus {
     }
   }
 
+  private static boolean waitsForItsTime(PlanRecord kept) {
+    return kept.state() == State.OPEN && kept.approved() && LaterStart.of(kept.resolved()) != null;
+  }
+
   private ToolAnswer scheduled(PlanRecord kept) {
+    if (!ScheduledPlans.includes(kept)) {
+      return ToolAnswer.of("Plan " + kept.id() + ": approved\n" + ScheduledPlans.NOT_AUTOMATIC)
+          .with(data(kept, Needs.PERSON));
+    }
     return ToolAnswer.of(
             "Plan "
                 + kept.id()
@@ -206,7 +217,7 @@ final class PlanStatus {
   }
 
   ToolAnswer shown(PlanDraft draft, PlanRecord kept) {
-    if (ScheduledPlans.includes(kept)) {
+    if (waitsForItsTime(kept)) {
       return scheduled(kept);
     }
     ApprovalNeed verdict = judged(draft, kept);

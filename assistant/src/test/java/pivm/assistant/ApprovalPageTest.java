@@ -160,16 +160,19 @@ class ApprovalPageTest {
   }
 
   @Test
-  void theServerStartsAnUpdateThatIsDueEvenIfItsGuestsHaveChanged() throws Exception {
-    String request = "{'task': 'update', 'targets': ['all_vms'], 'start': '" + Instant.now() + "'}";
+  void theServerStartsAnUpdateThatIsDueEvenIfItsGuestsWereEdited() throws Exception {
+    String request =
+        "{'task': 'update', 'targets': ['all_vms'], 'automatic': true, 'start': '"
+            + Instant.now()
+            + "'}";
     place.meanwhile("agent", "101");
     String id = place.keep(request);
     place.approve(id);
-    place.meanwhile("agent", "103");
+    place.meanwhile("describe", "101 edited");
 
     server.runScheduled();
 
-    assertThat(tool("show_plan", "{'plan': '" + id + "'}")).contains(": done", "101/", "103/");
+    assertThat(tool("show_plan", "{'plan': '" + id + "'}")).contains(": done", "101/");
   }
 
   @Test

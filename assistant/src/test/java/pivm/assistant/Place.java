@@ -241,8 +241,7 @@ final class Place implements AutoCloseable {
               : PlanApprovals.questions(proposal.planned()).stream()
                   .map(one -> Answer.typed(one, Answer.When.NOW, one.word()).withBackup(backup))
                   .toList();
-      draft.approve(records, kept, person.actor(), answers);
-      return true;
+      return draft.approve(records, kept, person.actor(), answers);
     } catch (PivmException impossible) {
       return false;
     }

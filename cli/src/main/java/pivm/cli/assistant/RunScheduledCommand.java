@@ -1,13 +1,16 @@
 package pivm.cli.assistant;
 
 import java.util.List;
+import pivm.cli.plan.InterruptHandler;
 import pivm.cli.terminal.Command;
 import pivm.cli.terminal.CommandCall;
 import pivm.cli.terminal.CommandOptions;
 import pivm.engine.ExitCode;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.PlanRecord;
+import pivm.engine.run.follow.StopSignal;
 import pivm.gitops.plan.PlanTopic;
+import pivm.gitops.plan.RunObserver;
 import pivm.gitops.plan.ScheduledPlans;
 import pivm.proxmox.TimeSource;
 
@@ -20,9 +23,16 @@ public final class RunScheduledCommand implements Command {
 
   @Override
   public ExitCode run(CommandCall call) throws InterruptedException {
-    try (ClusterManager manager = call.manager()) {
+    var stop = new StopSignal();
+    try (ClusterManager manager = call.manager();
+        var _ =
+            InterruptHandler.asking(
+                stop, () -> call.say("Stopping: waiting for the running steps to finish."))) {
       var plans = new ScheduledPlans(manager.around().store());
       TimeSource time = TimeSource.system();
+      plans
+          .settle(manager, time.now())
+          .forEach(ended -> call.output().text(ScheduledPlans.notice(ended).text()));
       List<PlanRecord> due = plans.due(time.now());
       if (due.isEmpty()) {
         call.say("No approved plan is due.");
@@ -31,13 +41,20 @@ public final class RunScheduledCommand implements Command {
       ExitCode exit = ExitCode.DONE;
       for (PlanRecord plan : due) {
         call.say("Starting plan " + plan.id() + ": " + PlanTopic.words(plan));
-        PlanRecord ended = plans.run(manager, plan, CommandCall.version(), time);
+        PlanRecord ended =
+            plans.run(manager, plan, CommandCall.version(), time, new RunObserver(stop));
         if (ended.state() == PlanRecord.State.OPEN || ended.state() == PlanRecord.State.RUNNING) {
-          call.say("Another run is in progress. Run this command again later.");
+          call.say(
+              stop.stopping()
+                  ? "Stopped. Run this command again later."
+                  : "Another run is in progress. Run this command again later.");
           break;
         }
         call.output().text(ScheduledPlans.notice(ended).text());
         exit = ended.state() == PlanRecord.State.DONE ? exit : ExitCode.FAILED;
+        if (stop.stopping()) {
+          break;
+        }
       }
       return exit;
     }

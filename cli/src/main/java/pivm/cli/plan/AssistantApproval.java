@@ -22,6 +22,7 @@ import pivm.gitops.plan.LaterStart;
 import pivm.gitops.plan.PlanDraft;
 import pivm.gitops.plan.PlanNotes;
 import pivm.gitops.plan.PlanTopic;
+import pivm.gitops.plan.RunObserver;
 import pivm.gitops.plan.ScheduledPlans;
 import pivm.proxmox.TimeSource;
 
@@ -85,10 +86,16 @@ final class AssistantApproval {
             declined ? "Declined; the assistant will be notified." : "Nothing was approved.");
         return ExitCode.UNCONFIRMED;
       }
-      draft.approve(records, kept, call.caller().actor(), answers);
+      if (!draft.approve(records, kept, call.caller().actor(), answers)) {
+        throw new PivmException(
+            ExitCode.FAILED,
+            "Plan "
+                + kept.id()
+                + " has just been withdrawn, replaced or started. Nothing was approved.");
+      }
       timers = draft.schedules().toEnable(draft);
     }
-    if (LaterStart.of(kept.resolved()) != null) {
+    if (LaterStart.isAutomatic(kept.resolved())) {
       return schedule(call, prompt, site, kept);
     }
     if (!timers.isEmpty()
@@ -104,7 +111,7 @@ final class AssistantApproval {
 
   private static ExitCode schedule(
       CommandCall call, Prompt prompt, Workspace site, PlanRecord kept) {
-    String timer = ScheduledPlans.timerToEnable(site);
+    String timer = ScheduledPlans.timerToEnable(site, kept);
     if (timer != null
         && prompt.yes(
             "Enable "
@@ -123,7 +130,7 @@ final class AssistantApproval {
       throws InterruptedException {
     PlanRecord plan = records.find(id);
     if (plan != null && plan.state() == State.OPEN && plan.approved()) {
-      new ApprovedRun(records, CommandCall.version(), TimeSource.system())
+      new ApprovedRun(records, CommandCall.version(), TimeSource.system(), RunObserver.none())
           .run(call.workspace(), plan);
     }
     // The assistant may have started the plan while the question was open.

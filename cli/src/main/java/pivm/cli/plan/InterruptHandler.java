@@ -11,7 +11,7 @@ import pivm.engine.run.follow.StopSignal;
  * interrupt prevents new steps from starting, and the process exits only after the running tasks
  * have finished. After a second Ctrl-C, PIVM no longer waits for those tasks.
  */
-final class InterruptHandler implements AutoCloseable {
+public final class InterruptHandler implements AutoCloseable {
   private static final Duration LONGEST = Duration.ofMinutes(30);
 
   private final CountDownLatch ended = new CountDownLatch(1);
@@ -34,7 +34,7 @@ final class InterruptHandler implements AutoCloseable {
   /**
    * @param told tells the user that the run is ending, and that pressing Ctrl-C again ends the wait
    */
-  static InterruptHandler asking(StopSignal stop, Runnable told) {
+  public static InterruptHandler asking(StopSignal stop, Runnable told) {
     var interruption = new InterruptHandler(stop, told);
     Runtime.getRuntime().addShutdownHook(interruption.hook);
     return interruption;

@@ -139,7 +139,7 @@ public final class ClusterManager implements AutoCloseable {
    * @throws pivm.proxmox.ProxmoxException if the cluster can't be reached or refuses the login
    */
   public Proposal plan(Request request, List<String> answers) throws InterruptedException {
-    return plan(request, () -> new PlanApprovals(around(), site, answers, false))
+    return plan(request, () -> new PlanApprovals(around(), site, answers(), answers, false))
         .remarking(openRestarts());
   }
 
@@ -223,19 +223,19 @@ public final class ClusterManager implements AutoCloseable {
   }
 
   private RequestApplier applier() {
-    return new RequestApplier(site, declared, parts(), planner(), this::plan);
+    return new RequestApplier(site, declared, parts(), planner(), this::plan, answers());
   }
 
   /**
    * Returns the component that stores plans and records whether people approved or declined them.
    */
   public PlanApprovals approvals() {
-    return new PlanApprovals(around(), site);
+    return new PlanApprovals(around(), site, answers(), List.of(), false);
   }
 
   /** Returns the store of questions, answers and holds. */
   public AnswerStore answers() {
-    return new AnswerStore(around().store());
+    return new AnswerStore(around().store(), caller.scheduled());
   }
 
   private FollowedSources sources() {

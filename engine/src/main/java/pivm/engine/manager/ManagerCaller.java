@@ -1,5 +1,6 @@
 package pivm.engine.manager;
 
+import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.network.live.NetworkConfirmation;
 import pivm.engine.rails.Actor;
 
@@ -8,5 +9,12 @@ import pivm.engine.rails.Actor;
  *
  * @param version PIVM's version, which is recorded in the journal
  * @param attendant confirms or reverts network changes
+ * @param scheduled the id of the scheduled plan that is being approved or run, whose approvals no
+ *     other caller sees; otherwise null
  */
-public record ManagerCaller(Actor actor, String version, NetworkConfirmation attendant) {}
+public record ManagerCaller(
+    Actor actor, String version, NetworkConfirmation attendant, @Nullable String scheduled) {
+  public ManagerCaller(Actor actor, String version, NetworkConfirmation attendant) {
+    this(actor, version, attendant, null);
+  }
+}

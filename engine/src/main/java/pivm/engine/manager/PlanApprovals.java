@@ -38,7 +38,7 @@ public final class PlanApprovals {
   private List<Answer> read = List.of();
 
   PlanApprovals(PipelineContext around, Workspace site) {
-    this(around, site, List.of(), false);
+    this(around, site, new AnswerStore(around.store()), List.of(), false);
   }
 
   /**
@@ -47,10 +47,11 @@ public final class PlanApprovals {
    * @param backup true to back up everything that is destroyed, even if it was approved without a
    *     backup
    */
-  PlanApprovals(PipelineContext around, Workspace site, List<String> ids, boolean backup) {
+  PlanApprovals(
+      PipelineContext around, Workspace site, AnswerStore store, List<String> ids, boolean backup) {
     this.around = around;
     this.site = site;
-    this.store = new AnswerStore(around.store());
+    this.store = store;
     this.ids = List.copyOf(ids);
     this.backup = backup;
   }
@@ -88,7 +89,14 @@ public final class PlanApprovals {
     approve(questions(planned), answers, around.time().now());
     Instant now = around.time().now();
     List<Answer> known = store.answers();
-    List<Question> consents = Rails.consents(planned.request());
+    // A permission would remove its steps from the question about a guest's data, and the
+    // approval that was just stored would no longer match that question.
+    List<String> losing =
+        questions(planned).stream().filter(Question::takesName).map(Question::subject).toList();
+    List<Question> consents =
+        Rails.consents(planned.request()).stream()
+            .filter(one -> !losing.contains(one.subject()))
+            .toList();
     List<Question> missing =
         consents.stream().filter(one -> known.stream().noneMatch(old -> old.answers(one))).toList();
     List<Answer> standing =
@@ -123,7 +131,7 @@ public final class PlanApprovals {
               .withBackup(own.stream().anyMatch(Answer::backup));
       approvals.add(own.stream().anyMatch(Answer::inWindow) ? approval.forWindow() : approval);
     }
-    store.answer(approvals, at);
+    store.approve(approvals, at);
   }
 
   /**

@@ -153,13 +153,14 @@ public record PlanRecords(Store store) {
    * Approves a plan exactly as it was shown. If a different plan has since been given the same id,
    * that plan isn't approved.
    *
+   * @return false if the plan has been withdrawn, replaced or started since it was shown
    * @throws IllegalArgumentException if the actor is not a person
    */
-  public void approve(PlanRecord shown, Actor actor) {
+  public boolean approve(PlanRecord shown, Actor actor) {
     if (!(actor instanceof Actor.Human person)) {
       throw new IllegalArgumentException("only a person can approve a plan");
     }
-    changeOpen(
+    return changeOpen(
         shown.id(),
         one -> one.resolved().equals(shown.resolved()),
         one -> one.approvedBy(person.user()));
@@ -268,24 +269,29 @@ public record PlanRecords(Store store) {
   /**
    * Stores the result of a run. If the same plan has been requested again in the meantime, the new
    * request stays open.
+   *
+   * @return true if the plan was still running
    */
-  public void end(PlanRecord begun, State state, String run, String told) {
-    change(
+  public boolean end(PlanRecord begun, State state, String run, String told) {
+    return changeIf(
         begun.id(),
-        one ->
-            one.state() == State.RUNNING && one.at().equals(begun.at())
-                ? one.with(state, run, told)
-                : one);
+        one -> one.state() == State.RUNNING && one.at().equals(begun.at()),
+        one -> one.with(state, run, told));
   }
 
   /** Updates a plan if it is still open; otherwise returns false. */
   private boolean changeOpen(
       String id, Predicate<PlanRecord> which, UnaryOperator<PlanRecord> change) {
+    return changeIf(id, one -> one.state() == State.OPEN && which.test(one), change);
+  }
+
+  private boolean changeIf(
+      String id, Predicate<PlanRecord> which, UnaryOperator<PlanRecord> change) {
     var changed = new AtomicBoolean();
     change(
         id,
         one -> {
-          changed.set(one.state() == State.OPEN && which.test(one));
+          changed.set(which.test(one));
           return changed.get() ? change.apply(one) : one;
         });
     return changed.get();

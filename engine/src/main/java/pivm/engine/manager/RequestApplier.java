@@ -24,7 +24,8 @@ record RequestApplier(
     DeclaredResources declared,
     ClusterParts parts,
     RequestPlanner planner,
-    Planning planning) {
+    Planning planning,
+    AnswerStore answerStore) {
 
   /** Plans a request, using the answers that are valid at the time of planning. */
   interface Planning {
@@ -36,7 +37,7 @@ record RequestApplier(
     if (request.urgent()) {
       return urgently(request, face);
     }
-    var answers = new PlanApprovals(parts.around(), site, ids, face.backsUpFirst());
+    var answers = new PlanApprovals(parts.around(), site, answerStore, ids, face.backsUpFirst());
     try (FollowedRun run = begin(request, face)) {
       settled(run);
       Proposal proposal = planning.plan(request, () -> answers);
@@ -114,7 +115,7 @@ record RequestApplier(
   private SwitchedBack switchedBack(Proposal shown, Proposal agreed) {
     SortedSet<Integer> leftOut = Proposal.guests(shown.planned());
     leftOut.removeAll(Proposal.guests(agreed.planned()));
-    return new SwitchedBack(answerStore(), agreed.planned(), leftOut);
+    return new SwitchedBack(answerStore, agreed.planned(), leftOut);
   }
 
   /**
@@ -170,9 +171,5 @@ record RequestApplier(
 
   HealthRollback rollback() {
     return new HealthRollback(parts.around(), planner, site, parts.power());
-  }
-
-  private AnswerStore answerStore() {
-    return new AnswerStore(parts.around().store());
   }
 }

@@ -15,6 +15,10 @@ import pivm.proxmox.json.Json;
 /** The time at which an approved task starts automatically; see {@link ScheduledPlans}. */
 public record LaterStart(Instant at) {
   private static final String MEMBER = "start";
+
+  /** Earlier versions stored plans without this member; their approval didn't start them. */
+  private static final String AUTOMATIC = "automatic";
+
   private static final DateTimeFormatter DAY =
       DateTimeFormatter.ofPattern("EEE uuuu-MM-dd HH:mm z", Locale.ROOT);
 
@@ -62,7 +66,7 @@ public record LaterStart(Instant at) {
               + now.plus(Duration.ofDays(1)).atZone(ZoneId.systemDefault()).toLocalDate()
               + " 22:00. For regular updates, set schedule in container_updates and host_updates.");
     }
-    return task.with(MEMBER, Json.of(start.toString()));
+    return task.with(MEMBER, Json.of(start.toString())).with(AUTOMATIC, Json.of(true));
   }
 
   private static @Nullable Instant next(String words, Instant now) {
@@ -97,6 +101,11 @@ public record LaterStart(Instant at) {
    * approved.
    */
   static boolean adapts(Json.Obj resolved) {
-    return resolved.has(MEMBER) && resolved.text("task", "").equals("update");
+    return isAutomatic(resolved) && resolved.text("task", "").equals("update");
+  }
+
+  /** True if an approval is enough for the request to start at its time. */
+  public static boolean isAutomatic(Json.Obj resolved) {
+    return resolved.has(MEMBER) && resolved.flag(AUTOMATIC);
   }
 }

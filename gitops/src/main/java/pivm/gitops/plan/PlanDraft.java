@@ -21,7 +21,6 @@ import pivm.engine.manager.PlanRecord;
 import pivm.engine.manager.PlanRecords;
 import pivm.engine.manager.Proposal;
 import pivm.engine.manager.Request;
-import pivm.engine.manager.approval.AnswerStore;
 import pivm.engine.manager.connection.NewerKeys;
 import pivm.engine.model.inventory.TextDigest;
 import pivm.engine.rails.Actor;
@@ -216,28 +215,29 @@ public final class PlanDraft implements AutoCloseable {
    *
    * @param kept the record that the draft was made from
    * @param answers as {@link PlanApprovals#approve} takes them
+   * @return false if the plan is no longer open; nothing is stored then
    * @throws IllegalArgumentException if the actor is not a person, or an answer is missing
    */
-  public void approve(PlanRecords records, PlanRecord kept, Actor actor, List<Answer> answers) {
+  public boolean approve(PlanRecords records, PlanRecord kept, Actor actor, List<Answer> answers) {
     Proposal planned = proposal;
     if (planned == null) {
-      records.approve(kept, actor);
-      return;
+      return records.approve(kept, actor);
     }
     Question missing = PlanApprovals.unanswered(planned, answers);
     if (missing != null) {
       throw new IllegalArgumentException(missing.name() + " must be typed to approve this");
     }
-    records.approve(kept, actor);
-    try (var own =
-        ClusterManager.open(
-            copy.site(), new ManagerCaller(actor, version, NetworkConfirmation.NOBODY))) {
+    if (!records.approve(kept, actor)) {
+      return false;
+    }
+    if (LaterStart.adapts(resolved)) {
+      new ApprovedGuests(records.store()).keep(kept, planned.planned());
+    }
+    var person = new ManagerCaller(actor, version, NetworkConfirmation.NOBODY);
+    try (var own = ClusterManager.open(copy.site(), ScheduledPlans.caller(person, kept))) {
       own.approvals().approve(planned, answers);
     }
-    if (LaterStart.of(resolved) != null) {
-      new AnswerStore(records.store())
-          .reserve(kept.id(), PlanApprovals.questions(planned.planned()));
-    }
+    return true;
   }
 
   /** Returns true if any image is declared. */

@@ -47,14 +47,20 @@ public final class PlanRuns implements AutoCloseable {
    * @return true if it was started
    */
   public boolean begin(
-      PlanDraft draft, PlanRecord kept, PlanRecords records, ManagerCaller caller) {
+      PlanDraft draft,
+      PlanRecord kept,
+      PlanRecords records,
+      ManagerCaller caller,
+      RunObserver observer) {
     int most = AssistantPolicy.of(records.store()).limits().perHour();
     if (!records.begin(kept, most, time.now())) {
       return false;
     }
     Proposal proposal = draft.proposal();
     String agreed = proposal == null ? null : proposal.planned().plan().id();
-    var face = new WatchedRun(agreed, LaterStart.adapts(draft.resolved()), records.store(), time);
+    var face =
+        new WatchedRun(
+            agreed, LaterStart.adapts(draft.resolved()), records.store(), time, observer);
     Thread thread =
         Thread.ofPlatform()
             .name("run " + kept.id())
@@ -83,10 +89,10 @@ public final class PlanRuns implements AutoCloseable {
       words = carryOut(draft, caller, face);
     } catch (PivmException | ProxmoxException | IOException | UncheckedIOException refused) {
       String why = String.valueOf(refused.getMessage()).lines().findFirst().orElse("");
-      words = new RunWords(State.FAILED, "", "Not done: " + why, !face.touched());
+      words = RunWords.failed(why, face);
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
-      words = new RunWords(State.FAILED, "", "It was interrupted.", false);
+      words = new RunWords(State.FAILED, face.run(), "It was interrupted.", false);
     }
     if (words.untouched()) {
       back.run();
@@ -103,6 +109,14 @@ public final class PlanRuns implements AutoCloseable {
     try (ClusterManager manager = ClusterManager.open(draft.site(), caller)) {
       Instant began = manager.around().time().now();
       ApplyOutcome outcome = manager.apply(request, List.of(), face);
+      if (LaterStart.adapts(draft.resolved())
+          && InterruptedPlans.rebootsThisNode(outcome, manager)) {
+        return new RunWords(
+            State.RUNNING,
+            face.run(),
+            "The update continues after PIVM's node has restarted.",
+            false);
+      }
       RunWords words = RunWords.of(outcome, face);
       if (words.state() == State.DONE && draft.removes() && request instanceof Request.Act act) {
         ManifestTexts.write(draft.site(), List.of(new ManifestChange.RemoveGuests(act.vmids())));

@@ -64,6 +64,15 @@ record RunWords(State state, String run, String told, boolean untouched) {
         !face.touched());
   }
 
+  /** Describes a run that ended with an error instead of a result. */
+  static RunWords failed(String why, WatchedRun face) {
+    return new RunWords(
+        State.FAILED,
+        face.run(),
+        (face.touched() ? "It may be partly done: " : "Not done: ") + why,
+        !face.touched());
+  }
+
   /**
    * Adds the results of a rehearsal. The reason for a failure may contain output from the guest, so
    * it is omitted.

@@ -8,12 +8,12 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.install.InstalledTimers;
 import pivm.engine.manager.ClusterManager;
+import pivm.engine.manager.ManagerCaller;
 import pivm.engine.manager.PlanRecord;
 import pivm.engine.manager.PlanRecords;
 import pivm.engine.manager.approval.AnswerStore;
 import pivm.engine.model.settings.UnitKeys;
 import pivm.engine.rails.Actor;
-import pivm.engine.rails.Answer;
 import pivm.engine.report.PrintableText;
 import pivm.engine.report.notice.Notice;
 import pivm.engine.report.notice.NoticeSender;
@@ -21,6 +21,7 @@ import pivm.engine.store.Store;
 import pivm.engine.workspace.Workspace;
 import pivm.gitops.cluster.PageAddress;
 import pivm.proxmox.TimeSource;
+import pivm.proxmox.json.Json;
 
 /**
  * The approved plans that are waiting for their scheduled start time ({@link LaterStart}). They are
@@ -30,10 +31,14 @@ public record ScheduledPlans(Store store) {
   /** A plan that is overdue by more than this isn't started, because people no longer expect it. */
   private static final Duration LATEST = Duration.ofHours(2);
 
+  /** Explains a plan that has a start time, but isn't {@link LaterStart#isAutomatic automatic}. */
+  public static final String NOT_AUTOMATIC =
+      "An earlier version of PIVM made this plan, so it only starts if you have set its timer with systemd-run. For an automatic start, ask the assistant to plan it again.";
+
   public static boolean includes(PlanRecord plan) {
     return plan.state() == PlanRecord.State.OPEN
         && plan.approved()
-        && LaterStart.of(plan.resolved()) != null;
+        && LaterStart.isAutomatic(plan.resolved());
   }
 
   /** Returns the plans, the earliest first. */
@@ -62,7 +67,9 @@ public record ScheduledPlans(Store store) {
                 + PlanTopic.words(plan)
                 + ", approved by "
                 + PrintableText.line(plan.person())
-                + (starter(site).isEmpty() ? ", but nothing on this machine will start it" : "")
+                + (starter(site, plan.resolved()).isEmpty()
+                    ? ", but nothing on this machine will start it"
+                    : "")
                 + "; to cancel: "
                 + site.command("approve --withdraw " + plan.id()))
         .toList();
@@ -78,69 +85,104 @@ public record ScheduledPlans(Store store) {
   }
 
   private void tidy() {
-    new AnswerStore(store).keepReserved(all().stream().map(PlanRecord::id).toList());
+    List<String> needed =
+        new PlanRecords(store)
+            .all().stream()
+                .filter(plan -> includes(plan) || plan.state() == PlanRecord.State.RUNNING)
+                .map(PlanRecord::id)
+                .toList();
+    new AnswerStore(store).keepReserved(needed);
+    new ApprovedGuests(store).keepOnly(needed);
+  }
+
+  /** Gives a caller access to the approvals that are reserved for a plan, if it is scheduled. */
+  static ManagerCaller caller(ManagerCaller caller, PlanRecord plan) {
+    return LaterStart.isAutomatic(plan.resolved())
+        ? new ManagerCaller(caller.actor(), caller.version(), caller.attendant(), plan.id())
+        : caller;
   }
 
   /**
-   * Returns the name of the timer or server that starts scheduled plans on this machine; empty if
-   * there is none.
+   * True if the web page's server takes care of a plan that is due. Once PIVM is set up, the server
+   * runs in a sandbox in which packages can't be upgraded. It then only reports updates that were
+   * missed.
    */
-  static String starter(Workspace site) {
+  public static boolean isForPage(Workspace site, PlanRecord plan, Instant now) {
+    return pageRuns(site, plan.resolved()) || isMissed(plan, now);
+  }
+
+  private static boolean pageRuns(Workspace site, Json.Obj resolved) {
+    return !LaterStart.adapts(resolved) || new InstalledTimers(site).folder().isEmpty();
+  }
+
+  private static boolean isMissed(PlanRecord plan, Instant now) {
+    return now.isAfter(start(plan).plus(LATEST));
+  }
+
+  /** Returns the name of the timer or server that starts a request; empty if there is none. */
+  private static String starter(Workspace site, Json.Obj resolved) {
     var timers = new InstalledTimers(site);
     if (timers.isOn(UnitKeys.SCHEDULED) && ScheduleNotes.timersUse(site)) {
       return PrintableText.line(timers.name(UnitKeys.SCHEDULED));
     }
-    return PageAddress.of(site).isEmpty() ? "" : "the web page's server";
+    return PageAddress.of(site).isEmpty() || !pageRuns(site, resolved)
+        ? ""
+        : "the web page's server";
   }
 
-  /**
-   * If nothing starts scheduled plans yet, returns the timer that a person can enable for that
-   * purpose; otherwise returns null.
-   */
-  public static @Nullable String timerToEnable(Workspace site) {
-    return starter(site).isEmpty() && ScheduleNotes.timersUse(site)
+  /** Returns the timer that a person can enable if nothing starts a plan yet; otherwise null. */
+  public static @Nullable String timerToEnable(Workspace site, PlanRecord plan) {
+    return starter(site, plan.resolved()).isEmpty() && ScheduleNotes.timersUse(site)
         ? new InstalledTimers(site).name(UnitKeys.SCHEDULED)
         : null;
   }
 
   /** Says whether an approved plan will start. */
   public static String outlook(Workspace site, PlanRecord plan) {
-    String starter = starter(site);
+    if (!LaterStart.isAutomatic(plan.resolved())) {
+      return NOT_AUTOMATIC;
+    }
+    String starter = starter(site, plan.resolved());
     String when = new LaterStart(start(plan)).calendar();
     return starter.isEmpty()
         ? "It is due on "
             + when
             + ", but nothing on this machine will start it. "
-            + remedy(site, plan.id())
+            + remedy(site, plan.resolved(), plan.id())
         : "It starts automatically on " + when + " (within 5 minutes), through " + starter + ".";
   }
 
-  private static String remedy(Workspace site, String id) {
+  private static String remedy(Workspace site, Json.Obj resolved, String id) {
     return ScheduleNotes.timersUse(site)
         ? "To enable its timer, run this on the node: pivm approve " + id
-        : "Keep pivm serve running, or run this at that time: "
+        : (pageRuns(site, resolved) ? "Keep pivm serve running, or run" : "Run")
+            + " this at that time: "
             + site.command("assistant run-scheduled");
   }
 
   /** Tells the assistant and the approver what happens after the approval. */
   static List<String> notes(PlanDraft draft, LaterStart start) {
+    if (!LaterStart.isAutomatic(draft.resolved())) {
+      return List.of(NOT_AUTOMATIC);
+    }
     Workspace site = draft.site();
     String how = "Once approved, it starts automatically on " + start.calendar();
-    if (starter(site).isEmpty()) {
+    String starter = starter(site, draft.resolved());
+    if (starter.isEmpty()) {
       how =
           ScheduleNotes.timersUse(site)
               ? how + " if the timer for this is enabled, which pivm approve offers to do."
               : "Nothing on this machine will start it on "
                   + start.calendar()
                   + ". "
-                  + remedy(site, "");
+                  + remedy(site, draft.resolved(), "");
     } else {
-      how += ", through " + starter(site) + ".";
+      how += ", through " + starter + ".";
     }
     return List.of(
         how,
         LaterStart.adapts(draft.resolved())
-            ? "It installs the updates available then, and leaves out whatever needs a new approval."
+            ? "It installs the updates available then, and leaves out whatever needs a new approval. It doesn't start if it would update other guests."
             : "It doesn't start if its effect has changed by then.");
   }
 
@@ -149,11 +191,16 @@ public record ScheduledPlans(Store store) {
    *
    * @return the plan's new state; it is still open if the cluster is busy, so try again later
    */
-  public PlanRecord run(ClusterManager manager, PlanRecord plan, String version, TimeSource time)
+  public PlanRecord run(
+      ClusterManager manager,
+      PlanRecord plan,
+      String version,
+      TimeSource time,
+      RunObserver observer)
       throws InterruptedException {
     var records = new PlanRecords(store);
     boolean handled = true;
-    if (time.now().isAfter(start(plan).plus(LATEST))) {
+    if (isMissed(plan, time.now())) {
       handled =
           records.expire(
               plan.id(),
@@ -161,24 +208,42 @@ public record ScheduledPlans(Store store) {
     } else if (manager.changing() != null) {
       return plan;
     } else {
-      var answers = new AnswerStore(store);
-      List<Answer> reserved = answers.reserved(plan.id());
-      answers.answer(reserved, time.now());
-      try {
-        handled = new ApprovedRun(records, version, time).run(manager.site(), plan);
-      } finally {
-        // If another process has started the plan, its run needs the approvals.
-        if (handled) {
-          answers.forget(reserved.stream().map(Answer::question).toList());
-        }
-      }
+      handled = new ApprovedRun(records, version, time, observer).run(manager.site(), plan);
     }
     tidy();
     PlanRecord ended = Objects.requireNonNullElse(records.find(plan.id()), plan);
-    if (handled) {
-      NoticeSender.of(manager.site(), manager.connection().place()).tell(notice(ended), time.now());
+    if (handled && ended.state() != PlanRecord.State.RUNNING) {
+      tell(manager, ended, time.now());
     }
     return ended;
+  }
+
+  /** Returns the plans that have been started, and have no result yet. */
+  public List<PlanRecord> running() {
+    return new PlanRecords(store)
+        .all().stream()
+            .filter(plan ->
+                plan.state() == PlanRecord.State.RUNNING && LaterStart.isAutomatic(plan.resolved()))
+            .toList();
+  }
+
+  /**
+   * Ends the plans whose process is gone, for example after a reboot, and sends a notification for
+   * each.
+   *
+   * @return the plans that were ended
+   */
+  public List<PlanRecord> settle(ClusterManager manager, Instant now) throws InterruptedException {
+    List<PlanRecord> ended = new InterruptedPlans(manager).end(running(), now);
+    for (PlanRecord plan : ended) {
+      tell(manager, plan, now);
+    }
+    return ended;
+  }
+
+  private static void tell(ClusterManager manager, PlanRecord ended, Instant now)
+      throws InterruptedException {
+    NoticeSender.of(manager.site(), manager.connection().place()).tell(notice(ended), now);
   }
 
   /** Describes how a scheduled plan has ended. */
@@ -186,7 +251,11 @@ public record ScheduledPlans(Store store) {
     boolean done = ended.state() == PlanRecord.State.DONE;
     return new Notice(
         done ? Notice.Event.DONE : Notice.Event.FAILED,
-        (done ? "Done: " : ended.run().isEmpty() ? "Not started: " : "Only partly done: ")
+        (done
+                ? "Done: "
+                : ended.state() == PlanRecord.State.STALE
+                    ? "Not started: "
+                    : "Failed, and may be partly done: ")
             + PlanTopic.words(ended),
         ended.told().lines().toList(),
         ended.run().isEmpty() ? "" : "pivm history " + ended.run());

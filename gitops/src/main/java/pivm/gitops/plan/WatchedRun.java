@@ -2,6 +2,8 @@ package pivm.gitops.plan;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.manager.ApplyClient;
@@ -28,6 +30,9 @@ final class WatchedRun implements ApplyClient {
   private final boolean partly;
   private final Store store;
   private final TimeSource time;
+  private final RunObserver observer;
+  private final Set<String> inProgress = ConcurrentHashMap.newKeySet();
+  private volatile String run = "";
   private final AtomicInteger done = new AtomicInteger();
   private volatile int total;
   private volatile boolean touched;
@@ -37,7 +42,9 @@ final class WatchedRun implements ApplyClient {
    * @param agreed the id of the plan that may be run; null if only manifests change
    * @param partly true to leave out the steps that need a new approval, and run the others
    */
-  WatchedRun(@Nullable String agreed, boolean partly, Store store, TimeSource time) {
+  WatchedRun(
+      @Nullable String agreed, boolean partly, Store store, TimeSource time, RunObserver observer) {
+    this.observer = observer;
     this.partly = partly;
     this.agreed = agreed;
     this.store = store;
@@ -58,7 +65,12 @@ final class WatchedRun implements ApplyClient {
 
   /** Returns true if something was done, or may have been done because a response was lost. */
   boolean touched() {
-    return touched;
+    return touched || !inProgress.isEmpty();
+  }
+
+  /** Returns the name of the run in the history; empty if it hasn't started. */
+  String run() {
+    return run;
   }
 
   /** Returns the reason why the run didn't start; empty if it did start. */
@@ -82,6 +94,8 @@ final class WatchedRun implements ApplyClient {
       left = "The plan would now destroy more than was approved.";
     } else if (AssistantPolicy.of(store).stopped()) {
       left = "A person has stopped all assistants.";
+    } else if (observer.stop().stopping()) {
+      left = "PIVM was stopped before the first step.";
     } else if (nothing && !proposal.planned().plan().steps().isEmpty()) {
       left =
           "The whole plan is blocked now"
@@ -97,6 +111,7 @@ final class WatchedRun implements ApplyClient {
 
   @Override
   public Following follow(StopSignal stop) {
+    observer.stop().forwardTo(stop);
     Thread watch =
         Thread.ofVirtual()
             .start(() -> {
@@ -112,12 +127,18 @@ final class WatchedRun implements ApplyClient {
     return new Following() {
       @Override
       public void on(RunEvent event) {
-        if (event instanceof RunEvent.StepEnded end) {
+        if (event instanceof RunEvent.RunStarted start) {
+          run = start.run();
+        } else if (event instanceof RunEvent.StepStarted step) {
+          inProgress.add(step.step());
+        } else if (event instanceof RunEvent.StepEnded end) {
           touched |= end.result().done() || end.result().status() == StepStatus.UNSETTLED;
+          inProgress.remove(end.result().step());
           if (end.result().done()) {
             done.incrementAndGet();
           }
         }
+        observer.events().accept(event);
       }
 
       @Override

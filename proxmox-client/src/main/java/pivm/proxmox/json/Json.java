@@ -1,5 +1,6 @@
 package pivm.proxmox.json;
 
+import java.util.Collection;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -27,6 +28,13 @@ public sealed interface Json {
     /** Returns a copy with a member added or replaced. */
     public Obj with(String name, Json value) {
       return toBuilder().put(name, value).build();
+    }
+
+    /** Returns a copy with only the given members. */
+    public Obj only(Collection<String> names) {
+      Builder kept = Json.object();
+      names.stream().filter(this::has).forEach(name -> kept.put(name, get(name)));
+      return kept.build();
     }
 
     /**

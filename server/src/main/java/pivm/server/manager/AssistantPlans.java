@@ -158,7 +158,9 @@ record AssistantPlans(ManagerFactory managers, String version) {
               + " has approved it. "
               + (LaterStart.of(kept.resolved()) == null
                   ? "The assistant can now apply the plan, but only once."
-                  : "The plan starts automatically at that time.");
+                  : LaterStart.isAutomatic(kept.resolved())
+                      ? "The plan starts automatically at that time."
+                      : ScheduledPlans.NOT_AUTOMATIC);
       case RUNNING -> "It is being applied.";
       case DONE -> "It is applied.";
       case FAILED -> "Only part of the plan could be applied.";
@@ -324,8 +326,11 @@ record AssistantPlans(ManagerFactory managers, String version) {
                       + missing.name()
                       + " to approve the loss of its data. Nothing was approved.");
             }
-            draft.approve(records, kept, person.actor(), answers);
-            return new RequestResult(true, PlanNotes.onceApproved(site(manager, kept), kept));
+            return draft.approve(records, kept, person.actor(), answers)
+                ? new RequestResult(true, PlanNotes.onceApproved(site(manager, kept), kept))
+                : new RequestResult(
+                    false,
+                    "The plan has just been withdrawn, replaced or started. Nothing was approved.");
           }
         });
   }

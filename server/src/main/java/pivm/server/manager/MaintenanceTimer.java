@@ -10,6 +10,7 @@ import pivm.engine.manager.ApplyClient;
 import pivm.engine.manager.ClusterManager;
 import pivm.engine.manager.MaintenanceSchedule;
 import pivm.engine.manager.PlanDecision;
+import pivm.engine.manager.PlanRecord;
 import pivm.engine.manager.Proposal;
 import pivm.engine.manager.ScheduledMaintenance;
 import pivm.engine.manager.pipeline.PlanningResult;
@@ -19,6 +20,7 @@ import pivm.engine.report.DateText;
 import pivm.engine.run.RunResumer;
 import pivm.engine.run.follow.StopSignal;
 import pivm.engine.run.progress.RunEvent;
+import pivm.gitops.plan.RunObserver;
 import pivm.gitops.plan.ScheduledPlans;
 import pivm.proxmox.ProxmoxException;
 import pivm.proxmox.TimeSource;
@@ -40,6 +42,10 @@ final class MaintenanceTimer implements AutoCloseable {
   private final RunBoard board;
   private final TimeSource time;
   private final String version;
+
+  /** Also reaches a run that is still being planned, which the board can't stop. */
+  private final StopSignal closing = new StopSignal();
+
   private volatile @Nullable MaintenanceSchedule schedule;
   private volatile @Nullable Thread thread;
 
@@ -90,12 +96,27 @@ final class MaintenanceTimer implements AutoCloseable {
           .ifPresent(due -> starter.start(due.by(), manager -> run(due, manager)));
       var plans = new ScheduledPlans(schedule().store());
       plans.due(time.now()).stream()
+          .filter(due ->
+              ScheduledPlans.isForPage(
+                  latest.lasting("site", ClusterManager::site), due, time.now()))
           .findFirst()
-          .ifPresent(due ->
-              starter.start(due.person(), manager -> plans.run(manager, due, version, time)));
+          .ifPresent(due -> starter.start(due.person(), manager -> run(plans, due, manager)));
+      if (!plans.running().isEmpty()) {
+        latest.read(manager -> plans.settle(manager, time.now()));
+      }
     } catch (ServiceUnavailable | PivmException | ProxmoxException | UncheckedIOException _) {
       return;
+    } catch (InterruptedException closed) {
+      Thread.currentThread().interrupt();
     }
+  }
+
+  private void run(ScheduledPlans plans, PlanRecord due, ClusterManager manager)
+      throws InterruptedException {
+    var stop = new StopSignal();
+    closing.forwardTo(stop);
+    board.begin(stop);
+    plans.run(manager, due, version, time, new RunObserver(stop, board::on));
   }
 
   private void run(ScheduledMaintenance due, ClusterManager manager) throws InterruptedException {
@@ -165,6 +186,7 @@ final class MaintenanceTimer implements AutoCloseable {
 
   @Override
   public void close() {
+    closing.ask();
     Thread running = thread;
     if (running != null) {
       running.interrupt();

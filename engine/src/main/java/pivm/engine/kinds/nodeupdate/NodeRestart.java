@@ -59,7 +59,7 @@ final class NodeRestart {
       // restarted.
       node.context().log(String.valueOf(lost.getMessage()));
     }
-    return back(before.boot(), before.failed());
+    return back(before.boot(), before.failed(), goOn != null);
   }
 
   /** True if the node is shutting down, or has restarted and no longer has the given boot id. */
@@ -83,8 +83,17 @@ final class NodeRestart {
 
   /** Waits until the node has restarted. */
   WorkEnd back(String boot, List<String> failedBefore) throws InterruptedException {
+    return back(boot, failedBefore, false);
+  }
+
+  private WorkEnd back(String boot, List<String> failedBefore, boolean own)
+      throws InterruptedException {
     Instant deadline = node.context().now().plus(Duration.ofMinutes(minutes));
     while (true) {
+      // The node can't shut down while PIVM's service is waiting for it to come back.
+      if (own && node.context().stopping()) {
+        return WorkEnd.unsettled(node.name() + " is restarting; the update continues afterwards");
+      }
       String problem = problem(boot, failedBefore);
       if (problem == null) {
         return WorkEnd.done(node.name() + " is back, healthy and part of the quorum");

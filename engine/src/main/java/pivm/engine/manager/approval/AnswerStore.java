@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import pivm.engine.rails.Answer;
 import pivm.engine.rails.BootTime;
@@ -57,6 +58,7 @@ public final class AnswerStore {
                           json.asObject().text("cause"), json.asObject().text("reason", ""))));
 
   private final Store store;
+  private final @Nullable String plan;
 
   private record Entry(String kind, Json.Obj form) {}
 
@@ -64,7 +66,16 @@ public final class AnswerStore {
   private record Standing(String subject, String words, String entry, String by, Instant at) {}
 
   public AnswerStore(Store store) {
+    this(store, null);
+  }
+
+  /**
+   * @param plan the id of a scheduled plan; its approvals are reserved, so that no other run sees
+   *     them
+   */
+  public AnswerStore(Store store, @Nullable String plan) {
     this.store = store;
+    this.plan = plan;
   }
 
   /** Stores questions so that they can be answered by id later. Old questions are deleted. */
@@ -178,7 +189,17 @@ public final class AnswerStore {
 
   /** Returns the approvals that were not used yet, the standing ones, and the declines. */
   public List<Answer> answers() {
-    return read().stream().filter(AnswerStore::isAnswer).map(AnswerStore::answer).toList();
+    List<Answer> shared =
+        read().stream().filter(AnswerStore::isAnswer).map(AnswerStore::answer).toList();
+    // An approval deletes earlier declines, so any decline is newer than the reserved approval.
+    return Stream.concat(
+            shared.stream(),
+            reserved().stream()
+                .filter(own ->
+                    shared.stream()
+                        .noneMatch(
+                            one -> one.isDecline() && one.question().sameQuestion(own.question()))))
+        .toList();
   }
 
   /** Returns the approvals that were not used yet. */
@@ -203,6 +224,14 @@ public final class AnswerStore {
    * because a person has withdrawn the approvals.
    */
   public void forget(Collection<Question> questions) {
+    List<Answer> reserved = reserved();
+    List<Answer> left =
+        reserved.stream()
+            .filter(one -> questions.stream().noneMatch(one.question()::sameQuestion))
+            .toList();
+    if (plan != null && left.size() < reserved.size()) {
+      reserve(plan, left);
+    }
     if (read().stream().anyMatch(one -> isApproved(one, questions))) {
       change(entries -> entries.stream().filter(one -> !isApproved(one, questions)).toList());
     }
@@ -213,35 +242,33 @@ public final class AnswerStore {
         && questions.stream().anyMatch(question -> isAbout(entry, question));
   }
 
-  /** Reserves the approvals of questions for one plan, so that no other run can use them. */
-  public void reserve(String plan, Collection<Question> questions) {
-    List<Json.Obj> forms =
-        read().stream().filter(one -> isApproved(one, questions)).map(Entry::form).toList();
-    store.change(RESERVED, all -> all.asObject().with(plan, Json.array(forms)));
-    forget(questions);
+  /** Stores approvals: for the scheduled plan if there is one, and otherwise for the next run. */
+  public void approve(List<Answer> approvals, Instant now) {
+    if (plan == null) {
+      answer(approvals, now);
+    } else {
+      withdraw(approvals.stream().map(Answer::question).toList());
+      reserve(plan, approvals);
+    }
   }
 
-  /**
-   * Returns the approvals that are reserved for a plan. They only take effect once they are stored
-   * as ordinary approvals again.
-   */
-  public List<Answer> reserved(String plan) {
-    return store.read(RESERVED).asObject().get(plan).objects().stream()
-        .map(form -> CODEC.read(Answer.class, form))
-        .toList();
+  private void reserve(String id, List<Answer> approvals) {
+    store.change(
+        RESERVED,
+        all -> all.asObject().with(id, Json.array(approvals.stream().map(CODEC::write).toList())));
+  }
+
+  private List<Answer> reserved() {
+    return plan == null
+        ? List.of()
+        : store.read(RESERVED).asObject().get(plan).objects().stream()
+            .map(form -> CODEC.read(Answer.class, form))
+            .toList();
   }
 
   /** Deletes the reserved approvals of all plans except the given ones. */
   public void keepReserved(Collection<String> plans) {
-    store.change(
-        RESERVED,
-        all -> {
-          Json.Builder kept = Json.object();
-          plans.stream()
-              .filter(all.asObject()::has)
-              .forEach(plan -> kept.put(plan, all.asObject().get(plan)));
-          return kept.build();
-        });
+    store.change(RESERVED, all -> all.asObject().only(plans));
   }
 
   public SortedMap<Integer, Hold> holds() {

@@ -1,6 +1,7 @@
 package pivm.engine.run.follow;
 
 import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Lets the user stop a run. After the first request, no new steps start; after the second, the run
@@ -9,10 +10,22 @@ import java.util.concurrent.atomic.AtomicInteger;
 public final class StopSignal {
 
   private final AtomicInteger asked = new AtomicInteger();
+  private @Nullable StopSignal next;
 
   /** Requests a stop. Can be called from any thread and from signal handlers. */
-  public void ask() {
+  public synchronized void ask() {
     asked.incrementAndGet();
+    if (next != null) {
+      next.ask();
+    }
+  }
+
+  /** Passes all requests, including earlier ones, to another signal instead of the previous one. */
+  public synchronized void forwardTo(StopSignal other) {
+    next = other;
+    for (int i = 0; i < asked.get(); i++) {
+      other.ask();
+    }
   }
 
   /** Returns true if no new steps may start. The run still waits for running tasks. */

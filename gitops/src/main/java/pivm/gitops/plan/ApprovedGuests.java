@@ -1,0 +1,62 @@
+package pivm.gitops.plan;
+
+import java.util.Collection;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+import pivm.engine.manager.PlanRecord;
+import pivm.engine.manager.pipeline.PlanningResult;
+import pivm.engine.model.inventory.GuestIdentity;
+import pivm.engine.model.inventory.ObservedGuest;
+import pivm.engine.model.plan.PatchOperation;
+import pivm.engine.model.plan.Step;
+import pivm.engine.report.NameList;
+import pivm.engine.store.Store;
+import pivm.proxmox.json.Json;
+
+/**
+ * The guests that each scheduled update covered when it was approved. By the time the update
+ * starts, a tag, name or VMID may refer to other guests.
+ */
+record ApprovedGuests(Store store) {
+  private static final String DOCUMENT = "scheduled-guests";
+  private static final int MOST_NAMED = 8;
+
+  void keep(PlanRecord plan, PlanningResult approved) {
+    Json.Builder guests = Json.object();
+    updated(approved).forEach((vmid, identity) -> guests.put(vmid.toString(), identity));
+    store.change(DOCUMENT, all -> all.asObject().with(plan.id(), guests.build()));
+  }
+
+  /** Explains which guests would now be updated without approval; null if there are none. */
+  @Nullable String exceeded(PlanRecord plan, PlanningResult now) {
+    Json.Obj approved = store.read(DOCUMENT).asObject().get(plan.id()).asObject();
+    List<String> others =
+        updated(now).entrySet().stream()
+            .filter(one -> !one.getValue().equals(approved.text(one.getKey().toString())))
+            .map(one -> one.getKey().toString())
+            .toList();
+    return others.isEmpty()
+        ? null
+        : "It would now update guests that weren't in the approved plan, or have been replaced since: "
+            + NameList.some(others, MOST_NAMED)
+            + ".";
+  }
+
+  /** Forgets all plans except the given ones. */
+  void keepOnly(Collection<String> plans) {
+    store.change(DOCUMENT, all -> all.asObject().only(plans));
+  }
+
+  private static SortedMap<Integer, String> updated(PlanningResult planned) {
+    var guests = new TreeMap<Integer, String>();
+    for (Step step : planned.plan().steps()) {
+      if (step.operation() instanceof PatchOperation) {
+        ObservedGuest guest = planned.inventory().guest(step.vmid());
+        guests.put(step.vmid(), guest == null ? "" : GuestIdentity.of(guest));
+      }
+    }
+    return guests;
+  }
+}
