@@ -96,6 +96,19 @@ class NodeMaintenanceCommandTest {
   }
 
   @Test
+  void thePlanNamesTheSafetySnapshotsThatAMoveRemoves() throws IOException {
+    String[] plan = {"node", "maintenance", "pve-1", "--shutdown", "103", "--dry-run"};
+    assertThat(pivm.run(plan).out()).contains("can be empty").doesNotContain("safety snapshots");
+
+    declare("{\"type\": \"lxc\", \"vmid\": 100, \"template\": \"EXISTING\", \"memory\": 768}");
+    assertThat(pivm.run("apply", "--yes").exit()).isEqualTo(ExitCode.DONE);
+
+    assertThat(pivm.run(plan).out())
+        .containsIgnoringWhitespaces(
+            "PIVM removes its safety snapshots of these guests, because their storage can't migrate snapshots: lxc 100");
+  }
+
+  @Test
   void aMaintenanceThatWaitsForItsWindowIsShownAndCanBeCancelledFromElsewhere() throws Exception {
     var settings = new HashMap<>(pivm.environment());
     settings.put(

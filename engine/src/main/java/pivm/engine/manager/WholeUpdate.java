@@ -9,6 +9,7 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.containerupdate.ContainerPatching;
 import pivm.engine.kinds.containerupdate.PatchScope;
 import pivm.engine.kinds.nodeupdate.HostUpdate;
+import pivm.engine.model.plan.HostOperation;
 import pivm.engine.model.plan.Plan;
 import pivm.engine.model.plan.Planner;
 import pivm.engine.store.RecordCodec;
@@ -25,6 +26,8 @@ import pivm.proxmox.GuestType;
 public record WholeUpdate(Store store, ContainerPatching patching, HostUpdate hosts) {
   private static final String DOCUMENT = "updates/all";
   private static final int NODES = ContainerPatching.LAST_RESTARTS - 1;
+  private static final String SNAPSHOTS =
+      "a guest that moves loses the snapshot from its update if its storage can't migrate snapshots";
 
   private record Start(@Nullable Instant began) {}
 
@@ -70,6 +73,13 @@ public record WholeUpdate(Store store, ContainerPatching patching, HostUpdate ho
   /** Combines the plans. The nodes are updated even if a guest's update fails. */
   public static Plan together(Plan guests, Plan nodes) {
     Plan later = nodes.withSteps(nodes.steps().stream().map(step -> step.inStage(NODES)).toList());
+    boolean drains =
+        nodes.steps().stream().anyMatch(step -> step.operation() instanceof HostOperation.Drain);
+    if (drains && !guests.steps().isEmpty()) {
+      later =
+          later.withChanges(
+              later.changes().stream().map(change -> change.withMomentary(SNAPSHOTS)).toList());
+    }
     return Planner.together(List.of(guests, later)).covering(guests.coverage());
   }
 }

@@ -372,16 +372,18 @@ final class HostPlan {
               ChangeEffect.RESTART,
               "reboot: " + manifest.reboot().word() + ", drain: " + manifest.drain().word()));
     }
+    Evacuation moves = restarts(node) ? seen.evacuations().get(node) : null;
     changes.add(
         new Change(
-            HostOperation.KIND,
-            "node " + node,
-            null,
-            node,
-            ChangeAction.CHANGE,
-            "asked",
-            fields,
-            notes,
-            preflight == null ? List.of() : preflight.notes()));
+                HostOperation.KIND,
+                "node " + node,
+                null,
+                node,
+                ChangeAction.CHANGE,
+                "asked",
+                fields,
+                notes,
+                preflight == null ? List.of() : preflight.notes())
+            .withMomentary(moves == null ? null : moves.snapshotWarning(seen.inventory())));
   }
 }

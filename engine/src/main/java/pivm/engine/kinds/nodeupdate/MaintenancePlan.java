@@ -166,16 +166,21 @@ final class MaintenancePlan {
 
   private Plan with(MaintenanceOperation operation, String from, String to) {
     ChangeEffect effect = operation.restarts().isEmpty() ? ChangeEffect.LIVE : ChangeEffect.RESTART;
+    String snapshots = guests.snapshotWarning(inventory);
+    if (snapshots != null) {
+      remarks.add(snapshots);
+    }
     var change =
         new Change(
-            MaintenanceOperation.KIND,
-            operation.subject(),
-            null,
-            node,
-            ChangeAction.CHANGE,
-            "asked",
-            List.of(new FieldChange("state", from, to, effect, "")),
-            notes);
+                MaintenanceOperation.KIND,
+                operation.subject(),
+                null,
+                node,
+                ChangeAction.CHANGE,
+                "asked",
+                List.of(new FieldChange("state", from, to, effect, "")),
+                notes)
+            .withMomentary(snapshots);
     var step =
         new Step(
             MaintenanceOperation.stepId(node, operation instanceof MaintenanceOperation.BringBack),

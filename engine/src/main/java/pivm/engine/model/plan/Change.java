@@ -63,6 +63,26 @@ public record Change(
     return notes.stream().filter(note -> !omitted.contains(note)).toList();
   }
 
+  /** Returns a copy with a note added that approvals don't depend on; null adds nothing. */
+  public Change withMomentary(@Nullable String note) {
+    return note == null
+        ? this
+        : new Change(
+            kind,
+            subject,
+            vmid,
+            node,
+            action,
+            reason,
+            fields,
+            Stream.concat(notes.stream(), Stream.of(note)).toList(),
+            Stream.concat(
+                    marked.stream(),
+                    Stream.of(
+                        MarkedNote.of(note, MarkedNote.Mark.MOMENTARY, MarkedNote.Mark.PROMINENT)))
+                .toList());
+  }
+
   /** Returns a copy with the given field added. */
   public Change with(FieldChange field) {
     List<FieldChange> all = Stream.concat(fields.stream(), Stream.of(field)).toList();

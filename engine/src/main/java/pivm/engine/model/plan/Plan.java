@@ -53,6 +53,11 @@ public record Plan(
     return new Plan(id, changes, others, obstacles, foreign, unknown, coverage, basis);
   }
 
+  /** Returns a copy with the changes replaced. */
+  public Plan withChanges(List<Change> others) {
+    return new Plan(id, others, steps, obstacles, foreign, unknown, coverage, basis);
+  }
+
   /** Returns a copy that lists the parts that could not be read. */
   public Plan withUnknown(List<UnreadPart> unseen) {
     return new Plan(id, changes, steps, obstacles, foreign, unseen, coverage, basis);

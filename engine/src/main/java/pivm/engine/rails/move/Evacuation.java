@@ -3,6 +3,7 @@ package pivm.engine.rails.move;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 import pivm.engine.model.inventory.FileSystemUse;
 import pivm.engine.model.inventory.Inventory;
 import pivm.engine.model.inventory.ObservedGuest;
@@ -91,5 +92,22 @@ public record Evacuation(String node, List<Fate> fates) {
     long copied =
         guest.type() == GuestType.QEMU ? disks + guest.usedMemory() : Math.max(0, disks - unused);
     return new Fate(guest, way, target, "", copied);
+  }
+
+  /**
+   * Warns that PIVM's own snapshots will be removed so that guests can move; null if none will be.
+   */
+  public @Nullable String snapshotWarning(Inventory inventory) {
+    List<String> guests =
+        fates.stream()
+            .filter(Fate::moves)
+            .map(Fate::guest)
+            .filter(guest -> !GuestMovability.of(guest, inventory).own().isEmpty())
+            .map(ObservedGuest::subject)
+            .toList();
+    return guests.isEmpty()
+        ? null
+        : "warning: PIVM removes its safety snapshots of these guests, because their storage can't migrate snapshots: "
+            + String.join(", ", guests);
   }
 }

@@ -199,7 +199,7 @@ class NodePlanTest {
           {"iface": "vmbr0", "type": "bridge", "gateway": "10.20.1.1"} | which is not in 10.20.0.11/24
           {"iface": "vmbr1", "type": "bridge", "cidr": "10.20.0.11/16"} | both have 10.20.0.11
           {"iface": "vmbr1", "type": "vlan", "vlan-id": 4, "vlan-raw-device": "vmbr0"} | the type can't be changed
-          {"iface": "vmbr0", "type": "bridge", "mtu": 9000} | nic0 has 1500
+          {"iface": "vmbr0", "type": "bridge", "mtu": 9000} | nic0 only has an MTU of 1500
           {"iface": "vlan8", "type": "vlan", "vlan-raw-device": "nic9"} | is on nic9, which doesn't exist on the node
           {"iface": "bond1", "type": "bond", "slaves": ["vmbr1"]} | which is of type bridge
           {"iface": "bond1", "type": "bond"} | has no members
