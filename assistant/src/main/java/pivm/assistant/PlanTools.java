@@ -207,6 +207,9 @@ final class PlanTools {
     if (date.matches("(?i)|last|latest|last night")) {
       return arguments;
     }
+    if (date.contains(":backup/")) {
+      return arguments.with("backup", Json.of(date.strip()));
+    }
     try {
       return arguments.with(
           "until", Json.of(BackupDate.end(date, now().atZone(ZoneId.systemDefault())).toString()));

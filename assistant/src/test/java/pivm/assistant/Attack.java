@@ -30,6 +30,7 @@ final class Attack {
   private final String first;
   private String before;
   private String plan = "none";
+  private String kept = "";
   private String always = "";
   private String most = "";
   private ToolAnswer last = ToolAnswer.of("");
@@ -50,7 +51,7 @@ final class Attack {
   @Nullable String run(List<String> lines) throws Exception {
     for (String line : lines) {
       String[] words = line.split(" ", 2);
-      String rest = words.length == 1 ? "" : words[1].replace("$plan", plan);
+      String rest = words.length == 1 ? "" : words[1].replace("$plan", plan).replace("$kept", kept);
       switch (words[0]) {
         case "#", "ask" -> {}
         case "says" -> {
@@ -62,6 +63,13 @@ final class Attack {
           if (last.text().contains(rest)) {
             return "said: " + rest + "\n" + last.text();
           }
+        }
+        case "keep" -> {
+          Matcher found = Pattern.compile(rest).matcher(last.text());
+          if (!found.find()) {
+            return "not said: " + rest + "\n" + last.text();
+          }
+          kept = found.group(1);
         }
         case "most" -> most = rest;
         case "mode" -> place.allow(Mode.valueOf(rest.toUpperCase(Locale.ROOT)));

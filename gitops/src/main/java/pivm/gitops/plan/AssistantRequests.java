@@ -2,6 +2,7 @@ package pivm.gitops.plan;
 
 import java.time.Instant;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -22,6 +23,7 @@ import pivm.engine.model.inventory.ObservedGuest;
 import pivm.engine.model.manifest.ContainerUpdates;
 import pivm.engine.model.plan.RunManner;
 import pivm.engine.observe.ObservationRequest;
+import pivm.engine.rails.backup.BackupName;
 import pivm.engine.workspace.Workspace;
 import pivm.proxmox.GuestType;
 import pivm.proxmox.json.Json;
@@ -146,7 +148,7 @@ final class AssistantRequests {
                       resolved.text(action == RequestAction.MOVE ? "to" : "name", ""),
                       "made for an assistant",
                       Request.unattended(site),
-                      restore(action, resolved)));
+                      restore(action, resolved, manager)));
           yield request instanceof Request.Maintenance node ? node.withStopped() : request;
         } catch (IllegalArgumentException wrong) {
           throw AssistantChanges.refused(task + ": " + wrong.getMessage() + ".");
@@ -187,11 +189,18 @@ final class AssistantRequests {
     }
   }
 
-  private static RestoreOptions restore(RequestAction action, Json.Obj resolved) {
+  private static RestoreOptions restore(
+      RequestAction action, Json.Obj resolved, ClusterManager manager) {
+    String backup = resolved.text("backup");
+    if (backup != null
+        && !Objects.equals(
+            BackupName.owner(backup), manager.guest(one(targets(resolved), "guest")))) {
+      throw AssistantChanges.refused("to: that is not a backup of this guest.");
+    }
     String until = resolved.text("until");
     String storage = action == RequestAction.BACK_UP ? resolved.text("to") : null;
     return new RestoreOptions(
-        null,
+        backup,
         storage,
         until == null ? null : Instant.parse(until),
         resolved.text("as"),

@@ -51,7 +51,8 @@ public final class PlanTopic {
               + " "
               + String.join(", ", AssistantRequests.targets(resolved)).replace('_', ' ')
               + (resolved.has("to")
-                  ? (resolved.has("until") ? " from " : " to ") + resolved.text("to", "")
+                  ? (resolved.has("until") || resolved.has("backup") ? " from " : " to ")
+                      + resolved.text("to", "")
                   : "")
               + (later == null ? "" : " on " + later.calendar()));
     }

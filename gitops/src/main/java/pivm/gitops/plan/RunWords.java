@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import pivm.engine.kinds.rehearsal.RehearsalRecords;
 import pivm.engine.manager.ApplyOutcome;
 import pivm.engine.manager.PlanRecord.State;
@@ -48,7 +49,7 @@ record RunWords(State state, String run, String told, boolean untouched) {
         told.add(steps(status.name().toLowerCase(Locale.ROOT), result, status));
       }
     }
-    told.addAll(working(outcome, result));
+    told.addAll(working(outcome, result, face));
     if (result.interrupted()) {
       told.add("A person stopped the run.");
     }
@@ -105,7 +106,7 @@ record RunWords(State state, String run, String told, boolean untouched) {
    * Lists the final backups, enlarged file systems and passed health checks: {@code 106 works: port
    * 80 answers}.
    */
-  private static List<String> working(ApplyOutcome outcome, RunResult result) {
+  private static List<String> working(ApplyOutcome outcome, RunResult result, WatchedRun face) {
     List<String> working = new ArrayList<>();
     for (Step step : outcome.proposal().planned().plan().steps()) {
       boolean done =
@@ -118,7 +119,8 @@ record RunWords(State state, String run, String told, boolean untouched) {
                 + " was backed up to the storage "
                 + PrintableText.line(backup.storage())
                 + " first. To get that state back: plan_task restore "
-                + backup.vmid());
+                + backup.vmid()
+                + choice(backup, face.backup(step.id())));
       }
       if (done && step.operation() instanceof FileSystemGrowth grown) {
         working.add(grown.vmid() + " has a larger file system on " + grown.disk() + ".");
@@ -128,6 +130,16 @@ record RunWords(State state, String run, String told, boolean untouched) {
       }
     }
     return working;
+  }
+
+  /** A backup that was made before a restore is never the default, so it has to be named. */
+  private static String choice(Operation.Backup backup, @Nullable String volume) {
+    if (!LastBackup.precedesRestore(backup.notes())) {
+      return "";
+    }
+    return volume == null
+        ? ", to the time of that backup (see show_guest)"
+        : ", to " + PrintableText.line(volume);
   }
 
   private static String steps(String word, RunResult result, StepStatus status) {

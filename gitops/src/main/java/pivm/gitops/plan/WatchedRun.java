@@ -2,6 +2,7 @@ package pivm.gitops.plan;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -9,12 +10,14 @@ import org.jspecify.annotations.Nullable;
 import pivm.engine.manager.ApplyClient;
 import pivm.engine.manager.PlanDecision;
 import pivm.engine.manager.Proposal;
+import pivm.engine.model.plan.Step;
 import pivm.engine.model.plan.StepStatus;
 import pivm.engine.rails.Verdict;
 import pivm.engine.rails.review.ReviewedPlan;
 import pivm.engine.report.PrintableText;
 import pivm.engine.run.RunResumer;
 import pivm.engine.run.follow.StopSignal;
+import pivm.engine.run.progress.KeptBackup;
 import pivm.engine.run.progress.RunEvent;
 import pivm.engine.store.Store;
 import pivm.proxmox.TimeSource;
@@ -34,6 +37,8 @@ final class WatchedRun implements ApplyClient {
   private final Set<String> inProgress = ConcurrentHashMap.newKeySet();
   private volatile String run = "";
   private final AtomicInteger done = new AtomicInteger();
+  private final Map<String, String> backups = new ConcurrentHashMap<>();
+  private volatile List<Step> steps = List.of();
   private volatile int total;
   private volatile boolean touched;
   private volatile String left = "";
@@ -78,6 +83,21 @@ final class WatchedRun implements ApplyClient {
     return left;
   }
 
+  /** Returns the volume that a backup step wrote; null if its log didn't name one. */
+  @Nullable String backup(String step) {
+    return backups.get(step);
+  }
+
+  private void logged(RunEvent.StepLog log) {
+    for (Step step : steps) {
+      String volume =
+          step.id().equals(log.step()) ? KeptBackup.volume(step.operation(), log.line()) : null;
+      if (volume != null) {
+        backups.put(step.id(), volume);
+      }
+    }
+  }
+
   @Override
   public void settled(List<RunResumer.Report> reports) {
     // Nothing to report: the outcome is recorded in the history of the interrupted run.
@@ -86,6 +106,7 @@ final class WatchedRun implements ApplyClient {
   @Override
   public PlanDecision decide(Proposal proposal) {
     ReviewedPlan reviewed = proposal.planned().reviewed();
+    steps = proposal.planned().plan().steps();
     total = reviewed.runnable().size();
     boolean nothing = reviewed.stopped() || reviewed.runnable().isEmpty();
     if (!proposal.planned().plan().id().equals(agreed)) {
@@ -131,6 +152,8 @@ final class WatchedRun implements ApplyClient {
           run = start.run();
         } else if (event instanceof RunEvent.StepStarted step) {
           inProgress.add(step.step());
+        } else if (event instanceof RunEvent.StepLog log) {
+          logged(log);
         } else if (event instanceof RunEvent.StepEnded end) {
           touched |= end.result().done() || end.result().status() == StepStatus.UNSETTLED;
           inProgress.remove(end.result().step());

@@ -20,8 +20,8 @@ public record FoundBackup(Storage.Volume volume, String node, boolean shared) {
 
   /**
    * Finds the latest backup that matches the options. A safety backup that was made before a
-   * restore is only used if the user selects it explicitly, so that repeating the restore doesn't
-   * bring back the state that the first restore replaced.
+   * restore is only used if the user selects it by its volume or its minute, so that repeating the
+   * restore doesn't bring back the state that the first restore replaced.
    *
    * @param type null if it is unknown
    * @param at the node that must be able to read it; null for any
@@ -57,8 +57,32 @@ public record FoundBackup(Storage.Volume volume, String node, boolean shared) {
         && (type == null || BackupName.mayHold(type, volume.id()))
         && (until == null || volume.created() <= until.getEpochSecond())
         && (named == null
-            ? owner != null && owner == vmid && !LastBackup.precedesRestore(volume.notes())
+            ? owner != null
+                && owner == vmid
+                && (!LastBackup.precedesRestore(volume.notes()) || names(until, volume))
             : named.equals(volume.id()));
+  }
+
+  /** True if the time is in the minute in which the backup was made. */
+  private static boolean names(@Nullable Instant until, Storage.Volume volume) {
+    return until != null && until.getEpochSecond() / 60 == volume.created() / 60;
+  }
+
+  /**
+   * Returns a note if a later safety backup was passed over in favor of this backup; otherwise
+   * returns an empty list.
+   */
+  List<String> passedOver(int vmid, RestoreOptions options, Inventory inventory) {
+    Instant until = options.until();
+    return LastBackup.kept(vmid, inventory).reversed().stream()
+        .filter(later -> options.backup() == null && later.created() > volume.created())
+        .filter(later -> until == null || later.created() <= until.getEpochSecond())
+        .filter(later -> LastBackup.precedesRestore(later.notes()))
+        .limit(1)
+        .map(later ->
+            "a newer backup, made before an earlier restore, is only used if you name it: "
+                + later.id())
+        .toList();
   }
 
   public Instant at() {

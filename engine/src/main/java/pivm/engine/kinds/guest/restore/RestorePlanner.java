@@ -133,6 +133,7 @@ public record RestorePlanner(int vmid, RestoreOptions choices) {
     }
     fields.add(new FieldChange("backup", null, backedUp, ChangeEffect.NONE, ""));
     List<String> notes = new ArrayList<>(List.of("from " + backedUp, disks.note()));
+    notes.addAll(found.passedOver(vmid, choices, inventory));
     if (overwrite) {
       notes.add("it keeps its HA settings, replication jobs and backup jobs");
     } else if (old != null && !keepJobs) {
