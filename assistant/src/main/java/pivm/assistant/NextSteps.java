@@ -35,7 +35,7 @@ record NextSteps(ToolContext scene) {
         && proposal.request() instanceof Request.UpdateAll
         && !proposal.settled().isEmpty()) {
       lines.add(
-          "To include all VMs, first apply plan_change container_updates with vms=*, then plan this again.");
+          "To include the running VMs this time only, plan again with the targets all and all_vms.");
     }
     lines.addAll(PlanNotes.of(draft, note -> UntrustedText.sentence(note, scene.seen())));
     if (task.equals("update")

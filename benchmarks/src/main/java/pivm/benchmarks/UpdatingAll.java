@@ -1,5 +1,6 @@
 package pivm.benchmarks;
 
+import pivm.engine.manager.Request;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -145,7 +146,7 @@ final class UpdatingAll {
                     "",
                     "{\"reboot\": \"if-required\", \"vms\": \"*\", \"parallel_per_storage\": 32}")
                 .value(),
-            whole.scope(false, false, clock.now()));
+            whole.scope(new Request.UpdateAll(false, null), false, clock.now()));
     Plan hosts =
         whole
             .hosts()

@@ -33,6 +33,7 @@ final class UpdateAllCommand implements Command {
   public void declare(CommandOptions options) {
     options
         .flag("--dry-run", "only show the plan and the results of the safety rails")
+        .flag("--all-vms", "this time, also update the running VMs that the vms setting leaves out")
         .flag("--continue", "continue the last run after an interruption")
         .flag("--last", "only show the report of the last run");
     ApplyFlow.declare(StayingOptions.declare(options)).manifest();
@@ -58,7 +59,7 @@ final class UpdateAllCommand implements Command {
         var nodes = new Request.UpdateHosts(List.of(), false, staying);
         staying = StayingOptions.ask(call, staying, manager.maintenance().undecided(nodes));
       }
-      var flow = new ApplyFlow(call, manager, new Request.UpdateAll(goesOn, staying));
+      var flow = new ApplyFlow(call, manager, new Request.UpdateAll(goesOn, staying, call.parsed().has("--all-vms")));
       ContainerUpdates manifest = manager.declared().of(ResourceKinds.CONTAINER_UPDATES);
       if (call.parsed().has("--dry-run")
           || manifest.dryRun()

@@ -47,7 +47,7 @@ record UpdateRequests(
 
   Proposal all(Request.UpdateAll request) throws InterruptedException {
     WholeUpdate whole = parts.wholeUpdate();
-    PatchScope scope = whole.scope(request.goesOn(), byTimer(), parts.around().time().now());
+    PatchScope scope = whole.scope(request, byTimer(), parts.around().time().now());
     boolean reached = scope.stage() == PatchScope.Stage.AFTER_NODES;
     HostUpdate.Prepared nodes =
         reached && whole.hosts().open().isEmpty()
@@ -57,14 +57,14 @@ record UpdateRequests(
     PlanRenewal renewal =
         agreed -> {
           if (!request.goesOn()) {
-            whole.begin(parts.around().time().now());
+            whole.begin(request, parts.around().time().now());
           }
           return proposal.renewal().renew(agreed);
         };
     return new Proposal(
         request,
         proposal.planned(),
-        unselectedVms(proposal.planned().inventory()),
+        scope.allVms() ? List.of() : unselectedVms(proposal.planned().inventory()),
         proposal.leftOut(),
         nodes == null ? null : nodes.packages(),
         renewal);

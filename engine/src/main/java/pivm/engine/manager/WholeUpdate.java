@@ -20,8 +20,8 @@ import pivm.proxmox.GuestType;
  * A combined update, which updates guests and nodes in one run. Guests are upgraded first, then the
  * nodes. Containers that weren't already restarted by a migration are restarted last.
  *
- * <p>Only the update's start time is stored. The results recorded for guests and nodes since that
- * time show what remains to be done.
+ * <p>Only the update's start time is stored, and whether it includes all VMs. The results recorded
+ * for guests and nodes since that time show what remains to be done.
  */
 public record WholeUpdate(Store store, ContainerPatching patching, HostUpdate hosts) {
   private static final String DOCUMENT = "updates/all";
@@ -29,28 +29,32 @@ public record WholeUpdate(Store store, ContainerPatching patching, HostUpdate ho
   private static final String SNAPSHOTS =
       "a guest that moves loses the snapshot from its update if its storage can't migrate snapshots";
 
-  private record Start(@Nullable Instant began) {}
+  private record Start(@Nullable Instant began, @Nullable Boolean allVms) {}
 
   /**
    * Returns the time at which the last update of guests and nodes was started from this machine;
    * null if there was none.
    */
   public @Nullable Instant began() {
-    return RecordCodec.COMMON.read(Start.class, store.read(DOCUMENT).asObject()).began();
+    return start().began();
   }
 
-  void begin(Instant now) {
-    store.change(DOCUMENT, _ -> RecordCodec.COMMON.write(new Start(now)));
+  private Start start() {
+    return RecordCodec.COMMON.read(Start.class, store.read(DOCUMENT).asObject());
+  }
+
+  void begin(Request.UpdateAll request, Instant now) {
+    store.change(DOCUMENT, _ -> RecordCodec.COMMON.write(new Start(now, request.allVms())));
   }
 
   /**
-   * Returns the guests to work on.
+   * Returns the guests to work on. A continued update skips what the last update has done.
    *
-   * @param goesOn true to skip what the last update has done
    * @param spare true to skip guests that another run has just patched
    */
-  public PatchScope scope(boolean goesOn, boolean spare, Instant now) {
-    Instant since = goesOn ? began() : null;
+  public PatchScope scope(Request.UpdateAll request, boolean spare, Instant now) {
+    Start start = request.goesOn() ? start() : new Start(null, request.allVms());
+    Instant since = start.began();
     var earlier = new TreeMap<Integer, Boolean>();
     boolean reached = false;
     if (since != null) {
@@ -67,7 +71,8 @@ public record WholeUpdate(Store store, ContainerPatching patching, HostUpdate ho
         new TreeSet<>(),
         spare,
         reached ? PatchScope.Stage.AFTER_NODES : PatchScope.Stage.BEFORE_NODES,
-        earlier);
+        earlier,
+        start.allVms() != null);
   }
 
   /** Combines the plans. The nodes are updated even if a guest's update fails. */

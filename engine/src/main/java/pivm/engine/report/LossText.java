@@ -120,7 +120,9 @@ final class LossText {
         + " old"
         + (last.certain()
             ? "."
-            : "; it may belong to an earlier guest with VMID " + check.vmid() + ".")
+            : "; this guest's creation time is unknown, so the backup may belong to an earlier guest with VMID "
+                + check.vmid()
+                + ".")
         + " "
         + proof();
   }

@@ -33,7 +33,7 @@ final class AssistantRequests {
   private static final String CONTAINERS = "all_containers";
   private static final String VMS = "all_vms";
   private static final String APART =
-      "Update containers, VMs and nodes in separate calls, or update everything in one call with \"all\" as the only target. That target includes the VMs selected by the vms field of container_updates (vms=* selects every VM).";
+      "Update containers, VMs and nodes in separate calls, or update everything in one call with the targets all and all_vms. Without all_vms, all only includes the VMs selected by the vms field of container_updates.";
   private static final String NODES = "all_nodes";
   private static final String IMAGES = "all_images";
 
@@ -229,6 +229,9 @@ final class AssistantRequests {
     }
     if (targets.equals(List.of("all"))) {
       return new Request.UpdateAll(false, null);
+    }
+    if (Set.of(Set.of("all", VMS), Set.of(CONTAINERS, VMS, NODES)).contains(Set.copyOf(targets))) {
+      return new Request.UpdateAll(false, null, true);
     }
     if (targets.size() > 1
         && targets.stream().anyMatch(Set.of(CONTAINERS, VMS, NODES, "all")::contains)) {

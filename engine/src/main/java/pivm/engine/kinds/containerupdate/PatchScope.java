@@ -25,13 +25,15 @@ import pivm.proxmox.GuestType;
  * @param stage the stage of a longer update that this run belongs to
  * @param earlier the guests that this update worked on before it was interrupted, by VMID; the
  *     value is true if the work succeeded
+ * @param allVms true to add the running VMs that the manifest doesn't select
  */
 public record PatchScope(
     Set<GuestType> types,
     SortedSet<Integer> named,
     boolean spare,
     Stage stage,
-    SortedMap<Integer, Boolean> earlier) {
+    SortedMap<Integer, Boolean> earlier,
+    boolean allVms) {
   /** Indicates whether a run is standalone, or comes before or after a node update. */
   public enum Stage {
     ALONE,
@@ -48,7 +50,7 @@ public record PatchScope(
 
   /** Returns the scope of a standalone run for guests of one type. */
   public static PatchScope of(GuestType type, SortedSet<Integer> named, boolean spare) {
-    return new PatchScope(Set.of(type), named, spare, Stage.ALONE, new TreeMap<>());
+    return new PatchScope(Set.of(type), named, spare, Stage.ALONE, new TreeMap<>(), false);
   }
 
   /** Returns the selected guests, including those to be skipped. */
@@ -60,9 +62,9 @@ public record PatchScope(
   }
 
   /** Containers are selected by default; VMs must be selected explicitly. */
-  private static boolean selects(ContainerUpdates manifest, ObservedGuest guest) {
+  private boolean selects(ContainerUpdates manifest, ObservedGuest guest) {
     return guest.type() == GuestType.QEMU
-        ? GuestChoice.any(manifest.vms(), guest)
+        ? (allVms && guest.running()) || GuestChoice.any(manifest.vms(), guest)
         : manifest.include().isEmpty() || GuestChoice.any(manifest.include(), guest);
   }
 

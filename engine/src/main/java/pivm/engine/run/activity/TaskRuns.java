@@ -6,7 +6,11 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import pivm.engine.model.plan.MaintenanceOperation;
+import pivm.engine.model.plan.Operation;
 import pivm.engine.run.history.History;
 import pivm.engine.run.history.JournalRecord;
 import pivm.engine.run.history.Run;
@@ -19,6 +23,9 @@ public final class TaskRuns {
 
   private final Map<String, Run> byTask = new HashMap<>();
   private final Map<String, List<LocalCall>> byGuest = new HashMap<>();
+
+  /** The planned migrations of steps that empty a node or bring it back, by guest. */
+  private final Map<String, List<LocalCall>> moves = new HashMap<>();
 
   /**
    * A step that ran a command directly on a node. Such a command waits for its task and doesn't
@@ -47,6 +54,26 @@ public final class TaskRuns {
           .computeIfAbsent(String.valueOf(step.vmid()), _ -> new ArrayList<>())
           .add(new LocalCall(run, sent.node(), sent.at().minus(SLACK), outcome.at()));
     }
+    if (outcome != null) {
+      for (JournalRecord.Intent sent : step.intents()) {
+        sources(sent.operation())
+            .forEach((vmid, node) ->
+                moves
+                    .computeIfAbsent(vmid, _ -> new ArrayList<>())
+                    .add(new LocalCall(run, node, sent.at().minus(SLACK), outcome.at())));
+      }
+    }
+  }
+
+  /** Returns the node that each guest leaves during node maintenance, by VMID. */
+  private static Map<String, String> sources(Operation operation) {
+    return switch (operation) {
+      case MaintenanceOperation.BringBack back -> back.sources();
+      case MaintenanceOperation.Empty empty ->
+          empty.targets().keySet().stream()
+              .collect(Collectors.toMap(vmid -> vmid, _ -> empty.node()));
+      default -> Map.of();
+    };
   }
 
   /** Returns null if none of the runs made the change. */
@@ -56,7 +83,11 @@ public final class TaskRuns {
     if (known != null || task == null || !task.user().equals("root@pam")) {
       return known;
     }
-    return byGuest.getOrDefault(task.id(), List.of()).stream()
+    List<LocalCall> calls = new ArrayList<>(byGuest.getOrDefault(task.id(), List.of()));
+    if (deed.isAny(Set.of(ActivityType.MIGRATED))) {
+      calls.addAll(moves.getOrDefault(task.id(), List.of()));
+    }
+    return calls.stream()
         .filter(call -> call.node().equals(task.node()))
         .filter(
             call -> !task.startTime().isBefore(call.from()) && !task.startTime().isAfter(call.to()))
