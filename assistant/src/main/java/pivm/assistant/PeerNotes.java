@@ -2,6 +2,7 @@ package pivm.assistant;
 
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
@@ -29,6 +30,7 @@ import pivm.proxmox.json.Json;
  * provide the same service.
  */
 record PeerNotes(ToolContext scene) {
+  private static final String LIKE = "like=";
   private static final Pattern PURPOSE = Pattern.compile("(?:auto-)?([a-z]{1,30})");
   private static final int MOST_NAMED = 3;
 
@@ -44,14 +46,62 @@ record PeerNotes(ToolContext scene) {
   /** Returns the notes for the guests that a request creates. */
   List<String> of(Json.Obj resolved, PlanningResult planned) {
     List<DesiredGuest> created =
-        resolved.get("changes").objects().stream()
-            .filter(one ->
-                one.text("action", "").equals("create") && one.text("kind", "").equals("guest"))
+        creations(resolved).stream()
             .map(one -> planned.desired().guest(Integer.parseInt(one.text("id", "0"))))
             .filter(Objects::nonNull)
             .toList();
     List<Json.Obj> jobs = created.isEmpty() ? List.of() : jobs();
     return created.stream().flatMap(guest -> of(guest, planned, jobs).stream()).toList();
+  }
+
+  private static List<Json.Obj> creations(Json.Obj request) {
+    return request.get("changes").objects().stream()
+        .filter(
+            one -> one.text("action", "").equals("create") && one.text("kind", "").equals("guest"))
+        .toList();
+  }
+
+  /**
+   * Explains what {@code like=GUEST} doesn't copy, and warns if a new guest is placed on the same
+   * node as its model.
+   */
+  static List<String> twins(Json.Obj asked, Json.Obj resolved, PlanningResult planned) {
+    var lines = new LinkedHashSet<String>();
+    List<Json.Obj> wanted = creations(asked);
+    List<Json.Obj> made = creations(resolved);
+    for (int i = 0; i < Math.min(wanted.size(), made.size()); i++) {
+      List<String> set =
+          wanted.get(i).list("set").stream().map(one -> String.valueOf(one.asText())).toList();
+      if (set.stream().noneMatch(word -> word.startsWith(LIKE))) {
+        continue;
+      }
+      lines.add(
+          "like copies settings, not data. Static addresses become DHCP, unless you set new ones.");
+      int vmid = Integer.parseInt(made.get(i).text("id", "0"));
+      for (ObservedGuest model : planned.inventory().guests().values()) {
+        if ((set.contains(LIKE + model.name()) || set.contains(LIKE + model.vmid()))
+            && model.node().equals(node(vmid, planned))
+            && planned.inventory().nodes().size() > 1) {
+          lines.add(
+              vmid
+                  + " shares "
+                  + model.node()
+                  + " with "
+                  + GuestListTool.named(model)
+                  + ", so both stop if that node fails. For another node: node=NAME.");
+        }
+      }
+    }
+    return List.copyOf(lines);
+  }
+
+  private static String node(int vmid, PlanningResult planned) {
+    return planned.plan().changes().stream()
+        .filter(change -> Objects.equals(change.vmid(), vmid))
+        .map(Change::node)
+        .filter(Objects::nonNull)
+        .findFirst()
+        .orElse("");
   }
 
   private static List<String> of(DesiredGuest guest, PlanningResult planned, List<Json.Obj> jobs) {
@@ -72,13 +122,7 @@ record PeerNotes(ToolContext scene) {
       usual(peers, one -> vlan(planned.desired().guest(one.vmid())))
           .forEach(vlan -> fields.add("net0.tag=" + UntrustedText.value(vlan)));
     }
-    String node =
-        planned.plan().changes().stream()
-            .filter(change -> Objects.equals(change.vmid(), guest.vmid()))
-            .map(Change::node)
-            .filter(Objects::nonNull)
-            .findFirst()
-            .orElse("");
+    String node = node(guest.vmid(), planned);
     boolean unsaved =
         !jobs.isEmpty()
             && guest.backupJob().id().isEmpty()

@@ -227,6 +227,7 @@ final class PlanStatus {
     if (proposal != null) {
       notes.addAll(new PlacementWarnings(scene).of(proposal.planned()));
       notes.addAll(new PeerNotes(scene).of(draft.resolved(), proposal.planned()));
+      notes.addAll(PeerNotes.twins(kept.asked(), draft.resolved(), proposal.planned()));
     }
     notes.addAll(new NextSteps(scene).planned(draft));
     return new ToolAnswer(

@@ -373,7 +373,9 @@ record StatusTool(ToolContext scene) {
     lines.add(
         updates == null
             ? "Pending updates: unknown."
-            : "Pending updates: " + CountedNouns.of(updates, "package") + " at its last check; planning an update checks again.");
+            : "Pending updates: "
+                + CountedNouns.of(updates, "package")
+                + " at its last check; planning an update checks again.");
     return lines;
   }
 

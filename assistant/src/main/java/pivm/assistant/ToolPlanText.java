@@ -218,7 +218,11 @@ final class ToolPlanText {
                 .computeIfAbsent(UntrustedText.sentence(why, seen), _ -> new ArrayList<>())
                 .add(String.valueOf(vmid)));
     return reasons.entrySet().stream()
-        .map(one -> "left out: " + String.join(", ", one.getValue()) + ", " + one.getKey())
+        .map(one ->
+            "left out: "
+                + String.join(", ", one.getValue())
+                + (one.getValue().size() == 1 ? ", " : "; for each, ")
+                + one.getKey())
         .toList();
   }
 
@@ -241,7 +245,13 @@ final class ToolPlanText {
             own.add("  " + empty);
           }
           List<String> common = new ArrayList<>(own);
-          common.set(0, action(change) + " " + fields(change.fields()));
+          common.set(
+              0,
+              action(change)
+                  + (change.action() == ChangeAction.RESTART
+                          && change.fields().stream().allMatch(ToolPlanText::onlyRestarts)
+                      ? ""
+                      : " " + fields(change.fields())));
           alike.add(UntrustedText.sentence(change.subject(), seen), common, own);
         });
     lines.addAll(alike.lines());
@@ -362,7 +372,7 @@ final class ToolPlanText {
     if (isText(field.path())) {
       return field.path() + " differs";
     }
-    if (field.effect() == ChangeEffect.RESTART && Objects.equals(field.from(), field.to())) {
+    if (onlyRestarts(field)) {
       return "restarts";
     }
     String to = value(field, field.to());
@@ -374,6 +384,10 @@ final class ToolPlanText {
         + (field.effect() == ChangeEffect.PENDING && between.equals(" → ")
             ? " (after its next restart)"
             : "");
+  }
+
+  private static boolean onlyRestarts(FieldChange field) {
+    return field.effect() == ChangeEffect.RESTART && Objects.equals(field.from(), field.to());
   }
 
   private static String value(FieldChange field, @Nullable String value) {

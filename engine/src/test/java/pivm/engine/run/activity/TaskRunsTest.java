@@ -1,0 +1,57 @@
+package pivm.engine.run.activity;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import pivm.engine.model.plan.MaintenanceOperation;
+import pivm.engine.run.history.History;
+import pivm.engine.run.history.JournalRecord;
+import pivm.engine.store.FileStore;
+
+/** A migration that PIVM runs as a command on a node leaves no task id in the journal. */
+class TaskRunsTest {
+  private static final Instant START = Instant.parse("2026-11-24T12:00:00Z");
+
+  @TempDir Path folder;
+
+  private static ActivityEntry move(int vmid, String from, int second) {
+    Instant at = START.plusSeconds(second);
+    String task =
+        "UPID:%s:00000433:00026C86:%08X:vzmigrate:%d:root@pam:"
+            .formatted(from, at.getEpochSecond(), vmid);
+    return new ActivityEntry(
+        at, "root@pam", vmid, "", "", false, task, ActivityType.MIGRATED, List.of());
+  }
+
+  @Test
+  void onlyThePlannedMovesAreCreditedToTheRun() throws Exception {
+    var history = new History(new FileStore(folder));
+    var back =
+        new MaintenanceOperation.BringBack(
+            "pve-2",
+            new TreeMap<>(Map.of("110", "pve-1")),
+            List.of(),
+            List.of(),
+            false,
+            false,
+            1,
+            false);
+    try (var journal = history.open(History.runName(START, "bf7a1fe88987"))) {
+      journal.write(new JournalRecord.Intent(START, "back", 1, back, "pve-2", null, ""));
+      journal.write(
+          new JournalRecord.Outcome(START.plusSeconds(60), "back", "done", "", List.of()));
+    }
+    var runs = new TaskRuns(history, START);
+
+    assertThat(runs.of(move(110, "pve-1", 10))).isNotNull();
+    assertThat(runs.of(move(111, "pve-1", 10))).isNull();
+    assertThat(runs.of(move(110, "pve-2", 50))).isNull();
+    assertThat(runs.of(move(110, "pve-1", 90))).isNull();
+  }
+}
