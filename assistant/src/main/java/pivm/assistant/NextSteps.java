@@ -3,9 +3,12 @@ package pivm.assistant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import pivm.engine.kinds.nodeupdate.MaintenanceForecast;
 import pivm.engine.manager.Proposal;
 import pivm.engine.manager.Request;
+import pivm.engine.model.plan.UndoRemainder;
 import pivm.engine.rails.move.StayingGuests;
 import pivm.gitops.plan.LaterStart;
 import pivm.gitops.plan.PlanDraft;
@@ -17,6 +20,8 @@ import pivm.proxmox.json.Json;
 /** Builds the notes and suggested next steps that are shown after a plan. */
 record NextSteps(ToolContext scene) {
 
+  private static final Pattern END_OF_MAINTENANCE =
+      Pattern.compile("pivm node maintenance (\\S+) --end");
   private static final Set<String> EVERYTHING =
       Set.of("all", "all_nodes", "all_containers", "all_vms");
 
@@ -57,6 +62,14 @@ record NextSteps(ToolContext scene) {
     lines.addAll(scene.schedules().timers(ScheduleNotes.kinds(resolved)));
     lines.addAll(always(resolved));
     return lines;
+  }
+
+  /** Names the task that reverses what an undo can't; empty if there is none. */
+  static String way(UndoRemainder remainder) {
+    Matcher node = END_OF_MAINTENANCE.matcher(remainder.way());
+    return node.matches()
+        ? "; to bring it and its guests back: plan_task bring_back_node " + node.group(1)
+        : "";
   }
 
   /** Says whether an emptied node can be switched off now, and if not, why. */

@@ -6,8 +6,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Objects;
 import java.util.TreeMap;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -24,7 +22,6 @@ import pivm.engine.model.plan.ChangeAction;
 import pivm.engine.model.plan.ChangeEffect;
 import pivm.engine.model.plan.FieldChange;
 import pivm.engine.model.plan.Obstacle;
-import pivm.engine.model.plan.UndoRemainder;
 import pivm.engine.report.PlanReport;
 import pivm.gitops.plan.ApprovalNeed;
 import pivm.gitops.plan.GitPlanRecords;
@@ -37,8 +34,6 @@ import pivm.proxmox.json.Json;
 final class ToolPlanText {
   private static final int MOST_LINES = 25;
   private static final int MOST_FIELDS = 12;
-  private static final Pattern END_OF_MAINTENANCE =
-      Pattern.compile("pivm node maintenance (\\S+) --end");
   private static final String EMPTY = "nothing is installed";
 
   /**
@@ -179,17 +174,9 @@ final class ToolPlanText {
   /** Lists changes that an undo can't revert, and what a person can do about them. */
   private static List<String> remains(Proposal proposal, Inventory seen) {
     return proposal.remains().stream()
-        .map(one -> "can't be undone: " + one.subject() + ", " + one.what() + way(one))
+        .map(one -> "can't be undone: " + one.subject() + ", " + one.what() + NextSteps.way(one))
         .map(one -> UntrustedText.sentence(one, seen))
         .toList();
-  }
-
-  /** Names the task that reverses what an undo can't; empty if there is none. */
-  private static String way(UndoRemainder remainder) {
-    Matcher node = END_OF_MAINTENANCE.matcher(remainder.way());
-    return node.matches()
-        ? "; to bring it and its guests back: plan_task bring_back_node " + node.group(1)
-        : "";
   }
 
   /** Combines lines that are identical except for numbers and guest names. */

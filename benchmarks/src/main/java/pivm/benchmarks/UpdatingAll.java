@@ -1,6 +1,5 @@
 package pivm.benchmarks;
 
-import pivm.engine.manager.Request;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,6 +17,7 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import pivm.engine.kinds.containerupdate.ContainerPatching;
 import pivm.engine.kinds.nodeupdate.HostUpdate;
+import pivm.engine.manager.Request;
 import pivm.engine.manager.WholeUpdate;
 import pivm.engine.manager.pipeline.Pipeline;
 import pivm.engine.manager.pipeline.PipelineContext;
@@ -146,7 +146,7 @@ final class UpdatingAll {
                     "",
                     "{\"reboot\": \"if-required\", \"vms\": \"*\", \"parallel_per_storage\": 32}")
                 .value(),
-            whole.scope(new Request.UpdateAll(false, null), false, clock.now()));
+            whole.scope(new Request.UpdateAll(false, null, null), false, clock.now()));
     Plan hosts =
         whole
             .hosts()

@@ -101,6 +101,29 @@ class UpdateAllTest {
     }
   }
 
+  @Test
+  void allVmsAppliesToOneUpdateAndItsContinuation() throws IOException {
+    try (Simulation simulation = Simulation.start(Simulation.Options.standard().withSpeed(200))) {
+      simulation
+          .cluster()
+          .change(state -> {
+            Objects.requireNonNull(state.findGuest(101)).config().put("agent", "1");
+            state.changed();
+          });
+      InProcess pivm = onNode(simulation, "{}");
+      String skipped = "running VMs aren't updated";
+
+      InProcess.Result once = pivm.run("update", "all", "--all-vms", "--yes");
+
+      simulation
+          .cluster()
+          .change(state -> assertThat(system(state, 101).begun()).as(once.toString()).isOne());
+      assertThat(pivm.run("update", "all", "--continue", "--dry-run").toString())
+          .doesNotContain(skipped);
+      assertThat(pivm.run("update", "all", "--dry-run").toString()).contains(skipped);
+    }
+  }
+
   private InProcess onNode(Simulation simulation, String guestUpdates) throws IOException {
     Path infra = folder.resolve("infra");
     Files.createDirectories(infra.resolve("compute/guest"));

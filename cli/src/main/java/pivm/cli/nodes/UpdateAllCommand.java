@@ -59,7 +59,11 @@ final class UpdateAllCommand implements Command {
         var nodes = new Request.UpdateHosts(List.of(), false, staying);
         staying = StayingOptions.ask(call, staying, manager.maintenance().undecided(nodes));
       }
-      var flow = new ApplyFlow(call, manager, new Request.UpdateAll(goesOn, staying, call.parsed().has("--all-vms")));
+      var flow =
+          new ApplyFlow(
+              call,
+              manager,
+              new Request.UpdateAll(goesOn, staying, call.parsed().has("--all-vms")));
       ContainerUpdates manifest = manager.declared().of(ResourceKinds.CONTAINER_UPDATES);
       if (call.parsed().has("--dry-run")
           || manifest.dryRun()

@@ -282,18 +282,13 @@ public sealed interface Request {
    *
    * @param goesOn true to finish what the previous update left undone
    * @param staying choices for guests that can't move; null for none
-   * @param allVms true to include the running VMs that the manifest doesn't select; otherwise null,
-   *     so that the field isn't stored
+   * @param allVms true to include the running VMs that the manifest leaves out; otherwise null
    */
   record UpdateAll(boolean goesOn, @Nullable StayingGuests staying, @Nullable Boolean allVms)
       implements Request {
     public UpdateAll {
       staying = StayingGuests.NONE.equals(staying) ? null : staying;
-      allVms = Boolean.TRUE.equals(allVms) ? Boolean.TRUE : null;
-    }
-
-    public UpdateAll(boolean goesOn, @Nullable StayingGuests staying) {
-      this(goesOn, staying, null);
+      allVms = Boolean.TRUE.equals(allVms) ? allVms : null;
     }
   }
 

@@ -50,7 +50,7 @@ class RequestFormTest {
           new Request.Undo("run-1", GUESTS),
           new Request.UpdateContainers(GUESTS),
           new Request.UpdateVms(GUESTS),
-          new Request.UpdateAll(true, null),
+          new Request.UpdateAll(true, null, null),
           new Request.ShutDownCluster(new ShutdownOptions(60, true)),
           new Request.StartCluster(false),
           new Request.UpdateHosts(List.of("pve-1"), true),

@@ -228,7 +228,7 @@ final class AssistantRequests {
       return new Request.UpdateHosts(List.of(), false);
     }
     if (targets.equals(List.of("all"))) {
-      return new Request.UpdateAll(false, null);
+      return new Request.UpdateAll(false, null, null);
     }
     if (Set.of(Set.of("all", VMS), Set.of(CONTAINERS, VMS, NODES)).contains(Set.copyOf(targets))) {
       return new Request.UpdateAll(false, null, true);
