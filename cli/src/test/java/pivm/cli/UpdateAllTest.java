@@ -111,7 +111,7 @@ class UpdateAllTest {
             state.changed();
           });
       InProcess pivm = onNode(simulation, "{}");
-      String skipped = "running VMs aren't updated";
+      String withoutAgent = "guest 103 is left out";
 
       InProcess.Result once = pivm.run("update", "all", "--all-vms", "--yes");
 
@@ -119,8 +119,8 @@ class UpdateAllTest {
           .cluster()
           .change(state -> assertThat(system(state, 101).begun()).as(once.toString()).isOne());
       assertThat(pivm.run("update", "all", "--continue", "--dry-run").toString())
-          .doesNotContain(skipped);
-      assertThat(pivm.run("update", "all", "--dry-run").toString()).contains(skipped);
+          .contains(withoutAgent);
+      assertThat(pivm.run("update", "all", "--dry-run").toString()).doesNotContain(withoutAgent);
     }
   }
 
