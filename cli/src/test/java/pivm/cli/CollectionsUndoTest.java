@@ -167,7 +167,7 @@ class CollectionsUndoTest {
 
     InProcess.Result undone = pivm.run("undo", "--yes");
 
-    assertThat(undone.out() + undone.err()).contains("username is kept");
+    assertThat(undone.out() + undone.err()).contains("username is not reverted");
     assertThat(Files.readString(folder.resolve(ClusterCollections.get("storages").manifest())))
         .contains("mara");
     isInSync();
